@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "chapterd/client.h"
 #include "client/base/interrupt.h"
@@ -123,6 +124,13 @@ static void quote_directory(const char *path, char *out, size_t out_size)
     (void)words_quote(out, out_size, directory);
 }
 
+/* Is it the socket of the system's service, and does systemd run (sd_booted(3))? */
+static bool is_of_service(const char *path)
+{
+    return strcmp(path, "/run/chapterd/" CONTROL_SOCKET_NAME) == 0 &&
+           access("/run/systemd/system", F_OK) == 0 && access("/var/lib/chapterd", F_OK) == 0;
+}
+
 /* The remedy is to start the daemon of the socket's directory.  after: what only this program
  * can add. */
 static enum exit_code report_unreachable(const struct session *session, const char *after)
@@ -135,6 +143,11 @@ static enum exit_code report_unreachable(const struct session *session, const ch
     (void)snprintf(remedy, sizeof remedy,
                    "chapterd run --dir %s   (or name another socket: chapterctl -s SOCKET)",
                    directory);
+    if (is_of_service(path))
+        (void)snprintf(
+            remedy, sizeof remedy,
+            "as root: systemctl start chapterd   (in no federation yet: chapterd join"
+            " TOKEN; if it does not start: journalctl -u chapterd)");
     report_error(&session->options, remedy, "no answer from a daemon at %s: %s%s", path,
                  chapterd_error(session->client), after);
     return EXIT_UNREACHABLE;

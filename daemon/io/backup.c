@@ -211,7 +211,6 @@ struct backup {
 
 static void backup_done(struct backup *backup)
 {
-    file_close(&backup->fd);
     identity_wipe(&backup->identity);
 }
 
@@ -249,7 +248,17 @@ static enum status read_header(struct backup *backup)
     return mp_reader_finish(&reader);
 }
 
-static enum status open_backup(const char *path, struct backup *out)
+enum status backup_open(const char *path, int *out_fd)
+{
+    const int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+
+    if (fd < 0)
+        return status_of_errno(errno);
+    *out_fd = fd;
+    return OK;
+}
+
+static enum status read_backup(int fd, struct backup *out)
 {
     uint8_t stored[HASH_SIZE];
     uint8_t hash[HASH_SIZE];
@@ -257,8 +266,8 @@ static enum status open_backup(const char *path, struct backup *out)
     uint64_t size;
     enum status status;
 
-    out->fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-    if (out->fd < 0 || fstat(out->fd, &found) != 0)
+    out->fd = fd;
+    if (fstat(out->fd, &found) != 0)
         return status_of_errno(errno);
     size = (uint64_t)found.st_size;
     if (!S_ISREG(found.st_mode) || size <= LEAD_SIZE + HASH_SIZE)
@@ -290,9 +299,12 @@ static enum status check_entries(const struct backup *backup)
 
 enum status backup_check(const char *path, struct backup_header *out_header)
 {
+    CLEANUP(file_close) int fd = -1;
     CLEANUP(backup_done) struct backup backup = { .fd = -1 };
-    enum status status = open_backup(path, &backup);
+    enum status status = backup_open(path, &fd);
 
+    if (status == OK)
+        status = read_backup(fd, &backup);
     if (status == OK)
         status = check_entries(&backup);
     if (status == OK)
@@ -302,8 +314,16 @@ enum status backup_check(const char *path, struct backup_header *out_header)
 
 enum status backup_restore(const char *path, const char *dir)
 {
+    CLEANUP(file_close) int fd = -1;
+    const enum status status = backup_open(path, &fd);
+
+    return status == OK ? backup_restore_opened(fd, dir) : status;
+}
+
+enum status backup_restore_opened(int fd, const char *dir)
+{
     CLEANUP(backup_done) struct backup backup = { .fd = -1 };
-    enum status status = open_backup(path, &backup);
+    enum status status = read_backup(fd, &backup);
 
     if (status == OK)
         status = check_entries(&backup);

@@ -30,5 +30,9 @@ enum status backup_write(struct store *store, const struct identity *identity,
 enum status backup_check(const char *path, struct backup_header *out_header) MUST_CHECK;
 /* Makes DIR of it: keys and store.  EXISTS if DIR has either. */
 enum status backup_restore(const char *path, const char *dir) MUST_CHECK;
+/* The same in two steps, for who gives up the right to read path in between.  The caller closes
+ * the descriptor. */
+enum status backup_open(const char *path, int *out_fd) MUST_CHECK;
+enum status backup_restore_opened(int fd, const char *dir) MUST_CHECK;
 
 #endif

@@ -9,6 +9,7 @@
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
 #include "daemon/program/membership.h"
+#include "daemon/program/service.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/meta.h"
 #include "proto/closure.h"
@@ -238,7 +239,7 @@ static enum status carry_out(const char *dir, struct store_txn *txn,
     return status == OK && key_lost ? identity_promote_next(dir) : status;
 }
 
-static int recover(const char *dir, const struct membership *membership)
+static int recover(const char *dir, const struct membership *membership, bool service)
 {
     CLEANUP(store_close) struct store *store = NULL;
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -275,8 +276,7 @@ static int recover(const char *dir, const struct membership *membership)
             (unsigned long long)standing.epoch, (unsigned long long)standing.head.seq,
             (unsigned long long)standing.epoch + 1);
     command_print("%s", "");
-    command_print("Next:");
-    command_print("  chapterd run --dir %s", quoted);
+    service_print_start(service, dir);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
@@ -289,12 +289,16 @@ int command_recover(int argc, char **argv)
     CLEANUP(directory_unlock) int lock = -1;
     char buffer[COMMAND_PATH_SIZE];
     enum status status;
+    bool service;
     int code;
 
     if (!command_parse(&line, argc, argv, &code))
         return code;
     if ((dir = command_directory(dir, buffer)) == NULL)
         return COMMAND_USAGE;
+    service = service_owns(dir);
+    if (service && service_become() != COMMAND_OK)
+        return COMMAND_FAILED;
     command_harden(false);
     if ((status = membership_look(dir, &lock, &membership)) != OK)
         return explain_failure(dir, status);
@@ -304,5 +308,5 @@ int command_recover(int argc, char **argv)
         command_remedy("start the daemon, and see that HQ can be reached");
         return COMMAND_FAILED;
     }
-    return recover(dir, &membership);
+    return recover(dir, &membership, service);
 }

@@ -3,8 +3,10 @@
  * What the restored node does next is decided in core/epoch.h. */
 #include "daemon/io/backup.h"
 #include "daemon/io/directory.h"
+#include "daemon/io/file.h"
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
+#include "daemon/program/service.h"
 #include "proto/words.h"
 
 #include <stdio.h>
@@ -13,6 +15,12 @@
 #include <unistd.h>
 
 #define QUOTED_SIZE (2 * COMMAND_PATH_SIZE)
+
+struct restore {
+    const char *dir;
+    const char *file;
+    int fd; /* of the file, which the service's user may have no right to open */
+};
 
 static int explain_file(const char *file, enum status status)
 {
@@ -58,12 +66,10 @@ static int explain_directory(const char *dir, enum status status)
 
 static void say(const char *dir, const struct backup_header *header)
 {
-    char quoted[QUOTED_SIZE];
     char when[32] = "";
     const time_t created = (time_t)header->created;
     struct tm parts;
 
-    (void)words_quote(quoted, sizeof quoted, dir);
     if (gmtime_r(&created, &parts) != NULL)
         (void)strftime(when, sizeof when, "%Y-%m-%d %H:%M UTC", &parts);
     command_print("%s is %s again, as it was on %s.", dir, header->code, when);
@@ -74,8 +80,20 @@ static void say(const char *dir, const struct backup_header *header)
     if (strcmp(header->code, "hq") == 0)
         command_print("This is HQ: see chapterctl status for what it needs then.");
     command_print("%s", "");
-    command_print("Next:");
-    command_print("  chapterd run --dir %s", quoted);
+}
+
+static int fill_directory(void *context)
+{
+    const struct restore *restore = context;
+    CLEANUP(directory_unlock) int lock = -1;
+    long pid = 0;
+    enum status status = directory_lock(restore->dir, &lock, &pid);
+
+    if (status == OK || status == NOT_FOUND)
+        status = backup_restore_opened(restore->fd, restore->dir);
+    if (is_of_file(status))
+        return explain_file(restore->file, status);
+    return status == OK ? COMMAND_OK : explain_directory(restore->dir, status);
 }
 
 int command_restore(int argc, char **argv)
@@ -84,10 +102,11 @@ int command_restore(int argc, char **argv)
     const char *file = NULL;
     const struct command_option options[] = { { "--dir", &dir, NULL } };
     const struct command_line line = { options, sizeof options / sizeof options[0], &file };
-    CLEANUP(directory_unlock) int lock = -1;
+    CLEANUP(file_close) int fd = -1;
     struct backup_header header;
+    struct restore restore;
     char buffer[COMMAND_PATH_SIZE];
-    long pid = 0;
+    bool service;
     enum status status;
     int code;
 
@@ -101,15 +120,14 @@ int command_restore(int argc, char **argv)
     if ((dir = command_directory(dir, buffer)) == NULL)
         return COMMAND_USAGE;
     command_harden(false);
-    if ((status = backup_check(file, &header)) != OK)
+    if ((status = backup_check(file, &header)) != OK || (status = backup_open(file, &fd)) != OK)
         return explain_file(file, status);
-    status = directory_lock(dir, &lock, &pid);
-    if (status == OK || status == NOT_FOUND)
-        status = backup_restore(file, dir);
-    if (is_of_file(status))
-        return explain_file(file, status);
-    if (status != OK)
-        return explain_directory(dir, status);
+    restore = (struct restore){ dir, file, fd };
+    service = service_owns(dir);
+    code = service ? service_work(dir, fill_directory, &restore) : fill_directory(&restore);
+    if (code != COMMAND_OK)
+        return code;
     say(dir, &header);
+    service_print_start(service, dir);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

@@ -12,6 +12,7 @@
 #include "daemon/program/explain.h"
 #include "daemon/program/membership.h"
 #include "daemon/program/reload.h"
+#include "daemon/program/service.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/node.h"
@@ -281,6 +282,8 @@ int command_run(int argc, char **argv)
         !command_socket_fits(the_run.dir))
         return COMMAND_FAILED;
     reload_use_log(&the_run.settings);
+    if (service_owns(the_run.dir) && service_become() != COMMAND_OK)
+        return COMMAND_FAILED;
     command_harden(the_run.settings.core_dumps);
     command_allow_files();
     notify_open();

@@ -7,6 +7,7 @@
 #include "daemon/io/file.h"
 #include "daemon/program/command.h"
 #include "daemon/turn/config.h"
+#include "proto/words.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -166,18 +167,54 @@ static int become(const struct passwd *user)
     return COMMAND_FAILED;
 }
 
-int service_work(const char *dir, int (*work)(void *context), void *context)
+static const struct passwd *find_user(void)
 {
     const struct passwd *user = getpwnam(SERVICE_USER);
-    pid_t child;
-    int code;
 
     if (user == NULL) {
         command_error("there is no user %s, as which the service runs", SERVICE_USER);
         command_remedy("make it, then the same command again: systemd-sysusers");
-        return COMMAND_FAILED;
     }
-    if (!make_directory(dir, user))
+    return user;
+}
+
+static bool is_system_directory(const char *dir)
+{
+    char path[PATH_MAX];
+    char system_path[PATH_MAX];
+
+    if (realpath(dir, path) != NULL && realpath(COMMAND_SYSTEM_DIRECTORY, system_path) != NULL)
+        return strcmp(path, system_path) == 0;
+    return strcmp(dir, COMMAND_SYSTEM_DIRECTORY) == 0 ||
+           strcmp(dir, COMMAND_SYSTEM_DIRECTORY "/") == 0;
+}
+
+bool service_owns(const char *dir)
+{
+    const struct passwd *user;
+    struct stat keys;
+
+    if (geteuid() != 0 || !is_system_directory(dir) || (user = getpwnam(SERVICE_USER)) == NULL)
+        return false;
+    if (stat(COMMAND_SYSTEM_DIRECTORY "/keys", &keys) == 0 && keys.st_uid != user->pw_uid)
+        return false;
+    return service_is_meant(NULL);
+}
+
+int service_become(void)
+{
+    const struct passwd *user = find_user();
+
+    return user != NULL ? become(user) : COMMAND_FAILED;
+}
+
+int service_work(const char *dir, int (*work)(void *context), void *context)
+{
+    const struct passwd *user = find_user();
+    pid_t child;
+    int code;
+
+    if (user == NULL || !make_directory(dir, user))
         return COMMAND_FAILED;
     (void)fflush(NULL);
     if ((child = fork()) == 0) {
@@ -193,6 +230,18 @@ int service_work(const char *dir, int (*work)(void *context), void *context)
 }
 
 /* --- its start ---------------------------------------------------------------------------- */
+
+void service_print_start(bool service, const char *dir)
+{
+    char quoted[2 * COMMAND_PATH_SIZE];
+
+    (void)words_quote(quoted, sizeof quoted, dir);
+    command_print("Next:");
+    if (service)
+        command_print("  systemctl enable --now chapterd");
+    else
+        command_print("  chapterd run --dir %s", quoted);
+}
 
 static bool answers(const char *socket_path)
 {

@@ -50,7 +50,7 @@ class Machine:
 
     def __enter__(self):
         os.chmod(self.dir, 0o755)
-        for name in ("lib", "run", "bin", "etc", "etc/chapterd"):
+        for name in ("lib", "run", "bin", "etc", "etc/chapterd", "run/systemd", "run/systemd/system"):
             os.mkdir(self.path(name))
         if os.path.exists("/etc/ld.so.cache"):
             shutil.copy("/etc/ld.so.cache", self.path("etc"))
@@ -167,6 +167,35 @@ def test_approval_is_waited_for():
             process.kill()
 
 
+def test_root_leaves_no_files_of_its_own():
+    """A backup that only root can read is restored, and HQ is recovered and run by hand."""
+    with Machine() as hq:
+        key = next(x for x in hq.found().split() if x.startswith("recovery1-"))
+        node, backup = hq.path("lib/chapterd"), hq.path("backup")
+        hq.run("chapterctl", "members", "add", "name=Zoé Durand")
+        hq.run("chapterctl", "backup", "/var/lib/chapterd/backup")
+        hq.stop()
+        err = hq.run("chapterctl", "-t", "1", "status", code=3)[1]
+        check("systemctl start chapterd" in err, err)
+        os.rename(os.path.join(node, "backup"), backup)
+        os.chown(backup, 0, 0)
+        for place in ([], ["--dir", "/var/lib/chapterd/"]):
+            shutil.rmtree(node)
+            out = hq.run("chapterd", "restore", backup, *place)[0]
+            check("systemctl enable --now chapterd" in out, out)
+            check(owners(node) == {USER}, "files of root's after restore")
+
+        hq.run("sh", "-c", "chapterd run >>%s 2>&1 & echo $! >%s" % (hq.path("log"), hq.path("pid")))
+        hq.run("sh", "-c", "until chapterctl members list | grep Durand; do sleep 0.1; done")
+        hq.stop()
+        check(owners(node) == {USER}, "files of root's after run")
+
+        os.unlink(os.path.join(node, "keys/sign"))
+        out = hq.run("chapterd", "recover", stdin=key + "\n")[0]
+        check("another signing key" in out and "systemctl enable" in out, out)
+        check(owners(node) == {USER}, "files of root's after recover")
+
+
 def test_without_the_unit_all_is_as_ever():
     with Machine("not-found") as hq:
         out = hq.found()
@@ -191,5 +220,5 @@ if __name__ == "__main__":
                                            capture_output=True).returncode != 0:
         print("skipped: needs root, namespaces and setpriv")
     else:
-        main(test_one_command_each, test_approval_is_waited_for,
+        main(test_one_command_each, test_approval_is_waited_for, test_root_leaves_no_files_of_its_own,
              test_settings_in_etc, test_without_the_unit_all_is_as_ever)
