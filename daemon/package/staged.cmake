@@ -33,6 +33,9 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
     compress(${doc}/changelog ${doc}/changelog.Debian ${manuals})
 endforeach()
 
+file(COPY ${CPACK_CHAPTERD_SOURCES}/client/library/examples NO_SOURCE_PERMISSIONS
+    DESTINATION ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/dev/usr/share/doc/${CPACK_DEBIAN_DEV_PACKAGE_NAME})
+
 set(root ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/Unspecified)
 set(units ${root}/usr/lib/systemd/system)
 configure_file(${here}/../chapterd.service.in ${units}/chapterd.service @ONLY)
