@@ -2,6 +2,7 @@
 # One fuzzer each *_fuzz.c.  Preset fuzz links libFuzzer; every other one replays the corpus and
 # changes it at random from a fixed seed.  corpus/NAME/ is made from proto/vectors:
 # CHAPTERD_UPDATE_VECTORS=1 build/.../unit_vectors
+add_custom_target(fuzzers)
 file(GLOB sources CONFIGURE_DEPENDS *_fuzz.c)
 foreach(source IN LISTS sources)
     get_filename_component(name ${source} NAME_WE)
@@ -30,6 +31,7 @@ foreach(source IN LISTS sources)
         add_test(NAME fuzz_${name} COMMAND fuzz_${name} ${effort} ${corpus})
     endif()
     target_link_libraries(fuzz_${name} PRIVATE proto)
+    add_dependencies(fuzzers fuzz_${name})
     # What is beyond the protocol's own forms.
     if(name STREQUAL backup)
         target_link_libraries(fuzz_${name} PRIVATE io PkgConfig::SODIUM)
