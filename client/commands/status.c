@@ -57,6 +57,7 @@ static const struct table_column peer_columns[] = {
     { "VERIFIED", "verified", "newest one whose digest it says it has verified", COLUMN_RIGHT,
       4 },
     { "SEEN", "last_seen_seconds", "how long ago it said anything", COLUMN_RIGHT, 3 },
+    { "VERSION", "version", "of its chapterd, if it has told it", 0, 9 },
     { "ADDRESS", "address", "where it is dialled", COLUMN_VERBOSE, 7 },
     { "DIALLED", "dialled", "yes if this node dialled it", COLUMN_VERBOSE, 8 },
 };
