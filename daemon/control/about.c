@@ -96,6 +96,14 @@ static uint64_t store_size(const struct node *node)
                                               : STORE_SIZE_DEFAULT;
 }
 
+/* One that the program around the node has. */
+static void write_setting(struct mp_writer *writer, const struct node *node, const char *name)
+{
+    const struct node_config *config = &node->self->config;
+
+    mp_write_key_text(writer, name, config->setting != NULL ? config->setting(name) : "");
+}
+
 enum status control_config(struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
@@ -107,16 +115,22 @@ enum status control_config(struct request *request, struct mp_writer *writer)
         (void)snprintf(path, sizeof path, "%s%s", node->self->dir, CONTROL_PATH_SUFFIX);
     mp_write_map(writer, 1);
     mp_write_text(writer, "settings");
-    mp_write_map(writer, 11);
+    mp_write_map(writer, 17);
     mp_write_key_text(writer, "advertise", node->self->advertise);
+    write_setting(writer, node, "backup_dir");
     mp_write_key_text(writer, "chapter", node->self->code);
+    write_setting(writer, node, "config_file");
     mp_write_key_text(writer, "control_socket", path);
+    write_setting(writer, node, "core_dumps");
     mp_write_key_text(writer, "dir", node->self->dir);
     write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     mp_write_key_text(writer, "hq_address", node->self->hq_address);
     mp_write_key_text(writer, "listen", node->self->listen);
+    write_setting(writer, node, "log_format");
+    write_setting(writer, node, "log_level");
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
+    write_setting(writer, node, "sandbox");
     mp_write_key_uint(writer, "store_size", store_size(node));
     mp_write_key_uint(writer, "store_used", store_used_bytes(node->turn->store));
     return OK;

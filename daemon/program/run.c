@@ -93,6 +93,12 @@ static enum status answer_settings(bool reload, struct slice text,
                   : reload_look(&the_run.source, &the_run.settings, text, out_report);
 }
 
+static const char *setting_in_force(const char *name)
+{
+    return strcmp(name, "config_file") == 0 ? the_run.source.file
+                                            : settings_text(&the_run.settings, name);
+}
+
 /* --- the daemon --------------------------------------------------------------------------- */
 
 static const char *stored_listen(const char *dir)
@@ -213,7 +219,8 @@ static int run_node(struct run *run)
         run->settings.listen_text[0] != '\0' ? run->settings.listen_text : NULL;
     struct node_config config = { .dir = run->dir,
                                   .store_size = run->settings.store_size,
-                                  .settings = answer_settings };
+                                  .settings = answer_settings,
+                                  .setting = setting_in_force };
     enum status status;
 
     if (listen != NULL && strcmp(listen, SETTINGS_DIAL_ONLY) == 0)

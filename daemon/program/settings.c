@@ -258,6 +258,14 @@ void settings_take_live(struct settings *settings, const struct settings *from)
         }
 }
 
+const char *settings_text(const struct settings *settings, const char *name)
+{
+    for (size_t i = 0; i < SETTING_COUNT; i++)
+        if (strcmp(table[i].name, name) == 0)
+            return (const char *)settings + table[i].text_offset;
+    return "";
+}
+
 void settings_print(FILE *stream, const struct settings *settings)
 {
 #define SETTING_PRINT(name, form, initial, effect, help)                                       \

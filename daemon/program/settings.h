@@ -73,6 +73,8 @@ void settings_compare(const struct settings *from, const struct settings *to,
                       struct settings_report *out_report);
 /* Takes over those that need no restart. */
 void settings_take_live(struct settings *settings, const struct settings *from);
+/* As it was written; "" if there is no such setting. */
+const char *settings_text(const struct settings *settings, const char *name);
 /* As lines of such a file. */
 void settings_print(FILE *stream, const struct settings *settings);
 

@@ -52,6 +52,8 @@ struct node_config {
     uint64_t store_size;      /* bytes; 0: STORE_SIZE_DEFAULT */
     const char *sandbox;      /* what this process is limited by, for people; NULL: nothing */
     settings_function *settings; /* NULL: there are none */
+    /* The text of a setting as it is in force; "config_file": where they are read.  Or NULL. */
+    const char *(*setting)(const char *name);
     /* Below the protocol's limits, for tests of long transfers with few records; 0: those. */
     size_t chunk_changes_max;  /* EVENT_CHANGES_MAX */
     size_t delta_one_turn_max; /* DELTA_ONE_TURN_MAX */

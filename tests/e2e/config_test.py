@@ -70,6 +70,9 @@ def test_what_changes_and_when():
         check(logged('"settings":"core_dumps"') and logged('"restart_needed":"yes"'),
               "the log is JSON now, and names what waits")
         check(changes("reload") == expected[-1:], "what is in force changes no more")
+        shown = f.hq.json("config", "show")
+        check([shown.get(x) for x in ("log_level", "core_dumps", "config_file")] == ["debug", "no", path],
+              "what is in force is shown: %s" % shown)
 
         write(path, "log_format = text\nlog_levle = debug\n")
         code, out, _ = f.hq.ctl("config", "reload", check=False)
