@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - open, load, the turn, close.  Read node_turn first. */
 #include "daemon/node.h"
+#include "daemon/control/finder.h"
 #include "daemon/control/requests.h"
 #include "daemon/erasure/cleared.h"
 #include "daemon/erasure/daily.h"
@@ -257,7 +258,7 @@ static void set_limits(struct node_config *config)
     X(enrolment) X(grants)                                                                     \
     X(recovery) X(offers)                                                                      \
     X(compaction) X(daily)                                                                     \
-    X(requests)
+    X(requests) X(finder)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -322,6 +323,7 @@ void node_close(struct node **node_pointer)
     free(node->turn->out);
     backup_end(node);
     requests_drop_all(node);
+    finder_drop_all(node);
     jobs_drop_all(node);
     serve_drop_all(node);
     batch_forget(node);
@@ -557,6 +559,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         if (turn_check(node, batch_seal(node)) == OK) {
             node->turn->more |= requests_turn_signed(node);
             node->turn->more |= serve_turn(node);
+            node->turn->more |= finder_turn(node);
         }
     }
     return commit(node);

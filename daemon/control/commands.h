@@ -19,6 +19,10 @@
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
           TAKES(limit) | TAKES(cursor) | TAKES(private),                                       \
       0, READS)                                                                                \
+    X("members.find", control_members_find,                                                    \
+      TAKES(chapter) | TAKES(days) | TAKES(limit) | TAKES(search) | TAKES(status) |            \
+          TAKES(wait_ms),                                                                      \
+      0, READS)                                                                                \
     X("members.get", control_members_get, TAKES(id), TAKES(id), READS)                         \
     X("members.apply", control_members_apply,                                                  \
       TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops), TAKES(ops), WRITES)          \
@@ -40,6 +44,11 @@
     X("verify", control_verify, TAKES(deep) | TAKES(against), 0, ACTS)                         \
     X("wait", control_wait_in_step, TAKES(lag) | TAKES(chapter) | TAKES(timeout_ms),           \
       TAKES(timeout_ms), READS)                                                                \
+    X("web.invite", control_web_invite, TAKES(name) | TAKES(read_only) | TAKES(secret),        \
+      TAKES(name) | TAKES(secret), ACTS)                                                       \
+    X("web.list", control_web_list, TAKES(secret), 0, READS)                                   \
+    X("web.revoke", control_web_revoke, TAKES(name), TAKES(name), ACTS)                        \
+    X("web.serve", control_web_serve, TAKES(address), TAKES(address), ACTS)                    \
     X("invite", control_invite,                                                                \
       TAKES(chapter) | TAKES(name) | TAKES(country) | TAKES(ttl_s) | TAKES(records_max) |      \
           TAKES(bytes_max) | TAKES(approve),                                                   \

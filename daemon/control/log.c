@@ -5,6 +5,7 @@
 #include "daemon/control/record.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
+#include "daemon/own/authors.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/turn.h"
@@ -55,9 +56,12 @@ static void write_change(struct log *log, const struct node_feed *feed,
     struct mp_writer *writer = &log->changes;
     const struct slice value = change->value[TIER_FEDERATION];
     const bool removal = value_is_removal(value);
+    struct slice who = SLICE_NONE;
+    const bool named =
+        feed->replica.own && authors_find(log->node, log->txn, change->seq, &who);
     uint64_t updated;
 
-    mp_write_map(writer, 8);
+    mp_write_map(writer, named ? 9 : 8);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     mp_write_key_uint(writer, "epoch", feed->replica.feed.tier[TIER_FEDERATION].epoch);
     mp_write_text(writer, "fields");
@@ -72,6 +76,10 @@ static void write_change(struct log *log, const struct node_feed *feed,
     else
         mp_write_nil(writer);
     write_type(writer, change->type);
+    if (named) {
+        mp_write_text(writer, "who");
+        mp_write_str(writer, who);
+    }
     log->count++;
 }
 

@@ -91,19 +91,26 @@ static bool found_in(const struct filter *filter, const struct record_view *view
 
 /* --- the filter --------------------------------------------------------------------------- */
 
+enum status members_read_status(struct request *request, enum member_status *out_status)
+{
+    const struct argument *status = ARGUMENT(request, status);
+    char quote[CONTROL_QUOTE_SIZE];
+
+    if (status->given && (*out_status = member_status_of(status->text)) == MEMBER_NONE)
+        return request_error(request, USAGE, "use active, pending, lapsed, suspended or left",
+                             "there is no status \"%s\"", request_quote(status->text, quote));
+    return OK;
+}
+
 static enum status read_kind_and_status(struct request *request, struct filter *filter)
 {
     const struct argument *kind = ARGUMENT(request, kind);
-    const struct argument *status = ARGUMENT(request, status);
     char quote[CONTROL_QUOTE_SIZE];
 
     if (kind->given && (filter->kind = member_kind_of(kind->text)) == KIND_NONE)
         return request_error(request, USAGE, "use individual, organization or affiliate",
                              "there is no kind \"%s\"", request_quote(kind->text, quote));
-    if (status->given && (filter->status = member_status_of(status->text)) == MEMBER_NONE)
-        return request_error(request, USAGE, "use active, pending, lapsed, suspended or left",
-                             "there is no status \"%s\"", request_quote(status->text, quote));
-    return OK;
+    return members_read_status(request, &filter->status);
 }
 
 static enum status read_filter(struct request *request, struct filter *filter)

@@ -3,9 +3,8 @@
 #ifndef CHAPTERD_CONTROL_MEMBERS_H
 #define CHAPTERD_CONTROL_MEMBERS_H
 
-#include "chapterd/status.h"
+#include "proto/record.h"
 
-struct change;
 struct request;
 struct node_feed;
 struct store_row;
@@ -15,6 +14,9 @@ struct store_txn;
 enum status members_find(struct request *request, struct store_txn *txn,
                          const struct node_feed **out_feed,
                          struct store_row *out_row) MUST_CHECK;
+/* The argument "status", if it is given; USAGE with an error. */
+enum status members_read_status(struct request *request,
+                                enum member_status *out_status) MUST_CHECK;
 void members_row_as_change(const struct store_row *row, struct change *out_change);
 
 #endif

@@ -6,6 +6,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
+#include "daemon/own/authors.h"
 #include "proto/record.h"
 
 #include <string.h>
@@ -130,7 +131,8 @@ static enum status parse_arguments(struct request *request, struct mp_reader *re
 
         if (reader->status != OK)
             break;
-        if (index == ARGUMENT_COUNT || !(request->command->arguments & (1ull << index)))
+        if (index == ARGUMENT_COUNT ||
+            !((request->command->arguments | TAKES(who)) & (1ull << index)))
             return unknown_argument(request, name);
         if (!read_argument(argument_rows[index].form, raw, &request->arguments[index]))
             return request_error(request, USAGE, "chapterctl help", "\"%s\" must be %s",
@@ -141,6 +143,9 @@ static enum status parse_arguments(struct request *request, struct mp_reader *re
     if (mp_reader_finish(reader) != OK)
         return request_error(request, INVALID, "use the chapterctl that came with this daemon",
                              "the request is malformed");
+    if (ARGUMENT(request, who)->given && !authors_name_valid(ARGUMENT(request, who)->text))
+        return request_error(request, USAGE, "a shorter, plain name",
+                             "\"who\" must be a name of 1 to %d bytes", AUTHOR_SIZE - 1);
     for (size_t i = 0; i < ARGUMENT_COUNT; i++)
         if ((request->command->required & (1ull << i)) && !request->arguments[i].given)
             return request_error(request, USAGE, "chapterctl help", "%s needs \"%s\"",

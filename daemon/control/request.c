@@ -125,6 +125,9 @@ bool request_is_parked(struct request *request)
 
 void request_name_writer(const struct request *request, char *out, size_t size)
 {
+    if (ARGUMENT(request, who)->given &&
+        slice_copy_text(ARGUMENT(request, who)->text, out, size))
+        return;
     if (request->uid >= 0)
         (void)snprintf(out, size, "uid %lld", (long long)request->uid);
     else

@@ -43,6 +43,7 @@ enum argument_form {
     X(confirm, FORM_BOOL)                                                                      \
     X(country, FORM_TEXT)                                                                      \
     X(cursor, FORM_TEXT)                                                                       \
+    X(days, FORM_UINT)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
     X(fields, FORM_MAP)                                                                        \
     X(file, FORM_TEXT)                                                                         \
@@ -62,15 +63,18 @@ enum argument_form {
     X(ops, FORM_LIST)                                                                          \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \
+    X(read_only, FORM_BOOL)                                                                    \
     X(records_max, FORM_UINT)                                                                  \
     X(recovery, FORM_TEXT)                                                                     \
     X(search, FORM_TEXT)                                                                       \
+    X(secret, FORM_TEXT)                                                                       \
     X(since, FORM_TIME)                                                                        \
     X(status, FORM_TEXT)                                                                       \
     X(tier, FORM_TEXT)                                                                         \
     X(timeout_ms, FORM_UINT)                                                                   \
     X(ttl_s, FORM_UINT)                                                                        \
-    X(wait_ms, FORM_UINT)
+    X(wait_ms, FORM_UINT)                                                                      \
+    X(who, FORM_TEXT)
 
 #define ARGUMENT_ENUM(name, form) ARGUMENT_##name,
 enum argument_index { ARGUMENT_TABLE(ARGUMENT_ENUM) ARGUMENT_COUNT };
@@ -162,7 +166,7 @@ enum status request_feed(struct request *request, const struct argument *chapter
 enum status request_read(struct request *request, struct store_txn **out_txn) MUST_CHECK;
 /* A failure of the store while reading, told to the client. */
 enum status request_store_error(struct request *request, enum status status);
-/* Who asks, for the history: "uid 1000". */
+/* Who asks, for the history: the name that it gives, or "uid 1000". */
 void request_name_writer(const struct request *request, char *out, size_t size);
 /* A job keeps the request: it must be parked before, which this sees to (then: AGAIN). */
 bool request_is_parked(struct request *request);

@@ -5,6 +5,7 @@
 #include "chapterd/control.h"
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
+#include "daemon/own/authors.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
@@ -131,11 +132,14 @@ static bool room_to_park(const struct node *node, const struct request *request)
 static void run(struct node *node, struct request *request)
 {
     CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
+    const uint64_t seq = authors_seq(node);
     enum status status;
 
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
     write_preamble(&writer, request, OK);
     status = request->command->handle(request, &writer);
+    if (status == OK && ARGUMENT(request, who)->given && !node->turn->failed)
+        (void)turn_check(node, authors_note(node, seq, ARGUMENT(request, who)->text));
     if (status == AGAIN && !node->turn->failed) {
         if (request->stage == REQUEST_PARKED)
             return;

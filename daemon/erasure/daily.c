@@ -3,6 +3,7 @@
 #include "daemon/erasure/daily.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/authors.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/lapse.h"
 #include "daemon/own/reviews.h"
@@ -32,6 +33,7 @@ static bool prune_slice(struct node *node, struct job *job)
         return true;
     (void)turn_check(node,
                      store_prune_history(&node->turn->txn, (uint64_t)before_s, ROWS_PER_SLICE));
+    (void)turn_check(node, authors_prune(&node->turn->txn, (uint64_t)before_s, ROWS_PER_SLICE));
     return ++prune->slices == PRUNE_SLICES;
 }
 

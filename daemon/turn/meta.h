@@ -14,6 +14,10 @@
 #define META_REVIEW "review."  /* and an id: own/reviews.c */
 #define META_MAP "map."        /* and a fingerprint: own/maps.c */
 
+#define META_AUTHOR "author."          /* and epoch and seq: own/authors.c */
+#define META_WEB_LINK "web_link."      /* and a name: control/web.c */
+#define META_WEB_ADDRESS "web_address" /* text: where the page was served last */
+
 #define META_GENESIS "genesis"             /* bytes */
 #define META_CODE "code"                   /* text: this chapter */
 #define META_HQ_CURVE "hq_curve"           /* 32 bytes, from the token */

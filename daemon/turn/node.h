@@ -15,6 +15,7 @@ struct chosen;
 struct enrolment;
 struct erased;
 struct feeds;
+struct finder;
 struct grants;
 struct horizon;
 struct hq_closure;
@@ -75,6 +76,7 @@ struct node {
     struct compaction *compaction;
     struct daily *daily;
     struct requests *requests;
+    struct finder *finder;
 };
 
 #endif

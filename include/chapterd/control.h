@@ -11,7 +11,8 @@
  * A client keeps at most CONTROL_REQUESTS_MAX requests under way: replies to more may be lost.
  * Arguments that a command does not know are an error.  Long lists come in pages: a request
  * without "cursor" gets the first page, a reply with "cursor" has more; reads never hold the
- * store. */
+ * store.
+ * Every command takes "who", a name of up to 31 bytes: `log` has it with the changes made. */
 #ifndef CHAPTERD_CONTROL_H
 #define CHAPTERD_CONTROL_H
 
@@ -45,6 +46,11 @@
     X("members.list",                                                                          \
       "{chapter?, country?, kind?, status?, search?, limit?, cursor?, private?}"               \
       " -> {members: [...], cursor?}")                                                         \
+    X("members.find",                                                                          \
+      "{search?, chapter?, status?, days?, limit?, wait_ms?} -> {found, active, complete,"     \
+      " members: [...]}: the first 50, by name, who have each word in name, email, city,"      \
+      " external_id or phone, whatever the accents; days: active and ending within so many,"   \
+      " the next first; not complete: the index was still being made after wait_ms")           \
     X("members.get", "{id} -> {member: {...}}")                                                \
     X("members.apply",                                                                         \
       "{ops: [{op: put|remove, id?, fields?, again?}, ...], brief?, confirm?, import?} -> "    \
@@ -83,6 +89,10 @@
       " deep, members}")                                                                       \
     X("wait", "{lag?, chapter?, timeout_ms} -> {in_step, seconds, away: [code]}: away are"     \
               " those that were silent for 35 s, who are not waited for")                      \
+    X("web.invite", "{name, secret, read_only?} -> {address}: a personal link to the page")    \
+    X("web.list", "{secret?} -> {links: [{name, read_only, created}]}: all, or the secret's")  \
+    X("web.revoke", "{name} -> {name, read_only, created}")                                    \
+    X("web.serve", "{address} -> {}: where browsers find the page, for web.invite")            \
     X("invite", "{chapter, name?, country?, ttl_s?, records_max?, bytes_max?, approve?}"       \
                 " -> {token, chapter, expires}")                                               \
     X("invite.list", "{} -> {invitations: [{id, chapter, name, state: open|waiting|used|"      \

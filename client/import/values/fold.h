@@ -1,17 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fold.h - what is left of a text when it is compared as people read it.
- * "E-mail", "EMAIL" and "e mail" are the same then, and so are "Côte d'Ivoire" and "COTE
- * D'IVOIRE". */
+/* fold.h - finds a text among names, as people read both. */
 #ifndef CHAPTERCTL_FOLD_H
 #define CHAPTERCTL_FOLD_H
 
-#include "proto/mp.h"
+#include "proto/fold.h"
 
-#define FOLD_SIZE 128
-
-/* Its letters and digits alone, lower-cased and without accents.  "" if there are none, or more
- * than out_folded holds. */
-void fold_text(struct slice text, char out_folded[FOLD_SIZE]);
 /* Is it one of names, which are separated by "|"? */
 bool fold_find(const char *folded, const char *names);
 

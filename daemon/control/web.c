@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* web.c - personal links to the page in the browser.  Its server has no files, so the daemon
+ * keeps them, in meta: {created, hash, read_only} under each name.  Of a secret it keeps the
+ * hash alone. */
+#include "daemon/control/commands.h"
+#include "daemon/control/values.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/authors.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/turn.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+#define SECRET_SIZE_MIN 32
+#define HASH_TEXT_SIZE (2 * HASH_SIZE + 1)
+
+/* One of the links, in the order of their names; a zeroed one stands before the first. */
+struct personal_link {
+    char key[META_NAME_SIZE];
+    struct slice value;
+};
+
+static enum status next_link(struct store_txn *txn, struct personal_link *link)
+{
+    const struct personal_link last = *link;
+
+    return store_next_meta(txn, META_WEB_LINK, last.key, link->key, &link->value);
+}
+
+static void write_link(struct mp_writer *writer, const struct personal_link *link)
+{
+    uint64_t created = 0;
+    uint64_t read_only = 1;
+
+    (void)mp_map_get_uint(link->value, "created", &created);
+    (void)mp_map_get_uint(link->value, "read_only", &read_only);
+    mp_write_map(writer, 3);
+    mp_write_text(writer, "created");
+    value_write_time(writer, created);
+    mp_write_key_text(writer, "name", link->key + strlen(META_WEB_LINK));
+    mp_write_key_bool(writer, "read_only", read_only != 0);
+}
+
+static const char *hash_secret(const struct request *request, char out[HASH_TEXT_SIZE])
+{
+    const struct slice secret = ARGUMENT(request, secret)->text;
+    uint8_t hash[HASH_SIZE];
+
+    (void)crypto_generichash(hash, sizeof hash, secret.data, secret.size, NULL, 0);
+    hex_format(hash, sizeof hash, out);
+    return out;
+}
+
+/* The link of the request's name, in a turn that writes.  NOT_FOUND has no error yet. */
+static enum status find_named(struct request *request, struct personal_link *link)
+{
+    const struct slice name = ARGUMENT(request, name)->text;
+    struct store_txn *txn;
+
+    if (!authors_name_valid(name))
+        return request_error(
+            request, USAGE, "a shorter, plain name",
+            "a name has 1 to %d bytes, no control characters, and no space at either end",
+            AUTHOR_SIZE - 1);
+    (void)snprintf(link->key, sizeof link->key, META_WEB_LINK "%.*s", (int)name.size,
+                   (const char *)name.data);
+    if ((txn = turn_write(request->node)) == NULL)
+        return request->node->turn->error;
+    return store_get_meta(txn, link->key, &link->value);
+}
+
+enum status control_web_invite(struct request *request, struct mp_writer *writer)
+{
+    struct store_txn *txn = &request->node->turn->txn;
+    struct personal_link link = { .key = "" };
+    struct slice address = slice_of_text("");
+    uint8_t bytes[HASH_TEXT_SIZE + 64];
+    char hash[HASH_TEXT_SIZE];
+    struct mp_writer value;
+    enum status status;
+
+    if (ARGUMENT(request, secret)->text.size < SECRET_SIZE_MIN)
+        return request_error(request, USAGE, "chapterctl web invite NAME",
+                             "\"secret\" must have at least %d bytes", SECRET_SIZE_MIN);
+    if ((status = find_named(request, &link)) == OK)
+        return request_error(request, EXISTS,
+                             "chapterctl web revoke NAME   (then invite again)",
+                             "%s has a link already", link.key + strlen(META_WEB_LINK));
+    if (status != NOT_FOUND)
+        return status;
+    if ((status = store_get_meta(txn, META_WEB_ADDRESS, &address)) != OK && status != NOT_FOUND)
+        return request_store_error(request, status);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "address");
+    mp_write_str(writer, address);
+    mp_writer_init(&value, bytes, sizeof bytes);
+    mp_write_map(&value, 3);
+    mp_write_key_uint(&value, "created", clock_wall_s());
+    mp_write_key_text(&value, "hash", hash_secret(request, hash));
+    mp_write_key_uint(&value, "read_only", ARGUMENT(request, read_only)->flag);
+    return turn_check(request->node, store_put_meta(txn, link.key, mp_writer_bytes(&value)));
+}
+
+enum status control_web_revoke(struct request *request, struct mp_writer *writer)
+{
+    struct personal_link link = { .key = "" };
+    const enum status status = find_named(request, &link);
+
+    if (status == NOT_FOUND)
+        return request_error(request, status, "chapterctl web list", "%s has no link",
+                             link.key + strlen(META_WEB_LINK));
+    if (status != OK)
+        return status;
+    write_link(writer, &link);
+    return turn_check(request->node, store_delete_meta(&request->node->turn->txn, link.key));
+}
+
+/* With a secret: only its link. */
+static bool is_listed(const struct request *request, const struct personal_link *link)
+{
+    char hash[HASH_TEXT_SIZE];
+    struct slice kept;
+
+    return !ARGUMENT(request, secret)->given ||
+           (mp_map_get_text(link->value, "hash", &kept) &&
+            slice_is_text(kept, hash_secret(request, hash)));
+}
+
+enum status control_web_list(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
+    struct personal_link link = { .key = "" };
+    struct store_txn *txn = NULL;
+    size_t count = 0;
+    enum status status = request_read(request, &txn);
+
+    if (status != OK)
+        return status;
+    mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
+    while ((status = next_link(txn, &link)) == OK)
+        if (is_listed(request, &link)) {
+            write_link(&rows, &link);
+            count++;
+        }
+    if (status != NOT_FOUND)
+        return request_store_error(request, status);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "links");
+    mp_write_array(writer, count);
+    mp_write_raw(writer, mp_writer_bytes(&rows));
+    return rows.status;
+}
+
+enum status control_web_serve(struct request *request, struct mp_writer *writer)
+{
+    struct store_txn *txn = turn_write(request->node);
+
+    if (txn == NULL)
+        return request->node->turn->error;
+    mp_write_map(writer, 0);
+    return turn_check(request->node,
+                      store_put_meta(txn, META_WEB_ADDRESS, ARGUMENT(request, address)->text));
+}

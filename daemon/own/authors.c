@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* authors.c - a note for each request, in meta: {after, epoch, name, time} under its epoch and
+ * last seq.  So the first note from a seq on is the only one that can cover it. */
+#include "daemon/own/authors.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/batch.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/turn.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+static const char *key_of(uint64_t epoch, uint64_t seq, char out[META_NAME_SIZE])
+{
+    (void)snprintf(out, META_NAME_SIZE, META_AUTHOR "%016" PRIx64 "%016" PRIx64, epoch, seq);
+    return out;
+}
+
+bool authors_name_valid(struct slice name)
+{
+    for (size_t i = 0; i < name.size; i++)
+        if (name.data[i] < ' ' || name.data[i] == 0x7f)
+            return false;
+    return name.size > 0 && name.size < AUTHOR_SIZE && name.data[0] != ' ' &&
+           name.data[name.size - 1] != ' ';
+}
+
+uint64_t authors_seq(const struct node *node)
+{
+    return batch_is_open(node) ? node->batch->seq : feeds_own_mark(node)->seq;
+}
+
+enum status authors_note(struct node *node, uint64_t after, struct slice name)
+{
+    const uint64_t epoch = feeds_own_mark(node)->epoch;
+    uint8_t value[AUTHOR_SIZE + 64];
+    char key[META_NAME_SIZE];
+    struct mp_writer writer;
+
+    if (authors_seq(node) <= after)
+        return OK;
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    mp_writer_init(&writer, value, sizeof value);
+    mp_write_map(&writer, 4);
+    mp_write_key_uint(&writer, "after", after);
+    mp_write_key_uint(&writer, "epoch", epoch);
+    mp_write_text(&writer, "name");
+    mp_write_str(&writer, name);
+    mp_write_key_uint(&writer, "time", clock_wall_s());
+    return store_put_meta(&node->turn->txn, key_of(epoch, authors_seq(node), key),
+                          mp_writer_bytes(&writer));
+}
+
+bool authors_find(const struct node *node, struct store_txn *txn, uint64_t seq,
+                  struct slice *out_name)
+{
+    const uint64_t epoch = feeds_own_mark(node)->epoch;
+    char before[META_NAME_SIZE];
+    char key[META_NAME_SIZE];
+    struct slice note;
+    uint64_t noted_epoch = 0;
+    uint64_t after = 0;
+
+    return store_next_meta(txn, META_AUTHOR, key_of(epoch, seq - 1, before), key, &note) ==
+               OK &&
+           mp_map_get_uint(note, "epoch", &noted_epoch) && noted_epoch == epoch &&
+           mp_map_get_uint(note, "after", &after) && after < seq &&
+           mp_map_get_text(note, "name", out_name);
+}
+
+enum status authors_prune(struct store_txn *txn, uint64_t before_s, size_t max)
+{
+    enum status status = OK;
+
+    for (size_t i = 0; i < max && status == OK; i++) {
+        char key[META_NAME_SIZE];
+        struct slice note;
+        uint64_t time_s = 0;
+
+        if ((status = store_next_meta(txn, META_AUTHOR, "", key, &note)) != OK ||
+            (mp_map_get_uint(note, "time", &time_s) && time_s >= before_s))
+            break;
+        status = store_delete_meta(txn, key);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
