@@ -82,6 +82,7 @@ pkg_check_modules(SECCOMP IMPORTED_TARGET libseccomp>=2.5) # without it there is
 pkg_check_modules(SMARTCOLS REQUIRED IMPORTED_TARGET smartcols>=2.38)
 pkg_check_modules(XLSXWRITER REQUIRED IMPORTED_TARGET xlsxwriter>=1.1.4) # export --for excel
 pkg_check_modules(ZIP REQUIRED IMPORTED_TARGET libzip>=1.7)
+pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib) # client/http
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75) # client/http
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat>=2.4.1) # the first that bounds entities
 

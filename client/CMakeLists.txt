@@ -6,7 +6,7 @@ list(FILTER sources EXCLUDE REGEX "/client/library/")
 add_library(client STATIC ${sources})
 target_link_libraries(client PUBLIC proto chapterd::client
     PkgConfig::JANSSON PkgConfig::SMARTCOLS PkgConfig::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
-    PkgConfig::MICROHTTPD CSV::CSV UNISTRING::UNISTRING m)
+    PkgConfig::MICROHTTPD PkgConfig::ZLIB CSV::CSV UNISTRING::UNISTRING m)
 add_executable(chapterctl main.c)
 target_link_libraries(chapterctl PRIVATE client)
 set_target_properties(chapterctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
@@ -22,6 +22,17 @@ file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/chapterd)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR}/web/page ${PROJECT_BINARY_DIR}/share/chapterd/web
     SYMBOLIC)
 install(DIRECTORY web/page/ DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd/web)
+configure_file(chapterd-web.service.in chapterd-web.service @ONLY)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-web.service DESTINATION lib/systemd/system)
+
+# Its entry in the desktop's menu.
+configure_file(desktop/chapterd.desktop.in chapterd.desktop @ONLY)
+configure_file(desktop/open-page ${PROJECT_BINARY_DIR}/share/chapterd/open-page COPYONLY)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd.desktop
+    DESTINATION ${CMAKE_INSTALL_DATADIR}/applications)
+install(PROGRAMS desktop/open-page DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd)
+install(FILES web/page/icon.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps
+    RENAME chapterd.svg)
 
 # Completion, where each shell looks.  Debian's zsh looks elsewhere below /usr than others do.
 set(zsh_completions ${CMAKE_INSTALL_DATADIR}/zsh/site-functions)

@@ -139,6 +139,13 @@
       "               https://members.example.org\n"                                           \
       "  --read-only  nothing can be changed there\n"                                          \
       "The address that it prints lets in whoever opens it, until it is ended.\n")             \
+    X(command_web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",                \
+      "a personal link to the page", 0,                                                        \
+      "  --read-only  nothing can be changed with it\n"                                        \
+      "  --origin     where it leads; where the page was served last unless told\n"            \
+      "log shows NAME with each change that is made with it.\n")                               \
+    X(command_web_list, "web", "list", "", "who has a personal link", COMMAND_READS, "")       \
+    X(command_web_revoke, "web", "revoke", "NAME", "ends a personal link at once", 0, "")      \
     X(command_invite, "invite", "",                                                            \
       "CHAPTER [--name N] [--country CC] [--ttl 72h]"                                          \
       " [--records-max N] [--bytes-max SIZE] [--approve]",                                     \

@@ -39,6 +39,8 @@ static void print_change(const json_t *change)
     fprintf(stream, "%-8s %8" JSON_INTEGER_FORMAT "  %s %s %s", json_text(change, "chapter"),
             json_count(change, "seq"), json_text(change, "op"), json_text(change, "type"),
             json_text(change, "id"));
+    if (json_object_get(change, "who") != NULL)
+        fprintf(stream, " (by %s)", json_text(change, "who"));
     json_object_foreach(json_object_get(change, "fields"), name, value)
         put_field(stream, name, value);
     (void)snprintf(first, sizeof first, "%-*s  ", TIME_WIDTH, json_text(change, "time"));

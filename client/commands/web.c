@@ -12,6 +12,8 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "client/output/table.h"
+#include "client/web/reply.h"
 #include "client/web/web.h"
 #include "proto/token.h"
 
@@ -44,19 +46,41 @@ static bool load_files(const struct options *options, struct web_files *files)
     return status == OK;
 }
 
-/* The address to open, with its token. */
-static void print_address(const struct options *options, const struct web *web,
-                          const char *address)
+static bool make_guard(const struct options *options, struct guard *guard, uint16_t port,
+                       const char *origin)
 {
-    const bool proxied = web->guard.origin[0] != '\0';
-    const char *origin = proxied ? web->guard.origin : address;
-    const char *scheme = proxied ? "" : "http://";
+    if (guard_init(guard, port, origin) == OK)
+        return true;
+    report_error(options, "chapterctl web --origin https://members.example.org",
+                 "%s is not the address of a server", origin);
+    return false;
+}
 
-    if (options->form == OUTPUT_JSON)
-        printf("{\"address\":\"%s%s/?token=%s\"}\n", scheme, origin, web->guard.token);
-    else
-        printf("%s%s/?token=%s\n", scheme, origin, web->guard.token);
+/* The address to open, with its token: on one line, whatever the terminal's width. */
+static void print_address(const struct options *options, const char *place, const char *token)
+{
+    json_auto_t *answer = json_pack("{s:s++}", "address", place, "/?token=", token);
+
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, answer);
+    } else {
+        print_escaped(stdout, json_text(answer, "address"));
+        putchar('\n');
+    }
     (void)fflush(stdout);
+}
+
+/* So that personal links lead here.  The page is served without a daemon, too, and says so. */
+static void tell_daemon(const struct web *web, const char *place)
+{
+    json_auto_t *args = json_pack("{s:s}", "address", place);
+    json_auto_t *result = NULL;
+    struct reply reply;
+
+    if (reply_begin(&reply, &web->options) &&
+        session_request(reply.session, "web.serve", args, &result) != EXIT_OK)
+        report_warning(&web->options, "%s", json_text(reply.error, "error"));
+    reply_done(&reply);
 }
 
 static enum exit_code serve(const struct options *options, struct web *web, const char *address,
@@ -64,6 +88,7 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
 {
     CLEANUP(http_close) struct http *http = NULL;
     char host[ADDRESS_SIZE];
+    char place[GUARD_ORIGIN_SIZE + ADDRESS_SIZE];
     struct http_settings settings = { .host = host,
                                       .anywhere = origin != NULL,
                                       .admit = web_admit,
@@ -73,11 +98,8 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
 
     if (status != OK)
         return report_address(options, address, INVALID);
-    if (guard_init(&web->guard, settings.port, origin) != OK) {
-        report_error(options, "chapterctl web --origin https://members.example.org",
-                     "%s is not the address of a server", origin);
+    if (!make_guard(options, &web->guard, settings.port, origin))
         return EXIT_USAGE;
-    }
     if (!load_files(options, &web->files))
         return EXIT_FAILED;
     if ((status = http_open(&settings, &http)) != OK)
@@ -87,7 +109,10 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
         report_warning(options, "this kernel cannot take the files from a process (Landlock):"
                                 " run this as a user who may not read the daemon's");
     interrupt_catch();
-    print_address(options, web, address);
+    (void)snprintf(place, sizeof place, "%s%s", origin == NULL ? "http://" : "",
+                   origin == NULL ? address : web->guard.origin);
+    tell_daemon(web, place);
+    print_address(options, place, web->guard.token);
     report_notice(options, "open that address in a browser; Ctrl-C ends the page");
     while (!interrupted())
         http_serve(http, LOOK_MS);
@@ -118,4 +143,79 @@ enum exit_code command_web(struct session *session, int argc, char **argv)
               json_string_value(json_object_get(arguments.args, "origin")));
     web_files_done(&web.files);
     return exit_code;
+}
+
+/* --- personal links ----------------------------------------------------------------------- */
+
+enum exit_code command_web_invite(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = {
+        { "--origin", "origin", ARGUMENT_TEXT }, { "--read-only", "read_only", ARGUMENT_FLAG }
+    };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *result = NULL;
+    struct guard guard;
+    const char *place;
+    enum exit_code exit_code;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
+                         &arguments) ||
+        !make_guard(options, &guard, 0,
+                    json_string_value(json_object_get(arguments.args, "origin"))))
+        return EXIT_USAGE;
+    (void)json_object_del(arguments.args, "origin");
+    (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
+    (void)json_object_set_new(arguments.args, "secret", json_string(guard.secret));
+    if ((exit_code = session_request(session, "web.invite", arguments.args, &result)) !=
+        EXIT_OK)
+        return exit_code;
+    place = guard.origin[0] != '\0' ? guard.origin : json_text(result, "address");
+    print_address(options, place[0] != '\0' ? place : "http://" ADDRESS_DEFAULT, guard.token);
+    report_notice(options,
+                  "for %s alone, and shown only now; it opens the page that chapterctl web "
+                  "serves, until: chapterctl web revoke NAME",
+                  arguments.words[0]);
+    return EXIT_OK;
+}
+
+enum exit_code command_web_list(struct session *session, int argc, char **argv)
+{
+    static const struct table_column columns[] = { { "NAME", "name", NULL, 0, 0 },
+                                                   { "READ-ONLY", "read_only", NULL, 0, 0 },
+                                                   { "CREATED", "created", NULL, 0, 1 } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *result = NULL;
+    enum exit_code exit_code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
+        return EXIT_USAGE;
+    if ((exit_code = session_request(session, "web.list", arguments.args, &result)) != EXIT_OK)
+        return exit_code;
+    if (options->form != OUTPUT_JSON)
+        return table_print_objects(options, columns, sizeof columns / sizeof columns[0],
+                                   json_object_get(result, "links"));
+    print_json(stdout, json_object_get(result, "links"));
+    return EXIT_OK;
+}
+
+enum exit_code command_web_revoke(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *result = NULL;
+    enum exit_code exit_code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
+        return EXIT_USAGE;
+    (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
+    if ((exit_code = session_request(session, "web.revoke", arguments.args, &result)) !=
+        EXIT_OK)
+        return exit_code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, result);
+    else
+        print_line("revoked the link of %s", arguments.words[0]);
+    return EXIT_OK;
 }

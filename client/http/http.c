@@ -8,8 +8,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <zlib.h>
 
-#define CONNECTIONS_MAX 32
+#define PACKED_SIZE_MIN 1024         /* less goes in one packet anyway */
+#define GZIP_WINDOW (MAX_WBITS + 16) /* so zlib is asked for the form of gzip */
+#define CONNECTIONS_MAX 128          /* a browser opens six */
 #define IDLE_SECONDS 15
 #define REQUEST_SIZE_MAX (16 * 1024)                /* without its body */
 #define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* of all requests under way */
@@ -113,21 +116,51 @@ static bool add_headers(struct MHD_Response *response, const struct http_answer 
     return added;
 }
 
+/* For slow lines.  False: the body stays as it is. */
+static bool pack(struct MHD_Connection *connection, struct http_answer *answer)
+{
+    const char *taken =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept-Encoding");
+    z_stream stream = { .next_in = (Bytef *)answer->body,
+                        .avail_in = (uInt)answer->size,
+                        .avail_out = (uInt)answer->size };
+    Bytef *packed;
+    bool smaller;
+
+    if (taken == NULL || strstr(taken, "gzip") == NULL || answer->size < PACKED_SIZE_MIN ||
+        answer->file != NULL || (packed = malloc(answer->size)) == NULL)
+        return false;
+    stream.next_out = packed;
+    smaller = deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, GZIP_WINDOW, MAX_MEM_LEVEL,
+                           Z_DEFAULT_STRATEGY) == Z_OK &&
+              deflate(&stream, Z_FINISH) == Z_STREAM_END;
+    if (smaller) {
+        answer->size = stream.total_out;
+        memcpy(answer->body, packed, answer->size);
+    }
+    (void)deflateEnd(&stream);
+    free(packed);
+    return smaller;
+}
+
 static enum MHD_Result send_answer(struct MHD_Connection *connection,
-                                   const struct http_answer *answer)
+                                   struct http_answer *answer)
 {
     struct MHD_Response *response;
     enum MHD_Result result = MHD_NO;
+    bool packed;
 
     if (answer->body == NULL)
         return MHD_NO;
+    packed = pack(connection, answer);
     response =
         MHD_create_response_from_buffer(answer->size, answer->body, MHD_RESPMEM_MUST_FREE);
     if (response == NULL) {
         free(answer->body);
         return MHD_NO;
     }
-    if (add_headers(response, answer))
+    if (add_headers(response, answer) &&
+        (!packed || MHD_add_response_header(response, "Content-Encoding", "gzip") == MHD_YES))
         result = MHD_queue_response(connection, answer->code, response);
     MHD_destroy_response(response);
     return result;

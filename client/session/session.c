@@ -19,7 +19,9 @@ struct session {
     struct options options;
     struct chapterd_client *client;
     struct mp_writer args;
-    bool finishes; /* waits for answers even if interrupted */
+    const char *who;        /* NULL: nobody is named */
+    struct mp_writer named; /* the arguments with that name */
+    bool finishes;          /* waits for answers even if interrupted */
     void (*tick)(void *context);
     void *tick_context;
     bool denied; /* the last failure */
@@ -63,6 +65,7 @@ enum status session_open(const struct options *options, struct session **out)
     session->options = *options;
     session->client = client;
     mp_writer_init_heap(&session->args, CONTROL_SIZE_MAX);
+    mp_writer_init_heap(&session->named, CONTROL_SIZE_MAX);
     chapterd_set_timeout(client, (unsigned)(options->timeout_seconds * 1000));
     chapterd_while_waiting(client, go_on, session);
     *out = session;
@@ -75,6 +78,7 @@ void session_close(struct session **session)
         return;
     chapterd_close((*session)->client);
     mp_writer_done(&(*session)->args);
+    mp_writer_done(&(*session)->named);
     free(*session);
     *session = NULL;
 }
@@ -88,6 +92,11 @@ void session_while_waiting(struct session *session, void (*tick)(void *context),
 {
     session->tick = tick;
     session->tick_context = context;
+}
+
+void session_act_for(struct session *session, const char *who)
+{
+    session->who = who;
 }
 
 void session_finish_when_interrupted(struct session *session)
@@ -210,6 +219,39 @@ static bool pack(struct session *session, json_t *args)
     return json_mp_write(&session->args, args);
 }
 
+/* Puts "who" at its place among the sorted keys, if somebody is named. */
+static bool add_name(struct session *session, struct slice *args)
+{
+    struct mp_writer *writer = &session->named;
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    const uint8_t *first;
+    const uint8_t *place;
+    size_t count;
+
+    if (session->who == NULL)
+        return true;
+    mp_reader_init_validated(&reader, *args);
+    count = mp_read_map(&reader, SIZE_MAX);
+    first = place = reader.at;
+    for (size_t i = 0; i < count; i++) {
+        char key[FIELD_NAME_MAX + 1];
+
+        if (!slice_copy_text(mp_read_key(&reader, &last), key, sizeof key) ||
+            strcmp(key, "who") > 0)
+            break;
+        (void)mp_read_raw(&reader, CONTROL_SIZE_MAX);
+        place = reader.at;
+    }
+    mp_writer_reset(writer);
+    mp_write_map(writer, count + 1);
+    mp_write_raw(writer, slice_of(first, (size_t)(place - first)));
+    mp_write_key_text(writer, "who", session->who);
+    mp_write_raw(writer, slice_of(place, (size_t)(reader.end - place)));
+    *args = mp_writer_bytes(writer);
+    return reader.status == OK && writer->status == OK;
+}
+
 enum exit_code session_send(struct session *session, const char *command, json_t *args)
 {
     return pack(session, args)
@@ -219,9 +261,11 @@ enum exit_code session_send(struct session *session, const char *command, json_t
 
 enum exit_code session_send_raw(struct session *session, const char *command, struct slice args)
 {
-    const enum chapterd_code code =
-        chapterd_send(session->client, command, args.data, args.size);
+    enum chapterd_code code;
 
+    if (!add_name(session, &args))
+        return report_no_form(session);
+    code = chapterd_send(session->client, command, args.data, args.size);
     return code == CHAPTERD_OK ? EXIT_OK : report(session, code);
 }
 
@@ -261,12 +305,15 @@ enum exit_code session_request(struct session *session, const char *command, jso
 {
     const void *result = NULL;
     size_t size = 0;
+    struct slice packed;
     enum chapterd_code code;
 
     if (!pack(session, args))
         return report_no_form(session);
-    code = chapterd_request(session->client, command, session->args.data, session->args.size,
-                            &result, &size);
+    packed = mp_writer_bytes(&session->args);
+    if (!add_name(session, &packed))
+        return report_no_form(session);
+    code = chapterd_request(session->client, command, packed.data, packed.size, &result, &size);
     return code == CHAPTERD_OK ? unpack(session, slice_of(result, size), out_result)
                                : report(session, code);
 }

@@ -36,6 +36,8 @@ enum exit_code session_send_raw(struct session *session, const char *command,
 enum exit_code session_receive_raw(struct session *session,
                                    struct slice *out_result) MUST_CHECK;
 
+/* Changes are made in that name from now on.  who must stay. */
+void session_act_for(struct session *session, const char *who);
 /* tick is called about four times a second for as long as a reply is awaited; NULL ends it. */
 void session_while_waiting(struct session *session, void (*tick)(void *context), void *context);
 /* A wait for a reply ends with EXIT_FAILED, without a report, once interrupted(); from now on

@@ -9,11 +9,18 @@
 
 /* X(command, arguments that the page may give, whether something changes) */
 #define CALL_TABLE(X)                                                                          \
+    X("chapters.list", "", false)                                                              \
     X("counts", "by", false)                                                                   \
     X("explain", "chapter", false)                                                             \
     X("import.list", "", false)                                                                \
     X("import.undo", "import cursor", true)                                                    \
+    X("invite", "chapter name country approve", true)                                          \
+    X("invite.approve", "invitation", true)                                                    \
+    X("invite.list", "", false)                                                                \
+    X("invite.revoke", "invitation", true)                                                     \
+    X("log", "after chapter limit newest", false)                                              \
     X("members.apply", "ops", true)                                                            \
+    X("members.find", "search chapter status days limit", false)                               \
     X("members.get", "id", false)                                                              \
     X("members.restore", "id", true)                                                           \
     X("members.who_sees", "id", false)                                                         \

@@ -9,7 +9,7 @@
 
 #include "client/http/http.h"
 
-static void make_secret(char out[GUARD_SECRET_SIZE])
+static void make_token(char out[GUARD_SECRET_SIZE])
 {
     uint8_t bytes[32];
 
@@ -17,6 +17,15 @@ static void make_secret(char out[GUARD_SECRET_SIZE])
     (void)sodium_bin2base64(out, GUARD_SECRET_SIZE, bytes, sizeof bytes,
                             sodium_base64_VARIANT_URLSAFE_NO_PADDING);
     sodium_memzero(bytes, sizeof bytes);
+}
+
+void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE])
+{
+    uint8_t hash[32];
+
+    (void)crypto_generichash(hash, sizeof hash, (const uint8_t *)token, strlen(token), NULL, 0);
+    (void)sodium_bin2base64(out_secret, GUARD_SECRET_SIZE, hash, sizeof hash,
+                            sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 
 /* A scheme and a host, and nothing after them but a slash. */
@@ -47,14 +56,9 @@ enum status guard_init(struct guard *guard, uint16_t port, const char *origin)
     guard->port = port;
     if (origin != NULL && !read_origin(origin, guard->origin))
         return INVALID;
-    make_secret(guard->token);
-    make_secret(guard->secret);
+    make_token(guard->token);
+    guard_exchange(guard->token, guard->secret);
     (void)snprintf(guard->cookie_name, sizeof guard->cookie_name, "chapterd-%u", port);
-    (void)snprintf(guard->cookie, sizeof guard->cookie,
-                   "%s=%s; Path=/; HttpOnly; SameSite=Strict", guard->cookie_name,
-                   guard->secret);
-    (void)snprintf(guard->cookie_secure, sizeof guard->cookie_secure, "%s; Secure",
-                   guard->cookie);
     return OK;
 }
 
@@ -94,25 +98,28 @@ bool guard_knows_origin(const struct guard *guard, const char *host, const char 
            strcasecmp(origin + sizeof scheme - 1, host) == 0;
 }
 
-static bool is_same(const char *secret, const char *given)
+bool guard_is_secret(const char *text)
 {
-    return given != NULL && strlen(given) == GUARD_SECRET_SIZE - 1 &&
-           sodium_memcmp(secret, given, GUARD_SECRET_SIZE - 1) == 0;
+    return text != NULL && strlen(text) == GUARD_SECRET_SIZE - 1 &&
+           text[strspn(text,
+                       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_")] ==
+               '\0';
 }
 
-bool guard_takes_token(const struct guard *guard, const char *token)
+bool guard_is_own(const struct guard *guard, const char *secret)
 {
-    return is_same(guard->token, token);
+    return guard_is_secret(secret) &&
+           sodium_memcmp(guard->secret, secret, GUARD_SECRET_SIZE - 1) == 0;
 }
 
-bool guard_knows_cookie(const struct guard *guard, const char *value)
+/* A personal link outlasts the server, so its cookie does, too: 30 days. */
+const char *guard_cookie(struct guard *guard, const char *host, const char *secret)
 {
-    return is_same(guard->secret, value);
-}
+    const bool secure = is_proxied(guard, host) && strncmp(guard->origin, "https:", 6) == 0;
 
-const char *guard_cookie(const struct guard *guard, const char *host)
-{
-    return is_proxied(guard, host) && strncmp(guard->origin, "https:", 6) == 0
-               ? guard->cookie_secure
-               : guard->cookie;
+    (void)snprintf(guard->cookie, sizeof guard->cookie,
+                   "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s", guard->cookie_name, secret,
+                   guard_is_own(guard, secret) ? "" : "; Max-Age=2592000",
+                   secure ? "; Secure" : "");
+    return guard->cookie;
 }

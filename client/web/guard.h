@@ -18,12 +18,14 @@ struct guard {
     char token[GUARD_SECRET_SIZE];  /* in the address that is opened */
     char secret[GUARD_SECRET_SIZE]; /* in the cookie that it is exchanged for */
     char cookie_name[24];           /* two servers on one machine share the browser's cookies */
-    char cookie[160];               /* Set-Cookie */
-    char cookie_secure[168];        /* the same, for HTTPS */
+    char cookie[160];               /* the last Set-Cookie */
 };
 
 /* origin: "https://members.example.org", or NULL.  INVALID if it is anything else. */
 enum status guard_init(struct guard *guard, uint16_t port, const char *origin) MUST_CHECK;
+
+/* The secret that a token is exchanged for; the token cannot be told from it. */
+void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE]);
 
 /* The functions below take what the request says, or NULL if it says nothing. */
 
@@ -31,9 +33,11 @@ enum status guard_init(struct guard *guard, uint16_t port, const char *origin) M
 bool guard_knows_host(const struct guard *guard, const char *host);
 /* Was the request made by a page of this server?  host: one that the guard knows. */
 bool guard_knows_origin(const struct guard *guard, const char *host, const char *origin);
-bool guard_takes_token(const struct guard *guard, const char *token);
-bool guard_knows_cookie(const struct guard *guard, const char *value);
-/* Set-Cookie for a browser that asked for that host. */
-const char *guard_cookie(const struct guard *guard, const char *host);
+/* Has it the form of a secret? */
+bool guard_is_secret(const char *text);
+/* Is it that of the address that this server printed? */
+bool guard_is_own(const struct guard *guard, const char *secret);
+/* Set-Cookie for a browser that asked for that host; it stays until the next call. */
+const char *guard_cookie(struct guard *guard, const char *host, const char *secret);
 
 #endif

@@ -9,15 +9,15 @@
 #include "chapterd/version.h"
 #include "client/base/language.h"
 #include "client/import/export.h"
-#include "client/output/json.h"
 #include "client/web/calls.h"
-#include "client/web/find.h"
 #include "client/web/reply.h"
 #include "client/web/upload.h"
+#include "client/web/visitor.h"
 
 #define API "/api/"
 #define CALL_SIZE_MAX ((size_t)256 * 1024)
 #define UPLOAD_SIZE_MAX ((size_t)64 * 1024 * 1024)
+#define FIND_WAIT_MS 100
 #define SPREADSHEET "/members.xlsx"
 
 /* Nothing comes from elsewhere, nobody shows this page inside another one, and no script can
@@ -96,15 +96,15 @@ static bool refuse(struct http_answer *out, unsigned code, const char *error,
     return false;
 }
 
-static bool is_known(const struct web *web, const struct http_request *request)
+static bool is_known(const struct web *web, const struct http_request *request,
+                     struct visitor *out_visitor, struct http_answer *out)
 {
-    return guard_knows_cookie(&web->guard, http_cookie(request, web->guard.cookie_name));
-}
-
-static bool refuse_stranger(struct http_answer *out)
-{
-    return refuse(out, 401, "this browser has not been let in",
-                  "open the address that chapterctl web printed when it was started last");
+    out->headers = page_headers;
+    if (!visitor_find(&web->guard, &web->options, http_cookie(request, web->guard.cookie_name),
+                      out_visitor, out))
+        return false;
+    out_visitor->read_only |= web->read_only;
+    return true;
 }
 
 static bool admit_api(const struct web *web, const struct http_request *request,
@@ -112,19 +112,18 @@ static bool admit_api(const struct web *web, const struct http_request *request,
 {
     const char *name = api_name(request);
     const bool uploads = strcmp(name, "import") == 0;
-    const struct call *call = call_find(name);
+    struct visitor visitor;
 
     if (!guard_knows_origin(&web->guard, http_header(request, "Host"),
                             http_header(request, "Origin")))
         return refuse(out, 403, "another page has asked for this", "");
-    if (!is_known(web, request))
-        return refuse_stranger(out);
+    /* Everybody is looked up when the body is there; a large one is not even read before. */
+    if (request->body_size > CALL_SIZE_MAX && !is_known(web, request, &visitor, out))
+        return false;
     if (request->body_size > (uploads ? UPLOAD_SIZE_MAX : CALL_SIZE_MAX))
         return refuse(out, 413, "this is too large for the page",
                       uploads ? "import the file in parts, or with: chapterctl import FILE"
                               : "");
-    if (web->read_only && call != NULL && call->writes)
-        return refuse(out, 403, "this page is for reading", "");
     return true;
 }
 
@@ -143,8 +142,8 @@ bool web_admit(void *context, const struct http_request *request, struct http_an
         return refuse(out, 405, "this can only be read", "");
     if (request->body_size != 0)
         return refuse(out, 413, "nobody reads this", "");
-    if (strcmp(request->path, SPREADSHEET) == 0 && !is_known(web, request))
-        return refuse_stranger(out);
+    if (api_name(request) != NULL)
+        return refuse(out, 405, "the page may not ask for that", "");
     return true;
 }
 
@@ -169,20 +168,29 @@ static void answer_file(const struct web *web, const struct http_request *reques
 }
 
 /* The token leaves the address, so that it is neither bookmarked nor shown about. */
-static void answer_token(const struct web *web, const struct http_request *request,
-                         const char *token, struct http_answer *out)
+static void answer_token(struct web *web, const struct http_request *request, const char *token,
+                         struct http_answer *out)
 {
     static const char *const go_on[] = { "Location", "/", "Referrer-Policy", "no-referrer",
                                          NULL };
+    char secret[GUARD_SECRET_SIZE];
+    struct http_answer refusal = { 0 };
+    struct visitor visitor;
 
-    if (!guard_takes_token(&web->guard, token)) {
+    guard_exchange(token, secret);
+    if (!visitor_find(&web->guard, &web->options, secret, &visitor, &refusal)) {
+        free(refusal.body);
+        if (refusal.code != 401) { /* the link may be good */
+            http_say(out, 502, _("the daemon does not answer"));
+            return;
+        }
         answer_file(web, request, out);
         out->code = 403;
         return;
     }
     http_say(out, 303, "go on to the page");
     out->headers = go_on;
-    out->cookie = guard_cookie(&web->guard, http_header(request, "Host"));
+    out->cookie = guard_cookie(&web->guard, http_header(request, "Host"), secret);
 }
 
 /* --- answers of the daemon ---------------------------------------------------------------- */
@@ -211,33 +219,6 @@ static void answer_spreadsheet(struct reply *reply, struct http_answer *out)
     };
 }
 
-/* A number of that name from 0 to max; fallback if there is none. */
-static json_int_t read_number(const json_t *args, const char *name, json_int_t max,
-                              json_int_t fallback)
-{
-    const json_t *value = json_object_get(args, name);
-    const json_int_t number = json_integer_value(value);
-
-    return !json_is_integer(value) || number < 0 ? fallback : number > max ? max : number;
-}
-
-static void answer_find(struct reply *reply, const json_t *args, struct http_answer *out)
-{
-    const struct find_wish wish = {
-        .text = json_text(args, "text"),
-        .status = json_text(args, "status"),
-        .days = (int)read_number(args, "days", FIND_DAYS_MAX, 0),
-        .limit = (size_t)read_number(args, "limit", FIND_LIMIT_MAX, 50),
-    };
-    json_t *result = NULL;
-    const enum exit_code exit_code = find_members(reply->session, &wish, &result);
-
-    if (exit_code == EXIT_OK)
-        reply_json(out, 200, result);
-    else
-        reply_failed(reply, exit_code, NULL, out);
-}
-
 static void answer_call(struct reply *reply, const struct call *call, json_t *args,
                         struct http_answer *out)
 {
@@ -248,6 +229,9 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_error(out, 400, "the page may not ask for that", "");
         return;
     }
+    /* One request is served at a time: none may keep the others waiting. */
+    if (strcmp(call->command, "members.find") == 0)
+        (void)json_object_set_new(args, "wait_ms", json_integer(FIND_WAIT_MS));
     exit_code = session_request(reply->session, call->command, args, &result);
     if (exit_code == EXIT_OK)
         reply_json(out, 200, result);
@@ -255,7 +239,7 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_failed(reply, exit_code, NULL, out);
 }
 
-static void answer_json(const struct web *web, struct reply *reply,
+static void answer_json(const struct visitor *visitor, struct reply *reply,
                         const struct http_request *request, struct http_answer *out)
 {
     const char *name = api_name(request);
@@ -264,14 +248,14 @@ static void answer_json(const struct web *web, struct reply *reply,
 
     if (!json_is_object(args))
         reply_error(out, 400, "the request is no JSON object", "");
+    else if (call != NULL && call->writes && visitor->read_only)
+        reply_error(out, 403, "this page is for reading", "");
     else if (call != NULL)
         answer_call(reply, call, args, out);
-    else if (strcmp(name, "find") == 0)
-        answer_find(reply, args, out);
     else if (strcmp(name, "page") == 0)
-        reply_json(
-            out, 200,
-            json_pack("{s:b, s:s}", "read_only", web->read_only, "version", CHAPTERD_VERSION));
+        reply_json(out, 200,
+                   json_pack("{s:s, s:b, s:s}", "who", visitor->name, "read_only",
+                             visitor->read_only, "version", CHAPTERD_VERSION));
     else
         reply_error(out, 404, "the page may not ask for that", "");
     json_decref(args);
@@ -281,9 +265,10 @@ static void answer_json(const struct web *web, struct reply *reply,
 
 void web_answer(void *context, const struct http_request *request, struct http_answer *out)
 {
-    const struct web *web = context;
+    struct web *web = context;
     const char *name = api_name(request);
     const char *token = http_argument(request, "token");
+    struct visitor visitor;
     struct reply reply;
 
     use_language(web, request);
@@ -292,13 +277,15 @@ void web_answer(void *context, const struct http_request *request, struct http_a
             answer_token(web, request, token, out);
         else
             answer_file(web, request, out);
-    } else if (reply_begin(&reply, &web->options)) {
+    } else if (is_known(web, request, &visitor, out) && reply_begin(&reply, &web->options)) {
+        if (visitor.name[0] != '\0')
+            session_act_for(reply.session, visitor.name);
         if (name == NULL)
             answer_spreadsheet(&reply, out);
         else if (strcmp(name, "import") == 0)
-            upload_answer(&reply, request, web->read_only, out);
+            upload_answer(&reply, request, visitor.read_only, out);
         else
-            answer_json(web, &reply, request, out);
+            answer_json(&visitor, &reply, request, out);
         reply_done(&reply);
     }
     if (out->headers == NULL)

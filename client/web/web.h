@@ -20,7 +20,6 @@ struct web {
  *   GET /                     the page, and its files by name; ?token= gets the cookie
  *   GET /members.xlsx         the members as a spreadsheet
  *   POST /api/COMMAND         a command of calls.h, with its arguments as JSON
- *   POST /api/find            {text, status, days, limit}: members, as find.h has it
  *   POST /api/import          a list of members: a line of JSON with what was chosen for it,
  *                             {file, apply, map: [line], dates, encoding, rejects}, then its
  *                             bytes

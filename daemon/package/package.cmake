@@ -42,6 +42,7 @@ set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS
     "systemd | systemd-standalone-sysusers, systemd | systemd-standalone-tmpfiles")
+set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SUGGESTS "pkexec, xdg-utils") # for the menu entry
 set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
 "membership of a federated association, kept in step
 Each chapter of a federation runs one daemon, chapterd.  It stores the

@@ -41,5 +41,10 @@ set(units ${root}/usr/lib/systemd/system)
 configure_file(${here}/../chapterd.service.in ${units}/chapterd.service @ONLY)
 configure_file(${CPACK_CHAPTERD_SOURCES}/client/chapterd-metrics.service.in
     ${units}/chapterd-metrics.service @ONLY)
+configure_file(${CPACK_CHAPTERD_SOURCES}/client/chapterd-web.service.in
+    ${units}/chapterd-web.service @ONLY)
+set(CMAKE_INSTALL_FULL_DATADIR /usr/share)
+configure_file(${CPACK_CHAPTERD_SOURCES}/client/desktop/chapterd.desktop.in
+    ${root}/usr/share/applications/chapterd.desktop @ONLY)
 file(RENAME ${root}/usr/share/zsh/site-functions ${root}/usr/share/zsh/vendor-completions)
 configure_file(${here}/chapterd.conf ${root}/etc/chapterd/chapterd.conf COPYONLY)

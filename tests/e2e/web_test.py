@@ -3,10 +3,15 @@
 
 import io
 import json
+import os
+import re
+import signal
 import socket
+import subprocess
+import urllib.request
 import zipfile
 
-from federation import Federation, check, main
+from federation import BIN, SLOW, Federation, check, free_port_pair, main, wait_until
 from page_server import page_of
 
 NAME = "<script>alert(1)</script>"
@@ -74,12 +79,12 @@ def test_what_it_asks():
             code, answer = page.ask("members.get", id="01a29590-0000-7000-8000-000000000000")
             check(code == 422 and "no member has the id" in answer["error"], answer)
             check(page.ask("members.apply", ops=[{"op": "remove", "id": added}])[0] == 200, "removed")
-            check(page.ask("find", text="script")[1]["found"] == 0, "gone")
+            check(page.ask("members.find", search="script")[1]["found"] == 0, "gone")
             check(page.ask("members.restore", id=added)[0] == 200, "put back")
         with page_of(f.hq, "--read-only") as page:
             page.enter()
             check(page.ask("page")[1]["read_only"], "it says so")
-            check(page.ask("find", text="script")[1]["found"] == 1, "it reads")
+            check(page.ask("members.find", search="script")[1]["found"] == 1, "it reads")
             change = [{"op": "remove", "id": added}]
             check(page.ask("members.apply", ops=change)[0] == 403, "a change")
             check(page.ask("members.restore", id=added)[0] == 403, "a member put back")
@@ -101,7 +106,7 @@ def test_finding():
             page.enter()
 
             def found(text, **more):
-                answer = page.ask("find", text=text, **more)[1]
+                answer = page.ask("members.find", search=text, **more)[1]
                 return answer["found"], [member["name"][:12] for member in answer["members"]]
 
             check(found("durand") == (2, ["Émile Durand", "Zoé Durand"]), found("durand"))
@@ -109,6 +114,104 @@ def test_finding():
             check(found("nimes")[0] == 1 and found("علي")[0] == 1 and found("oneill")[0] == 1, "each")
             check(found("ending")[0] == 1 and found("nobody")[0] == 0, "the end of a long name")
             check(found("", limit=2) == (5, ["Ann O'Neill", "Émile Durand"]), found("", limit=2))
+
+
+def test_finding_follows():
+    """At a chapter and at HQ the index has what has changed since the last search."""
+    with Federation() as f:
+        fr = f.join("fr")
+
+        def found(node, text):
+            return node.ask("members.find", search=text)["found"]
+
+        def everywhere(text, count):
+            wait_until(lambda: found(fr, text) == found(f.hq, text) == count, 30, text)
+
+        everywhere("", 0)
+        added = fr.add(name="Łukasz Sørensen", city="Lyon")["id"]
+        everywhere("sorensen lukasz", 1)
+        fr.ctl("members", "edit", added, "city=Nîmes")  # which makes no change of the feed
+        check((found(fr, "nimes"), found(fr, "lyon"), found(f.hq, "nimes")) == (1, 0, 0), "the city")
+        fr.ctl("members", "edit", added, "name=Luc Roy")
+        everywhere("roy", 1)
+        everywhere("lukasz", 0)
+        fr.ask("members.erase", id=added)
+        everywhere("", 0)
+
+
+def test_personal_links():
+    with Federation() as f:
+        fr = f.join("fr")
+        put = [{"op": "put", "fields": {"name": "Nora"}}]
+        with page_of(fr) as page:
+            link = page.address = fr.ctl("web", "invite", "Zoé D")[1].strip()
+            check(link.startswith("http://%s/?token=" % page.host), link)
+            page.enter()
+            check(page.ask("page")[1]["who"] == "Zoé D", "the page knows her")
+            fr.add(name="Before")
+            check(page.ask("members.apply", ops=put)[0] == 200, "she adds a member")
+            fr.add(name="Between")
+            check(page.send_list(b"name\nLuc\nMia\n", apply=True)[0] == 200, "she imports")
+            fr.add(name="After")
+            log = [json.loads(x) for x in fr.ctl("--json", "log", "--chapter", "fr")[1].splitlines()]
+            check({x["fields"]["name"]: x["who"] for x in log if "who" in x} ==
+                  dict.fromkeys(("Nora", "Luc", "Mia"), "Zoé D"), log)
+            check("(by Zoé D)" in fr.ctl("log")[1] and "Zoé D" in fr.ctl("import", "list")[1], "named")
+            check(page.ask("members.apply", ops=put, who="Rob")[0] == 400, "in another's name")
+            check(page.ask("web.list")[0] == 404, "links are not the page's")
+            f.agree()
+            check(not f.files_contain("hq", "Zoé D"), "her name has left the chapter")
+            for secret in (link, page.cookie):
+                check(not f.files_contain("fr", secret.split("=")[1]), "a secret is in a file")
+            page.address = fr.json("web", "invite", "Board", "--read-only")["address"]
+            page.enter()
+            check(page.ask("members.find")[1]["found"] == 6, "the board reads")
+            check(page.ask("members.apply", ops=put)[0] == 403, "the board adds")
+            check(page.send_list(b"name\nZoe\n", apply=True)[0] == 403, "the board imports")
+        check([(x["name"], x["read_only"]) for x in fr.json("web", "list")] ==
+              [("Board", True), ("Zoé D", False)], "both are listed")
+        for words, code in ((("invite", "Board"), 1), (("invite", "x" * 32), 2), (("invite", "a\nb"), 2),
+                            (("invite", "Rob", "--origin", "nowhere"), 2), (("revoke", "Rob"), 1)):
+            check(fr.ctl("web", *words, check=False)[0] == code, words)
+        fr.kill()
+        fr.start()
+        with page_of(fr) as page:  # a link outlasts both processes
+            page.address = link
+            page.enter()
+            check(page.ask("status")[0] == 200, "she is let in again")
+            fr.ctl("web", "revoke", "Zoé D")
+            check(page.ask("status")[0] == 401, "her open page")
+            check(page.request("GET", "/members.xlsx")[0] == 401, "her export")
+            check(page.request("GET", "/" + link.split("/")[-1])[0] == 403, "her link")
+
+
+def test_menu_entry():
+    """Chosen twice, for a daemon of the user's own; `cat` is the browser."""
+    with Federation() as f:
+        os.symlink("/bin/cat", os.path.join(f.dir, "xdg-open"))
+        os.symlink("/bin/false", os.path.join(f.dir, "pkexec"))
+        address = "127.0.0.1:%d" % free_port_pair()
+        environment = {**os.environ, "PATH": f.dir + ":" + os.environ["PATH"], "XDG_RUNTIME_DIR": f.dir,
+                       "CHAPTERD_SOCKET": f.hq.socket, "ASAN_OPTIONS": "detect_leaks=0"}
+        runs = []
+
+        def choose():
+            runs.append(subprocess.Popen(
+                [os.path.join(BIN, "../share/chapterd/open-page"), "--listen", address],
+                env=environment, stdout=subprocess.PIPE, text=True, start_new_session=True))
+            return runs[-1].communicate(timeout=60 * SLOW)[0]
+
+        try:
+            for _ in range(2):
+                link = re.search('url=(http://%s/.*)"' % address, choose())
+                check(link, "the browser is given no link")
+                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(link[1]) as got:
+                    check(got.url == "http://%s/" % address, "the link is not taken")
+            check(len(f.hq.json("web", "list")) == 1, "one link replaces the other")
+            f.hq.stop()
+            check("could not be opened" in choose(), "it says nothing of a failure")
+        finally:
+            os.killpg(runs[0].pid, signal.SIGKILL)  # the server that it has left running
 
 
 def test_lists():
@@ -178,4 +281,4 @@ def test_where_it_listens():
 
 if __name__ == "__main__":
     main(test_who_is_let_in, test_sizes, test_what_it_asks, test_finding, test_lists,
-         test_where_it_listens)
+         test_finding_follows, test_personal_links, test_menu_entry, test_where_it_listens)

@@ -67,6 +67,10 @@ if ! grep -qF -- "http://$address/metrics" "$here/../../client/chapterctl.1"; th
     echo "chapterctl.1 does not say that the figures are at $address"
     bad=1
 fi
+# The page's server: the address that it prints reaches no journal.
+web=$(dirname "$metrics")/chapterd-web.service
+same "the page's output" "$(sed -n 's/^StandardOutput=//p' "$web")" null
+same "the page's user" "$(sed -n 's/^User=//p' "$web")" "$(value User)"
 same "ReadWritePaths" "$(value ReadWritePaths)" -/var/backups/chapterd
 
 if ! command -v systemd-analyze >/dev/null; then
@@ -78,7 +82,9 @@ trap 'rm -rf "$copy"' EXIT
 # The program as it was built: it need not be installed.
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterd," "$unit" >"$copy/chapterd.service"
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$metrics" >"$copy/chapterd-metrics.service"
-found=$(systemd-analyze verify --man=no "$copy/chapterd.service" "$copy/chapterd-metrics.service" 2>&1 |
+sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$web" >"$copy/chapterd-web.service"
+found=$(systemd-analyze verify --man=no "$copy/chapterd.service" "$copy/chapterd-metrics.service" \
+    "$copy/chapterd-web.service" 2>&1 |
     grep -F chapterd)
 if [ -n "$found" ]; then
     echo "$found"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* message.js - what has just happened, and what went wrong. */
-import { button, el, replace } from "./dom.js";
+import { busy, button, el, replace } from "./dom.js";
 import { _ } from "./language.js";
 
 const place = document.getElementById("message");
@@ -36,4 +36,10 @@ export function trouble(error) {
     }
     return el("div", { class: "trouble", role: "alert" },
               el("p", {}, el("strong", {}, error.message)), remedyOf(error.remedy));
+}
+
+/* A button whose work asks the daemon: a refusal is told. */
+export function action(text, work, look = "") {
+    return button(text, (event) => busy(event.currentTarget, () => work(event))
+        .catch((error) => say(trouble(error))), look);
 }

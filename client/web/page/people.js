@@ -3,10 +3,10 @@
 import { button, el, fill, replace } from "./dom.js";
 import { fieldValue, statuses } from "./fields.js";
 import { _, country, date, n_, number } from "./language.js";
-import { trouble } from "./message.js";
+import { action, trouble } from "./message.js";
 import { ask } from "./server.js";
 
-const PAUSE_MS = 100;
+const PAUSE_MS = 30;
 const SHOWN = 50;
 const SHOWN_MAX = 1000;
 const SOON_DAYS = 60;
@@ -26,43 +26,49 @@ const drawStatus = (member) => member.status === "active" || !member.status
     ? el("span", {})
     : el("span", { class: `badge ${member.status}` }, fieldValue("status", member.status));
 
-async function drawSoon(place) {
-    const { found, members } = await ask("find", { days: SOON_DAYS, limit: SHOWN_MAX });
+async function drawSoon(place, page) {
+    const find = (limit) => ask("members.find", { chapter: page.chapter, days: SOON_DAYS, limit });
+    const { found, members } = await find(SOON_SHOWN);
     const list = el("ul", { class: "people" });
-    const draw = (count) => replace(list, members.slice(0, count).map(
+    const draw = (shown) => replace(list, shown.map(
         (member) => drawRow(member, el("span", { class: "ends" }, date(member.expires)))));
 
     if (found === 0) {
         return;
     }
-    draw(SOON_SHOWN);
+    draw(members);
     replace(place,
             el("h2", {}, fill(n_("One membership ends within {days} days",
                                  "{count} memberships end within {days} days", found),
                               { count: number(found), days: SOON_DAYS })),
             list,
-            found > SOON_SHOWN && button(_("Show all of them"), (event) => {
-                draw(SHOWN_MAX);
+            found > SOON_SHOWN && action(found > SHOWN_MAX ? _("Show more") : _("Show all of them"),
+                                         async (event) => {
+                draw((await find(SHOWN_MAX)).members);
                 event.target.remove();
                 list.querySelector(`li:nth-child(${SOON_SHOWN + 1}) a`)?.focus();
             }, "quiet"));
 }
 
 /* One question is under way at a time; the newest wish waits for it, older ones are forgotten. */
-function makeFinder(search, status, result) {
+function makeFinder(page, search, status, result) {
+    const chapter = page.isHq ? undefined : page.chapter; /* headquarters finds everybody */
+    const count = el("p", { class: "count", role: "status" }); /* it stays, and so is read out */
+    const list = el("div", {});
     let limit = SHOWN;
     let asking = false;
     let again = false;
 
-    const draw = ({ found, active, members }) => {
+    replace(result, count, list);
+    const draw = ({ found, active, members, complete }) => {
         const left = found - members.length;
+        const sum = search.value || status.value ? _("{count} found, {active} active")
+                                                 : _("{count} in all, {active} active");
 
-        replace(result,
-                el("p", { class: "count", role: "status" },
-                   found === 0 ? _("Nobody was found.")
-                               : fill(search.value || status.value ? _("{count} found, {active} active")
-                                                                   : _("{count} in all, {active} active"),
-                                      { count: number(found), active: number(active) })),
+        again ||= !complete && !page.signal.aborted;
+        replace(count, !complete ? _("Still looking.") : found === 0 ? _("Nobody was found.")
+            : fill(sum, { count: number(found), active: number(active) }));
+        replace(list,
                 el("ul", { class: "people" },
                    members.map((member) => drawRow(member, drawStatus(member)))),
                 left > 0 && (limit < SHOWN_MAX
@@ -80,10 +86,11 @@ function makeFinder(search, status, result) {
         try {
             do {
                 again = false;
-                draw(await ask("find", { text: search.value, status: status.value, limit }));
+                draw(await ask("members.find", { chapter, search: search.value, limit,
+                                                 status: status.value || undefined }));
             } while (again);
         } catch (error) {
-            replace(result, trouble(error));
+            replace(list, trouble(error));
         } finally {
             asking = false;
         }
@@ -98,7 +105,7 @@ export async function drawPeople(place, page) {
                       Object.entries(statuses).map(([value, text]) => el("option", { value }, text)));
     const result = el("div", {});
     const soon = el("section", { class: "soon" });
-    const find = makeFinder(search, status, result);
+    const find = makeFinder(page, search, status, result);
     let timer = 0;
 
     search.addEventListener("input", () => {
@@ -118,5 +125,5 @@ export async function drawPeople(place, page) {
                   _("Export for Excel"))),
             soon, result);
     await find();
-    await drawSoon(soon).catch((error) => replace(soon, trouble(error)));
+    await drawSoon(soon, page).catch((error) => replace(soon, trouble(error)));
 }
