@@ -309,7 +309,8 @@ void arguments_warn_unknown(const struct options *options, const json_t *fields,
     {
         struct suggestion suggestion = words_suggest(name);
 
-        if (strcmp(name, "id") == 0 || field_rule_of(slice_of_text(name)) != NULL)
+        if (strcmp(name, "id") == 0 || strcmp(name, "mail") == 0 ||
+            field_rule_of(slice_of_text(name)) != NULL)
             continue;
         for (size_t i = 0; i < count; i++)
             words_offer(&suggestion, rules[i].name);

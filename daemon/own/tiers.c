@@ -39,6 +39,23 @@ enum tier tiers_of_field(const struct chosen *chosen, struct slice field, bool o
     return organization ? rule->organization_tier : rule->tier;
 }
 
+/* Anything else in a column of that name is the chapter's own matter. */
+static bool says_no_mail(struct slice field, struct slice raw)
+{
+    return slice_is_text(field, "mail") && raw.size == 3 && raw.data[0] == 0xa2 &&
+           strncasecmp((const char *)raw.data + 1, "no", 2) == 0;
+}
+
+enum tier tiers_of_value(const struct chosen *chosen, struct slice field, struct slice raw,
+                         bool organization)
+{
+    bool with_address = says_no_mail(field, raw);
+
+    for (size_t i = 0; with_address && i < chosen->count; i++)
+        with_address = !slice_is_text(field, chosen->choices[i].field);
+    return tiers_of_field(chosen, with_address ? slice_of_text("email") : field, organization);
+}
+
 bool tiers_is_followed(const struct chosen *chosen, struct slice field)
 {
     for (size_t i = 0; i < chosen->count; i++)

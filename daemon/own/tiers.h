@@ -31,6 +31,10 @@ struct chosen {
 enum status tiers_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* The tier that a field of a member goes to. */
 enum tier tiers_of_field(const struct chosen *chosen, struct slice field, bool organization);
+/* The same where its value is known, as MessagePack.  Unless the chapter chose, mail=no goes as
+ * far as the address: whoever could write to somebody must know that they want no mail. */
+enum tier tiers_of_value(const struct chosen *chosen, struct slice field, struct slice raw,
+                         bool organization);
 /* May the chapter not choose?  All nodes must know these fields of every member. */
 bool tiers_is_fixed(struct slice field);
 /* Did a recovery choose, and not the chapter since? */
