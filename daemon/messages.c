@@ -90,6 +90,7 @@ static const struct {
     { WIRE_KEY, keys_on_message, PUBLISHED | RARE },
     { WIRE_CLOSURE, closure_on_message, PUBLISHED | RARE },
     { WIRE_CLEARED, cleared_on_message, RARE },
+    { WIRE_AWAITED, cleared_on_awaited, LINK_ONLY },
     { WIRE_EPOCH_REQUEST, epochs_on_request, RARE },
     { WIRE_EPOCH_REPLY, epoch_on_reply, LINK_ONLY },
     { WIRE_OFFER, offers_on_message, RARE },

@@ -32,7 +32,8 @@ enum wire_type {
     WIRE_ADDRESS = 19,
     WIRE_TRIAL = 20,
     WIRE_TRIED = 21,
-    WIRE_TYPE_LAST = WIRE_TRIED
+    WIRE_AWAITED = 22,
+    WIRE_TYPE_LAST = WIRE_AWAITED
 };
 
 /* A list that is still encoded: count elements, to be read one by one from reader. */
@@ -227,6 +228,14 @@ struct wire_tried {
     uint64_t port[2]; /* an enum wire_reached, or one of a later version */
 };
 
+/* [22, name, seq]: HQ confirms no more of the receiver's erasures until the database of that
+ * name has; it has come up to the horizon seq. */
+#define DATABASE_NAME_SIZE 73
+struct wire_awaited {
+    char name[DATABASE_NAME_SIZE];
+    uint64_t seq;
+};
+
 /* Type of a message, 0 if it has none.  Reads nothing else. */
 unsigned wire_type_of(struct slice message);
 
@@ -263,6 +272,7 @@ enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZ
 /* [20]: can you reach me where the roster says? */
 enum status wire_read_trial(struct slice message) MUST_CHECK;
 enum status wire_read_tried(struct slice message, struct wire_tried *out) MUST_CHECK;
+enum status wire_read_awaited(struct slice message, struct wire_awaited *out) MUST_CHECK;
 
 /* The next element; false at the end.  The whole list was validated when the message was read:
  * ids of changes are NOT yet known to be unique, seqs ARE ascending. */
@@ -300,6 +310,7 @@ void wire_write_key(struct mp_writer *writer, struct slice succession);
 void wire_write_address(struct mp_writer *writer, const char *address);
 void wire_write_trial(struct mp_writer *writer);
 void wire_write_tried(struct mp_writer *writer, const struct wire_tried *tried);
+void wire_write_awaited(struct mp_writer *writer, const struct wire_awaited *awaited);
 void wire_write_cleared_begin(struct mp_writer *writer, size_t entries);
 void wire_write_cleared_entry(struct mp_writer *writer, const struct wire_cleared_entry *entry);
 

@@ -523,6 +523,19 @@ enum status wire_read_tried(struct slice message, struct wire_tried *out)
     return OK;
 }
 
+enum status wire_read_awaited(struct slice message, struct wire_awaited *out)
+{
+    struct mp_reader reader;
+    struct wire_awaited awaited = { .seq = 0 };
+
+    begin(&reader, message, WIRE_AWAITED, 3);
+    mp_read_text(&reader, awaited.name, sizeof awaited.name);
+    awaited.seq = mp_read_uint(&reader, SEQ_MAX);
+    if (mp_reader_finish(&reader) == OK)
+        *out = awaited;
+    return mp_reader_finish(&reader);
+}
+
 enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZE])
 {
     struct mp_reader reader;

@@ -246,6 +246,13 @@ void wire_write_tried(struct mp_writer *writer, const struct wire_tried *tried)
     mp_write_uint(writer, tried->port[1]);
 }
 
+void wire_write_awaited(struct mp_writer *writer, const struct wire_awaited *awaited)
+{
+    begin(writer, WIRE_AWAITED, 3);
+    mp_write_text(writer, awaited->name);
+    mp_write_uint(writer, awaited->seq);
+}
+
 void wire_write_address(struct mp_writer *writer, const char *address)
 {
     begin(writer, WIRE_ADDRESS, 2);

@@ -28,10 +28,15 @@ static void print_codes(const json_t *report, const char *key, const char *lead)
 static void print_report(const struct options *options, const json_t *report, const char *id)
 {
     const bool done = json_is_true(json_object_get(report, "done"));
+    const json_t *databases = json_object_get(report, "databases");
 
     print_line("%s %s", done ? "erased everywhere:" : "erased here:", id);
     print_codes(report, "confirmed", "confirmed");
     print_codes(report, "missing", "not yet");
+    for (size_t i = 0; i < json_array_size(databases); i++)
+        print_line("  %-14s database %s at %s: chapterd-pg status, there", "not yet",
+                   json_text(json_array_get(databases, i), "name"),
+                   json_text(json_array_get(databases, i), "node"));
     print_codes(report, "shut_out", "shut out");
     if (!done)
         print_line("  %-14s %s", "waits", json_text(report, "waits_for"));

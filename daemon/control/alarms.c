@@ -8,6 +8,7 @@
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
 #include "daemon/erasure/cleared.h"
+#include "daemon/erasure/databases.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/token_use.h"
 #include "daemon/io/clock.h"
@@ -416,6 +417,18 @@ static bool somebody_has_more(const struct node *node, uint32_t index)
     return false;
 }
 
+static void about_databases(struct node *node, struct alarms *alarms)
+{
+    struct store_txn *txn = turn_read(node);
+    struct database database = { .name = "" };
+
+    while (txn != NULL && databases_next(txn, &database) == OK)
+        if (databases_is_awaited(txn, node->self->code, &database))
+            alarm_add(alarms,
+                      "chapterd-pg status; if it is gone for good: chapterd-pg leave NAME",
+                      "erasures wait for the database %s", database.name);
+}
+
 static void about_frozen(const struct node_feed *feed, struct alarms *alarms)
 {
     const char *code = feed->replica.feed.origin;
@@ -498,6 +511,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_surplus(request->node, &alarms);
     about_store(node, &alarms);
     about_compaction(node, &alarms);
+    about_databases(request->node, &alarms);
     about_delivery(node, &alarms);
     about_links(node, &alarms);
     for (size_t i = 0; i < count; i++)

@@ -41,6 +41,11 @@
     X("follow", control_follow,                                                                \
       TAKES(chapter) | TAKES(position) | TAKES(tier) | TAKES(wait_ms), TAKES(chapter),         \
       FOLLOWS)                                                                                 \
+    X("heads", control_heads, TAKES(position) | TAKES(wait_ms), 0, FOLLOWS)                    \
+    X("databases.confirm", control_databases_confirm,                                          \
+      TAKES(address) | TAKES(after) | TAKES(name), TAKES(after) | TAKES(name), ACTS)           \
+    X("databases.leave", control_databases_leave, TAKES(name), TAKES(name), ACTS)              \
+    X("databases.list", control_databases_list, 0, 0, READS)                                   \
     X("verify", control_verify, TAKES(deep) | TAKES(against), 0, ACTS)                         \
     X("wait", control_wait_in_step, TAKES(lag) | TAKES(chapter) | TAKES(timeout_ms),           \
       TAKES(timeout_ms), READS)                                                                \

@@ -18,6 +18,17 @@ static void write_codes(struct mp_writer *writer, const char *key, char (*codes)
         mp_write_text(writer, codes[i]);
 }
 
+static void write_databases(struct mp_writer *writer, const struct erase_report *report)
+{
+    mp_write_text(writer, "databases");
+    mp_write_array(writer, report->database_count);
+    for (size_t i = 0; i < report->database_count; i++) {
+        mp_write_map(writer, 2);
+        mp_write_key_text(writer, "name", report->databases[i].name);
+        mp_write_key_text(writer, "node", report->databases[i].node);
+    }
+}
+
 /* What it waits for, in the order in which it happens. */
 static const char *waits_for(const struct erase_report *report)
 {
@@ -27,6 +38,8 @@ static const char *waits_for(const struct erase_report *report)
         return "the removal is about to be forgotten";
     if (!report->history_purged)
         return "this node's own history is being searched";
+    if (report->database_count != 0)
+        return "a database has not confirmed yet";
     if (report->waiting_count != 0)
         return "some nodes have not confirmed yet";
     return NULL;
@@ -37,8 +50,9 @@ static void write_report(struct mp_writer *writer, const uint8_t id[ID_SIZE],
 {
     const char *waiting = waits_for(report);
 
-    mp_write_map(writer, 7);
+    mp_write_map(writer, 8);
     write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
+    write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);

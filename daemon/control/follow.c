@@ -7,6 +7,7 @@
  *   EPOCH.SEQ.HASH.NUMBER.SINCE.BASE.INDEX    in a list, after seq; the hash is zeros */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
+#include "daemon/control/values.h"
 #include "daemon/sync/chunk.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/node.h"
@@ -206,9 +207,17 @@ static enum status write_list(struct request *request, const struct node_feed *f
     return list.status;
 }
 
-enum status control_follow(struct request *request, struct mp_writer *writer)
+static bool waits_on(struct request *request)
 {
     const uint64_t wait_ms = ARGUMENT(request, wait_ms)->number;
+
+    request->due_ms =
+        request->arrived_ms + (int64_t)(wait_ms < WAIT_MS_MAX ? wait_ms : WAIT_MS_MAX);
+    return turn_now(request->node) < request->due_ms;
+}
+
+enum status control_follow(struct request *request, struct mp_writer *writer)
+{
     const struct node_feed *feed;
     struct position position;
     enum tier tier;
@@ -224,13 +233,72 @@ enum status control_follow(struct request *request, struct mp_writer *writer)
     feed = request->node->feeds->list[index];
     if (find_list(feed, tier, &position))
         return write_list(request, feed, tier, &position, writer);
-    request->due_ms =
-        request->arrived_ms + (int64_t)(wait_ms < WAIT_MS_MAX ? wait_ms : WAIT_MS_MAX);
-    if (turn_now(request->node) < request->due_ms)
+    if (waits_on(request))
         return AGAIN;
     mp_write_map(writer, 2);
     mp_write_text(writer, "changes");
     mp_write_nil(writer);
     write_position(writer, &position);
+    return OK;
+}
+
+/* --- all feeds at once -------------------------------------------------------------------- */
+
+static unsigned tiers_held(const struct node *node, uint32_t index)
+{
+    const bool both = node->self->is_hq || index == node->feeds->own;
+    unsigned held = 0;
+
+    FOR_TIERS (tier, both ? TIERS_BOTH : TIERS_FEDERATION)
+        if (node->feeds->list[index]->stored.tier[tier].head.size != 0)
+            held |= 1u << tier;
+    return held;
+}
+
+/* A number that changes with any head.  It is asked for in each turn, so nothing is hashed. */
+static uint64_t sum_of_heads(const struct node *node, size_t *out_count)
+{
+    uint64_t sum = 0;
+
+    *out_count = 0;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        FOR_TIERS (tier, tiers_held(node, i)) {
+            uint64_t part;
+
+            memcpy(&part, feeds_mark(node, i, (enum tier)tier)->hash, sizeof part);
+            sum += part;
+            ++*out_count;
+        }
+    return sum;
+}
+
+enum status control_heads(struct request *request, struct mp_writer *writer)
+{
+    const struct node *node = request->node;
+    size_t count;
+    const uint64_t sum = sum_of_heads(node, &count);
+    char position[2 * sizeof sum + 1];
+
+    hex_format(&sum, sizeof sum, position);
+    if (!request_is_parked(request) ||
+        (slice_is_text(ARGUMENT(request, position)->text, position) && waits_on(request)))
+        return AGAIN;
+    mp_write_map(writer, 4);
+    mp_write_key_text(writer, "chapter", node->self->code);
+    mp_write_text(writer, "federation");
+    value_write_hex(writer, node->self->federation, HASH_SIZE);
+    mp_write_text(writer, "heads");
+    mp_write_array(writer, count);
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        FOR_TIERS (tier, tiers_held(node, i)) {
+            const struct node_feed *feed = node->feeds->list[i];
+            const struct signed_head *head = &feed->stored.tier[tier].head;
+
+            mp_write_array(writer, 3);
+            mp_write_text(writer, feed->replica.feed.origin);
+            mp_write_uint(writer, (uint64_t)tier);
+            mp_write_bin(writer, head->bytes, head->size);
+        }
+    mp_write_key_text(writer, "position", position);
     return OK;
 }

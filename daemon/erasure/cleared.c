@@ -2,6 +2,7 @@
 /* cleared.c - when an origin's horizon has passed removals, the store is copied without its
  * free pages.  This node says so to HQ, which tells the origin: R13.18, R13.19. */
 #include "daemon/erasure/cleared.h"
+#include "daemon/erasure/databases.h"
 #include "daemon/records/erased.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/trust/roster.h"
@@ -87,6 +88,7 @@ enum status cleared_load(struct node *node, struct store_txn *txn)
 struct statement {
     struct mp_writer writer;
     size_t count;
+    struct wire_awaited awaited; /* what held the last entry of this node back */
 };
 
 static void state(struct statement *statement, const struct store_cleared *cleared)
@@ -99,6 +101,16 @@ static void state(struct statement *statement, const struct store_cleared *clear
         return;
     wire_write_cleared_entry(&statement->writer, &entry);
     statement->count++;
+}
+
+/* R13.21: of itself a node says no more than its databases have confirmed. */
+static void state_own(struct statement *statement, struct store_txn *txn,
+                      struct store_cleared cleared)
+{
+    if (databases_slowest(txn, cleared.origin, cleared.seq, &statement->awaited) != OK)
+        return;
+    cleared.seq = statement->awaited.seq;
+    state(statement, &cleared);
 }
 
 static void statement_done(struct statement *statement)
@@ -114,7 +126,7 @@ static void gather_of(const char *of, struct store_txn *txn, struct statement *s
     for (status = store_next_cleared(txn, NULL, &cleared); status == OK;
          status = store_next_cleared(txn, &cleared, &cleared))
         if (strcmp(of, cleared.node) == 0)
-            state(statement, &cleared);
+            state_own(statement, txn, cleared);
 }
 
 static void gather_about(const struct node *node, const char *about, struct store_txn *txn,
@@ -122,9 +134,14 @@ static void gather_about(const struct node *node, const char *about, struct stor
 {
     struct store_cleared cleared;
 
-    for (size_t i = 0; i < node->roster->count; i++) /* ascending, as entries must be */
-        if (store_get_cleared(txn, node->roster->list[i]->entry.code, about, &cleared) == OK)
+    for (size_t i = 0; i < node->roster->count; i++) { /* ascending, as entries must be */
+        if (store_get_cleared(txn, node->roster->list[i]->entry.code, about, &cleared) != OK)
+            continue;
+        if (strcmp(cleared.node, node->self->code) == 0)
+            state_own(statement, txn, cleared);
+        else
             state(statement, &cleared);
+    }
 }
 
 /* Entries of that node, or if there is none about that origin. */
@@ -146,6 +163,11 @@ static void tell(struct node *node, const struct link *link, const char *of, con
     writer = turn_writer(node);
     wire_write_cleared_begin(writer, statement.count);
     mp_write_raw(writer, mp_writer_bytes(&statement.writer));
+    turn_send(node, link->handle, mp_writer_bytes(writer));
+    if (!node->self->is_hq || statement.awaited.name[0] == '\0')
+        return;
+    writer = turn_writer(node);
+    wire_write_awaited(writer, &statement.awaited);
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
@@ -177,6 +199,14 @@ static void tell_origin(struct node *node, const char *origin)
 
     if (link != NULL)
         tell(node, link, "", origin);
+}
+
+void cleared_tell_all(struct node *node)
+{
+    if (!node->self->is_hq)
+        tell_hq(node);
+    for (size_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++)
+        tell_origin(node, node->feeds->list[i]->replica.feed.origin);
 }
 
 static enum status keep(struct node *node, const struct store_cleared *cleared, bool *out_news)
@@ -213,6 +243,8 @@ void cleared_on_message(struct node *node, struct link *link, struct slice messa
         node->turn->counters.messages_malformed++;
         return;
     }
+    if (strcmp(sender, "hq") == 0)
+        node->compaction->awaited.name[0] = '\0';
     while (wire_next_cleared(&said.entries, &entry)) {
         struct store_cleared cleared = { .epoch = entry.epoch, .seq = entry.seq };
         bool news = false;
@@ -230,6 +262,14 @@ void cleared_on_message(struct node *node, struct link *link, struct slice messa
     }
     if (node->self->is_hq)
         tell(node, link, "", sender); /* the answer may have been lost before */
+}
+
+void cleared_on_awaited(struct node *node, struct link *link, struct slice message)
+{
+    if (strcmp(node->feeds->peers[link->peer]->code, "hq") != 0)
+        node->turn->counters.peers_refused++;
+    else if (wire_read_awaited(message, &node->compaction->awaited) != OK)
+        node->turn->counters.messages_malformed++;
 }
 
 /* --- compacting --------------------------------------------------------------------------- */
@@ -388,10 +428,7 @@ enum status cleared_turn(struct node *node)
     compacted(node, status, begun_ms);
     if (status != OK)
         return status == IO ? IO : OK;
-    if (!node->self->is_hq)
-        tell_hq(node);
-    for (size_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++)
-        tell_origin(node, node->feeds->list[i]->replica.feed.origin);
+    cleared_tell_all(node);
     return OK;
 }
 

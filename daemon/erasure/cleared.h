@@ -3,7 +3,7 @@
 #ifndef CHAPTERD_ERASURE_CLEARED_H
 #define CHAPTERD_ERASURE_CLEARED_H
 
-#include "proto/mp.h"
+#include "proto/wire.h"
 
 struct link;
 struct node;
@@ -14,8 +14,9 @@ struct compaction {
     uint64_t compactions;
     enum status status; /* of the last one */
     uint64_t bytes_before;
-    int64_t last_ms;   /* how long it took */
-    int64_t say_at_ms; /* a chapter says again what its files do not hold */
+    int64_t last_ms;             /* how long it took */
+    int64_t say_at_ms;           /* a chapter says again what its files do not hold */
+    struct wire_awaited awaited; /* the database that HQ waits for; name "": none */
 };
 
 /* Plans a compaction for this turn. */
@@ -29,5 +30,8 @@ int64_t cleared_next_ms(const struct node *node);
 /* After a link's first hello: says what is known of cleared files. */
 void cleared_greet(struct node *node, struct link *link);
 void cleared_on_message(struct node *node, struct link *link, struct slice message);
+void cleared_on_awaited(struct node *node, struct link *link, struct slice message);
+/* Says what is known of cleared files to all whom it concerns. */
+void cleared_tell_all(struct node *node);
 
 #endif

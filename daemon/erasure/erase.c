@@ -252,6 +252,39 @@ enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const cha
 
 /* --- what became of it -------------------------------------------------------------------- */
 
+static void add_database(struct erase_report *report, const char *code,
+                         const char name[DATABASE_NAME_SIZE])
+{
+    struct erase_database *database = &report->databases[report->database_count++];
+
+    database->node = code;
+    memcpy(database->name, name, sizeof database->name);
+}
+
+static enum status find_databases(const struct node *node, struct store_txn *txn,
+                                  struct erase_report *report)
+{
+    const struct wire_awaited *at_hq = &node->compaction->awaited;
+    struct database database = { .name = "" };
+    enum status status = OK;
+
+    while (report->database_count < DATABASES_MAX &&
+           (status = databases_next(txn, &database)) == OK)
+        if (databases_horizon(&database, node->self->code) < report->seq)
+            add_database(report, node->self->code, database.name);
+    if (at_hq->name[0] != '\0' && at_hq->seq < report->seq)
+        add_database(report, "hq", at_hq->name);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static bool awaits_database(const struct erase_report *report, const char *code)
+{
+    for (size_t i = 0; i < report->database_count; i++)
+        if (strcmp(report->databases[i].node, code) == 0)
+            return true;
+    return false;
+}
+
 /* The epoch of what a node said does not matter: seq never restarts. */
 static enum status sort_node(struct node *node, struct store_txn *txn,
                              const struct roster_entry *entry, struct erase_report *report)
@@ -261,7 +294,7 @@ static enum status sort_node(struct node *node, struct store_txn *txn,
 
     if (status != OK && status != NOT_FOUND)
         return status;
-    if (status == OK && cleared.seq >= report->seq)
+    if (status == OK && cleared.seq >= report->seq && !awaits_database(report, entry->code))
         memcpy(report->confirmed[report->confirmed_count++], entry->code, CODE_SIZE);
     else if (entry->state != CHAPTER_ENROLLED)
         memcpy(report->shut_out[report->shut_out_count++], entry->code, CODE_SIZE);
@@ -285,6 +318,7 @@ enum status erase_report(struct node *node, const uint8_t id[ID_SIZE],
     out_report->history_purged = node->erased->purge_from == 0;
     out_report->forgotten = mine->horizon >= out_report->seq;
     out_report->hq_stated = horizon_hq_stated(node) >= out_report->seq;
+    status = find_databases(node, txn, out_report);
     for (size_t i = 0; i < node->roster->count && status == OK; i++)
         status = sort_node(node, txn, &node->roster->list[i]->entry, out_report);
     return status;

@@ -9,6 +9,7 @@
 
 #include "chapterd/limits.h"
 #include "chapterd/status.h"
+#include "daemon/erasure/databases.h"
 
 struct node;
 struct store_txn;
@@ -25,6 +26,11 @@ struct erase_report {
     size_t waiting_count;
     char shut_out[ORIGINS_MAX][CODE_SIZE]; /* suspended or revoked: nobody can make them */
     size_t shut_out_count;
+    struct erase_database {
+        const char *node;
+        char name[DATABASE_NAME_SIZE];
+    } databases[DATABASES_MAX + 1]; /* that have not confirmed: this node's, and one of HQ's */
+    size_t database_count;
 };
 
 enum status erase_load(struct node *node, struct store_txn *txn) MUST_CHECK;

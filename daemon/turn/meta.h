@@ -8,6 +8,7 @@
 #define META_WITHDRAWN "withdrawn"         /* own seq up to which fields were withdrawn */
 #define META_PRESUMED "erased_presumed"    /* members that a recovery found to be erased */
 #define META_HORIZON_MARKS "horizon_marks" /* [[day, own seq], ...], ascending */
+#define META_DATABASE "db."                /* and a name: erasure/databases.c */
 
 #define META_IMPORTS "imports" /* the newest import's number */
 #define META_IMPORT "import."  /* and a number: own/imports.c */

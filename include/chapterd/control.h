@@ -62,7 +62,7 @@
       " number of import.begin, and can be undone")                                            \
     X("members.erase",                                                                         \
       "{id} -> {id, seq, done, waits_for, confirmed: [code], missing: [code], shut_out: "      \
-      "[code]}; asked again it only tells how far it is")                                      \
+      "[code], databases: [{name, node}]}; asked again it only tells how far it is")           \
     X("members.restore", "{id} -> {id, seq}: a member who was removed within 30 days")         \
     X("members.who_sees",                                                                      \
       "{id} -> {id, chapter, complete, fields: [{field, tier, receivers: [code]}]}")           \
@@ -84,6 +84,15 @@
     X("follow",                                                                                \
       "{chapter, position?, tier?, wait_ms?} -> {changes, position}: the feed as it was"       \
       " published, from where the client stands, as PROTOCOL.md has it in section 19")         \
+    X("heads",                                                                                 \
+      "{position?, wait_ms?} -> {chapter, federation, heads: [[chapter, tier, head]],"         \
+      " position}: the signed head of all that can be followed, tier as a number; waits while" \
+      " they are those of that position")                                                      \
+    X("databases.confirm",                                                                     \
+      "{name, address?, after: {chapter: seq}} -> {}: a database follows this node, and holds" \
+      " nothing that was removed up to these horizons; erasures wait for it from now on")      \
+    X("databases.leave", "{name} -> {}: they wait for it no more")                             \
+    X("databases.list", "{} -> {databases: [{name, address, awaited}]}")                       \
     X("verify",                                                                                \
       "{deep?, against?} -> {origins, ok, differences: [{chapter, expected, actual}],"         \
       " deep, members}")                                                                       \

@@ -216,6 +216,7 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         struct wire_settled settled;
         struct wire_closure closure;
         struct wire_tried tried;
+        struct wire_awaited awaited;
     } as;
     struct slice succession;
     char address[ADDRESS_SIZE];
@@ -309,6 +310,11 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
         if (wire_read_tried(message, &as.tried) != OK)
             return false;
         wire_write_tried(writer, &as.tried);
+        return true;
+    case WIRE_AWAITED:
+        if (wire_read_awaited(message, &as.awaited) != OK)
+            return false;
+        wire_write_awaited(writer, &as.awaited);
         return true;
     case WIRE_ADDRESS:
         if (wire_read_address(message, address) != OK)

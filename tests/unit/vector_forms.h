@@ -456,6 +456,16 @@ static inline void make_tried(struct vector *vector)
     end_bytes(vector, &writer);
 }
 
+static inline void make_awaited(struct vector *vector)
+{
+    const struct wire_awaited awaited = { "chapterd@5f2a91c4", 3 };
+    struct mp_writer writer;
+
+    begin_bytes(vector, &writer);
+    wire_write_awaited(&writer, &awaited);
+    end_bytes(vector, &writer);
+}
+
 static inline void make_cleared(struct vector *vector)
 {
     static const struct wire_cleared_entry entries[] = { { "hq", "fr", 1, 5 },

@@ -206,6 +206,10 @@ FORM("tried", "wire",
      "# 21, tried: the asker was reached at PORT, and nothing listens at PORT + 1.", make_tried,
      check_message, LABELS("message", "type: tried", "PORT", "PORT + 1"))
 
+FORM("awaited", "wire",
+     "# 22, awaited, of HQ to fr: a database at HQ has followed fr's horizon up to 3 only.",
+     make_awaited, check_message, LABELS("message", "type: awaited", "name", "seq"))
+
 FORM("cleared", "wire",
      "# 17, cleared, of HQ to fr: the files of hq and of lu hold nothing of what was removed "
      "from\n"
