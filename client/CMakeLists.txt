@@ -2,7 +2,7 @@
 # The operator's program: no database, no keys, nothing of the daemon's.
 # The rooms are a library, so that tests can link their parts.
 file(GLOB sources CONFIGURE_DEPENDS */*.c */*/*.c)
-list(FILTER sources EXCLUDE REGEX "/client/library/")
+list(FILTER sources EXCLUDE REGEX "/client/(library|pg)/")
 add_library(client STATIC ${sources})
 target_link_libraries(client PUBLIC proto chapterd::client
     PkgConfig::JANSSON PkgConfig::SMARTCOLS PkgConfig::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
@@ -16,6 +16,8 @@ configure_file(chapterd-metrics.service.in chapterd-metrics.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-metrics.service DESTINATION lib/systemd/system)
 install(FILES monitoring/alerts.yml monitoring/dashboard.json
     DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd)
+
+add_subdirectory(pg)
 
 # The page of `chapterctl web`: files, as they are.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/chapterd)

@@ -8,16 +8,17 @@
 #include <string.h>
 
 #include "chapterd/limits.h"
+#include "proto/record.h"
 
-static json_t *read_value(struct mp_reader *reader);
+static json_t *read_value(struct mp_reader *reader, bool hex);
 
-static json_t *read_array(struct mp_reader *reader)
+static json_t *read_array(struct mp_reader *reader, bool hex)
 {
     const size_t count = mp_read_array(reader, SIZE_MAX);
     json_t *array = json_array();
 
     for (size_t i = 0; array != NULL && i < count; i++) {
-        json_t *item = read_value(reader);
+        json_t *item = read_value(reader, hex);
 
         if (item == NULL || json_array_append_new(array, item) != 0) {
             json_decref(array);
@@ -27,26 +28,26 @@ static json_t *read_array(struct mp_reader *reader)
     return array;
 }
 
-static bool read_member(struct mp_reader *reader, struct slice *last, json_t *object)
+static bool read_member(struct mp_reader *reader, struct slice *last, json_t *object, bool hex)
 {
     const struct slice key = mp_read_key(reader, last);
     char *name = malloc(key.size + 1); /* strndup may look beyond the slice */
     const bool copied = name != NULL && slice_copy_text(key, name, key.size + 1);
-    json_t *value = copied ? read_value(reader) : NULL;
+    json_t *value = copied ? read_value(reader, hex) : NULL;
     const bool ok = value != NULL && json_object_set_new(object, name, value) == 0;
 
     free(name);
     return ok;
 }
 
-static json_t *read_map(struct mp_reader *reader)
+static json_t *read_map(struct mp_reader *reader, bool hex)
 {
     const size_t count = mp_read_map(reader, SIZE_MAX);
     struct slice last = SLICE_NONE;
     json_t *object = json_object();
 
     for (size_t i = 0; object != NULL && i < count; i++)
-        if (!read_member(reader, &last, object)) {
+        if (!read_member(reader, &last, object, hex)) {
             json_decref(object);
             return NULL;
         }
@@ -63,8 +64,22 @@ static json_t *read_number(struct mp_reader *reader)
                               : json_integer((json_int_t)number);
 }
 
+static json_t *read_hex(struct mp_reader *reader)
+{
+    const struct slice bytes = mp_read_bin(reader, SIZE_MAX);
+    char *digits = malloc(2 * bytes.size + 1);
+    json_t *text;
+
+    if (digits == NULL)
+        return NULL;
+    hex_format(bytes.data, bytes.size, digits);
+    text = json_string(digits);
+    free(digits);
+    return text;
+}
+
 /* The bytes were validated as a whole before: depth and counts are bounded. */
-static json_t *read_value(struct mp_reader *reader)
+static json_t *read_value(struct mp_reader *reader, bool hex)
 {
     struct slice text;
 
@@ -82,10 +97,11 @@ static json_t *read_value(struct mp_reader *reader)
         text = mp_read_str(reader, SIZE_MAX);
         return json_stringn((const char *)text.data, text.size);
     case MP_ARRAY:
-        return read_array(reader);
+        return read_array(reader, hex);
     case MP_MAP:
-        return read_map(reader);
+        return read_map(reader, hex);
     case MP_BIN:
+        return hex ? read_hex(reader) : NULL;
     case MP_END:
     case MP_BAD:
         break;
@@ -93,14 +109,24 @@ static json_t *read_value(struct mp_reader *reader)
     return NULL;
 }
 
-json_t *json_mp_read(struct slice value)
+static json_t *read_whole(struct slice value, bool hex)
 {
     struct mp_reader reader;
 
     if (!mp_valid(value))
         return NULL;
     mp_reader_init(&reader, value);
-    return read_value(&reader);
+    return read_value(&reader, hex);
+}
+
+json_t *json_mp_read(struct slice value)
+{
+    return read_whole(value, false);
+}
+
+json_t *json_mp_read_any(struct slice value)
+{
+    return read_whole(value, true);
 }
 
 static bool write_value(struct mp_writer *writer, const json_t *value, unsigned depth);

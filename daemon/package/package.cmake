@@ -64,4 +64,15 @@ set(CPACK_DEBIAN_DEV_DESCRIPTION
 "programs of your own that talk to chapterd (development files)
 Headers and static library for programs that ask the daemon chapterd on the
 same machine.")
+
+set(CPACK_DEBIAN_PG_PACKAGE_NAME chapterd-pg)
+set(CPACK_DEBIAN_PG_PACKAGE_SECTION database)
+set(CPACK_DEBIAN_PG_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PG_PACKAGE_DEPENDS "chapterd (>= ${PROJECT_VERSION})")
+set(CPACK_DEBIAN_PG_PACKAGE_SUGGESTS postgresql)
+set(CPACK_DEBIAN_PG_DESCRIPTION
+"members of a federated association, in PostgreSQL
+chapterd-pg keeps a PostgreSQL database equal to what the daemon chapterd on
+the same machine may see, for mailing lists, reports and maps.")
+file(GLOB CPACK_DEBIAN_PG_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/client/pg/package/*)
 include(CPack)

@@ -36,6 +36,11 @@ endforeach()
 file(COPY ${CPACK_CHAPTERD_SOURCES}/client/library/examples NO_SOURCE_PERMISSIONS
     DESTINATION ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/dev/usr/share/doc/${CPACK_DEBIAN_DEV_PACKAGE_NAME})
 
+if(EXISTS ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/pg)
+    configure_file(${CPACK_CHAPTERD_SOURCES}/client/pg/chapterd-pg.service.in
+        ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/pg/usr/lib/systemd/system/chapterd-pg.service @ONLY)
+endif()
+
 set(root ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/Unspecified)
 set(units ${root}/usr/lib/systemd/system)
 configure_file(${here}/../chapterd.service.in ${units}/chapterd.service @ONLY)

@@ -17,3 +17,7 @@ set_tests_properties(e2e_bench PROPERTIES
     RUN_SERIAL TRUE
     TIMEOUT 600
     ENVIRONMENT "CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1;CHAPTERD_TEST_SLOWNESS=${slowness}")
+add_test(NAME e2e_pg_bench
+    COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/pg.py --members 1000 --changes 3)
+get_test_property(e2e_bench ENVIRONMENT environment)
+set_tests_properties(e2e_pg_bench PROPERTIES LABELS e2e TIMEOUT 600 ENVIRONMENT "${environment}")

@@ -56,6 +56,7 @@ foreach(name check claims commands completion config demo doctor epoch erase exp
         spreadsheet terminal tiers trouble trust undo unreachable watchdog web)
     set_tests_properties(e2e_${name}_test PROPERTIES RUN_SERIAL FALSE)
 endforeach()
+set_tests_properties(e2e_pg_test e2e_pg_once_test PROPERTIES RUN_SERIAL FALSE)
 
 # It links what was built here, with the sanitizers that are in it.
 set_property(TEST e2e_outside_test APPEND PROPERTY ENVIRONMENT

@@ -12,8 +12,10 @@ import statistics
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import postgres
 from federation import (HEARD, SAMPLES, SLOW, Federation, check, main, need_descriptors, wait_until)
 from idle import check_idle, idle_minute
+from pg_test import counts_as_node, equal_to_node
 from spine_test import generate
 
 REAL = 85
@@ -113,6 +115,15 @@ def see_cost(f):
         check(memory < 1.2e9, "%.0f MB of private memory" % (memory / 1e6))
 
 
+def see_database(f):
+    with postgres.Server() as server:
+        db = server.database("view", f.hq).start()
+        proof = equal_to_node(db)
+        check(proof["ok"] == CHAPTERS + 1, proof)
+        counts_as_node(db)
+        print("PostgreSQL has %(ok)d feeds as they were signed, %(records)d records" % proof, flush=True)
+
+
 def test_federation_at_size():
     need_descriptors(2048)
     codes = chapter_codes()
@@ -141,6 +152,9 @@ def test_federation_at_size():
         see_edits(f)
         see_cost(f)
         f.agree()
+        if postgres.available():
+            f.hq_has_all()
+            see_database(f)
         f.check_logs()
 
 

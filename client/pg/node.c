@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* node.c - the client library's failures as this program's. */
+#include "client/pg/node.h"
+
+#include "client/session/json_mp.h"
+
+static bool fail(struct pg *pg, enum chapterd_code code)
+{
+    const struct chapterd_client *client = pg->client;
+
+    if (code == CHAPTERD_DENIED)
+        return pg_fail(pg, FAILURE_SETUP,
+                       "run it as the daemon's user: sudo -u chapterd chapterd-pg ...",
+                       "this user may not follow the daemon at %s", chapterd_socket(client));
+    if (!chapterd_answered(client))
+        return pg_fail(pg, FAILURE_NODE_AWAY, chapterd_remedy(client),
+                       "no answer from a daemon at %s: %s", chapterd_socket(client),
+                       chapterd_error(client));
+    if (code == CHAPTERD_USAGE)
+        return pg_fail(pg, FAILURE_SETUP, "a chapterd that is as new as this chapterd-pg",
+                       "the daemon says: %s", chapterd_error(client));
+    return pg_fail(pg, FAILURE_OTHER, chapterd_remedy(client), "%s", chapterd_error(client));
+}
+
+bool node_ask(struct pg *pg, const char *command, json_t *arguments, struct slice *out_result)
+{
+    CLEANUP(mp_writer_done) struct mp_writer packed = { 0 };
+    json_auto_t *taken = arguments;
+    const void *result = NULL;
+    size_t size = 0;
+    enum chapterd_code code;
+
+    mp_writer_init_heap(&packed, CONTROL_SIZE_MAX);
+    if (!json_mp_write(&packed, taken))
+        return pg_no_memory(pg);
+    code = chapterd_request(pg->client, command, packed.data, packed.size, &result, &size);
+    if (code != CHAPTERD_OK)
+        return fail(pg, code);
+    *out_result = slice_of(result, size);
+    return true;
+}
+
+json_t *node_ask_json(struct pg *pg, const char *command, json_t *arguments)
+{
+    struct slice result = SLICE_NONE;
+    json_t *answer = NULL;
+
+    if (node_ask(pg, command, arguments, &result) && (answer = json_mp_read(result)) == NULL)
+        (void)node_malformed(pg);
+    return answer;
+}
+
+bool node_malformed(struct pg *pg)
+{
+    return pg_fail(pg, FAILURE_OTHER, "the chapterd-pg that came with this chapterd",
+                   "the daemon's answer is malformed");
+}

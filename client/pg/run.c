@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* run.c - round after round: wait for the node's heads, and follow the feeds that differ. */
+#include <inttypes.h>
+#include <signal.h>
+#include <unistd.h>
+
+#include "client/pg/commands.h"
+#include "client/pg/feed.h"
+#include "client/pg/row.h"
+#include "client/pg/schema.h"
+#include "client/pg/sql.h"
+
+#define IDLE_MS                                                                                \
+    2000            /* without news the database is looked at, too: it may have been replaced */
+#define ROUND_MS 25 /* at least: under load, many heads share a transaction */
+#define HEARD_MS 30000 /* the table about says so often that this program is alive */
+#define LONG_MS 5000   /* after a round that took longer, the log says how far behind it is */
+#define PAUSE_MS_MIN 50
+#define PAUSE_MS_MAX 5000
+
+struct run {
+    struct heads node;
+    struct heads positions;
+    struct heads heard;
+    int64_t heard_due_ms;
+    bool has_begun;
+    bool in_step;            /* as far as the log knows */
+    char told[PG_TEXT_SIZE]; /* the failure that it has last */
+};
+
+static void run_done(struct run *run)
+{
+    heads_done(&run->node);
+    heads_done(&run->positions);
+    heads_done(&run->heard);
+}
+
+/* Any moment is as good as another, and libpq may be waiting for a server that is silent. */
+static void end_at_once(int number)
+{
+    (void)number;
+    _exit(EXIT_OK);
+}
+
+/* The next chapter in which they differ from the node's; NULL at the end. */
+static const char *next_different(const struct run *run, const struct heads *mine,
+                                  const char *chapter)
+{
+    do
+        chapter = heads_next(&run->node, mine, chapter);
+    while (chapter != NULL &&
+           heads_equal(heads_find(mine, chapter), heads_find(&run->node, chapter)));
+    return chapter;
+}
+
+static bool write_heard(struct pg *pg, const struct run *run)
+{
+    CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
+
+    mp_writer_init_heap(&rows, ROWS_SIZE_MAX);
+    for (const char *chapter = "";
+         (chapter = next_different(run, &run->heard, chapter)) != NULL;) {
+        const struct feed_places *feed = heads_find(&run->node, chapter);
+
+        if (!sql_do(pg, "DELETE FROM chapterd.heard WHERE chapter = $1", WITH(chapter)))
+            return false;
+        FOR_TIERS (tier, TIERS_BOTH)
+            if (feed->tier[tier].head.seq != 0)
+                place_write(&rows, (enum tier)tier, &feed->tier[tier], 0);
+    }
+    return sql_copy(pg, "chapterd.heard (" PLACE_COLUMNS ")", &rows) &&
+           sql_script(
+               pg,
+               "UPDATE chapterd.about SET heard = now(); SET LOCAL synchronous_commit = off");
+}
+
+/* Before the work, so that SQL can see how much of it there is. */
+static bool note_heard(struct pg *pg, struct run *run)
+{
+    if (!heads_of_table(pg, "heard", &run->heard))
+        return false;
+    if (next_different(run, &run->heard, "") == NULL && pg_now_ms() < run->heard_due_ms)
+        return true;
+    run->heard_due_ms = pg_now_ms() + HEARD_MS;
+    return sql_end(pg, schema_begin(pg) && write_heard(pg, run));
+}
+
+static void tell_behind(const struct pg *pg, const struct run *run)
+{
+    uint64_t changes = 0;
+    size_t feeds = 0;
+
+    for (const char *chapter = "";
+         (chapter = next_different(run, &run->positions, chapter)) != NULL; feeds++)
+        changes +=
+            heads_behind(heads_find(&run->positions, chapter), heads_find(&run->node, chapter));
+    if (feeds != 0)
+        pg_log(pg, "%s is behind by %" PRIu64 " change%s, in %zu of %zu feeds", pg->name,
+               changes, changes == 1 ? "" : "s", feeds, run->node.count);
+}
+
+/* A feed that fails does not keep the others waiting. */
+static bool follow_all(struct pg *pg, struct run *run)
+{
+    bool ok = true;
+
+    for (const char *chapter = "";
+         (chapter = next_different(run, &run->positions, chapter)) != NULL;) {
+        if (feed_follow(pg, chapter, heads_find(&run->node, chapter), false))
+            continue;
+        if (pg->failure == FAILURE_NODE_AWAY || PQstatus(pg->connection) != CONNECTION_OK)
+            return false;
+        ok = false;
+    }
+    return ok;
+}
+
+static bool confirm(struct pg *pg, struct run *run)
+{
+    return heads_of_table(pg, "position", &run->positions) && feed_confirm(pg, &run->positions);
+}
+
+static bool connect_and_lead(struct pg *pg)
+{
+    bool leads = false;
+
+    if (sql_connect(pg) && schema_lead(pg, &leads) &&
+        (leads || pg_fail(pg, FAILURE_OTHER, "nothing: this one takes over when that one ends",
+                          "another chapterd-pg is at work on %s", pg->name)))
+        return true;
+    sql_disconnect(pg);
+    return false;
+}
+
+static bool one_round(struct pg *pg, struct run *run)
+{
+    int64_t begun_ms;
+
+    if (PQstatus(pg->connection) != CONNECTION_OK && !connect_and_lead(pg))
+        return false;
+    if (!heads_of_node(pg, run->in_step ? IDLE_MS : 0, &run->node))
+        return false;
+    begun_ms = pg_now_ms();
+    /* The node knows of the database before that holds anybody, and that it was set back. */
+    if (!schema_check(pg) || !note_heard(pg, run) || !confirm(pg, run))
+        return false;
+    run->has_begun = true;
+    if (!run->in_step)
+        tell_behind(pg, run);
+    if (next_different(run, &run->positions, "") != NULL &&
+        (!follow_all(pg, run) || !confirm(pg, run)))
+        return false;
+    if (pg_now_ms() > begun_ms + LONG_MS) {
+        run->in_step = false;
+    } else if (!run->in_step) {
+        pg_log(pg, "%s is in step with %s", pg->name, pg->node);
+        run->in_step = true;
+    }
+    pg_pause_ms(begun_ms + ROUND_MS - pg_now_ms());
+    return true;
+}
+
+enum exit_code pg_run(struct pg *pg)
+{
+    CLEANUP(run_done) struct run run = { .has_begun = false };
+    int64_t pause_ms = PAUSE_MS_MIN;
+
+    (void)signal(SIGTERM, end_at_once);
+    (void)signal(SIGINT, end_at_once);
+    for (;;) {
+        if (one_round(pg, &run)) {
+            pause_ms = PAUSE_MS_MIN;
+            run.told[0] = '\0';
+            continue;
+        }
+        /* Later on the same may be a restore or a migration, which pass. */
+        if (pg->failure == FAILURE_SETUP && !run.has_begun)
+            return pg_report(pg);
+        if (strcmp(run.told, pg->error) != 0)
+            (void)pg_report(pg);
+        memcpy(run.told, pg->error, sizeof run.told);
+        run.in_step = false;
+        if (pg->failure != FAILURE_NODE_AWAY) /* the server may have become a standby */
+            sql_disconnect(pg);
+        pg_pause_ms(pause_ms);
+        pause_ms = 2 * pause_ms < PAUSE_MS_MAX ? 2 * pause_ms : PAUSE_MS_MAX;
+    }
+}

@@ -1,0 +1,157 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* schema.c - the folder schema has a script for each version, which leads there from the one
+ * before.  A script that was released is never changed. */
+#include "client/pg/schema.h"
+
+#include "client/pg/made.h"
+#include "client/pg/scripts.h"
+#include "client/pg/sql.h"
+
+#define VERSION ((unsigned)(sizeof versions / sizeof versions[0]))
+#define LOCKS "1667785072" /* "chap": the first half of our advisory locks' keys */
+
+struct about {
+    unsigned version; /* 0: there is no schema */
+    bool left;
+    char node[CODE_SIZE]; /* "": none yet */
+    char federation[2 * HASH_SIZE + 1];
+};
+
+static bool fail_restoring(struct pg *pg)
+{
+    return pg_fail(pg, FAILURE_OTHER,
+                   "let the restore end; if there is none: DROP SCHEMA chapterd CASCADE, then "
+                   "chapterd-pg init",
+                   "the schema in %s is not whole, as while a dump is being restored",
+                   pg->name);
+}
+
+/* A restore makes a table's key last: what is written before that would be there twice. */
+static bool read_about(struct pg *pg, bool lock, struct about *out)
+{
+    CLEANUP(sql_clear) PGresult *rows = NULL;
+    char statement[SQL_SIZE];
+
+    (void)snprintf(statement, sizeof statement,
+                   "SELECT version, signed_off, node, federation, (SELECT bool_and(to_regclass("
+                   "'chapterd.' || name || '_pkey') IS NOT NULL) FROM unnest(tables) name)"
+                   " FROM chapterd.about %s",
+                   lock ? "FOR UPDATE" : "");
+    if ((rows = sql_query(pg, statement, NULL)) == NULL)
+        return false;
+    if (PQntuples(rows) != 1 || sql_number(rows, 0, 4) == 0)
+        return fail_restoring(pg);
+    out->version = (unsigned)sql_number(rows, 0, 0);
+    out->left = sql_number(rows, 0, 1) != 0;
+    (void)slice_copy_text(sql_bytes(rows, 0, 2), out->node, sizeof out->node);
+    (void)slice_copy_text(sql_bytes(rows, 0, 3), out->federation, sizeof out->federation);
+    return out->version <= VERSION ||
+           pg_fail(pg, FAILURE_SETUP, "a newer chapterd-pg",
+                   "the schema in %s is of version %u; this program knows up to %u", pg->name,
+                   out->version, VERSION);
+}
+
+static bool find_about(struct pg *pg, bool lock, struct about *out)
+{
+    bool there = false;
+
+    return sql_ask(pg, "SELECT to_regclass('chapterd.about') IS NOT NULL", &there) &&
+           (!there || read_about(pg, lock, out));
+}
+
+static bool is_usable(struct pg *pg, const struct about *about)
+{
+    static const char init[] = "chapterd-pg init, as the database's administrator";
+
+    if (about->version == 0)
+        return pg_fail(pg, FAILURE_SETUP, init, "the database %s has no tables of chapterd yet",
+                       pg->name);
+    if (about->version < VERSION)
+        return pg_fail(pg, FAILURE_SETUP, init,
+                       "the schema in %s is of version %u, and must be migrated to %u",
+                       pg->name, about->version, VERSION);
+    if (about->left)
+        return pg_fail(pg, FAILURE_SETUP, "to use it again: chapterd-pg init",
+                       "the database %s was signed off", pg->name);
+    if (about->node[0] != '\0' &&
+        (strcmp(about->node, pg->node) != 0 || strcmp(about->federation, pg->federation) != 0))
+        return pg_fail(
+            pg, FAILURE_SETUP, "another PGDATABASE, or -s with the socket of that node",
+            "the database %s follows %s of the federation %.8s, and this node is %s of %.8s",
+            pg->name, about->node, about->federation, pg->node, pg->federation);
+    return true;
+}
+
+bool schema_check(struct pg *pg)
+{
+    struct about about = { .version = 0 };
+
+    return find_about(pg, false, &about) && is_usable(pg, &about);
+}
+
+bool schema_begin(struct pg *pg)
+{
+    struct about about = { .version = 0 };
+
+    /* Statistics know nothing of rows that this very transaction has loaded. */
+    return sql_script(pg, "BEGIN; SET LOCAL enable_seqscan = off") &&
+           read_about(pg, true, &about) && is_usable(pg, &about) &&
+           (about.node[0] != '\0' ||
+            sql_do(pg, "UPDATE chapterd.about SET node = $1, federation = $2",
+                   WITH(pg->node, pg->federation)));
+}
+
+bool schema_lead(struct pg *pg, bool *out_leads)
+{
+    return sql_ask(pg, "SELECT pg_try_advisory_lock(" LOCKS ", 1)", out_leads);
+}
+
+bool schema_is_led(struct pg *pg, bool *out_led)
+{
+    return sql_ask(pg,
+                   "SELECT EXISTS (SELECT FROM pg_locks JOIN pg_database d ON d.oid = database"
+                   " WHERE locktype = 'advisory' AND classid = " LOCKS " AND objid = 1"
+                   " AND datname = current_database())",
+                   out_led);
+}
+
+/* --- migrating ---------------------------------------------------------------------------- */
+
+/* New tables and columns are filled from the records: the node is not needed for that. */
+static bool make_rows_anew(struct pg *pg)
+{
+    CLEANUP(sql_clear)
+    PGresult *chapters = sql_query(pg, "SELECT DISTINCT chapter FROM chapterd.position", NULL);
+
+    for (int row = 0; row < PQntuples(chapters); row++) {
+        const char *chapter = PQgetvalue(chapters, row, 0);
+        struct recount recount;
+
+        if (!made_delete(pg, chapter) || !made_from_records(pg, chapter, "chapterd", &recount))
+            return false;
+    }
+    return chapters != NULL;
+}
+
+static bool migrate(struct pg *pg, const struct about *about)
+{
+    memcpy(pg->federation, about->federation, sizeof pg->federation);
+    for (unsigned version = about->version; version < VERSION; version++)
+        if (!sql_script(pg, versions[version]))
+            return false;
+    return about->version == VERSION || make_rows_anew(pg);
+}
+
+bool schema_init(struct pg *pg, unsigned *out_from, unsigned *out_to)
+{
+    struct about about = { .version = 0 };
+
+    if (!sql_end(pg, sql_script(pg, "BEGIN; SELECT pg_advisory_xact_lock(" LOCKS ", 2)") &&
+                         find_about(pg, true, &about) && migrate(pg, &about) &&
+                         sql_script(pg, rights) &&
+                         sql_script(pg, "UPDATE chapterd.about SET signed_off = false")))
+        return false;
+    *out_from = about.version;
+    *out_to = VERSION;
+    return true;
+}

@@ -1,0 +1,21 @@
+-- SPDX-License-Identifier: MPL-2.0
+-- The two roles, and what they may do.  Each init runs this: a dump brings no roles along.
+DO $$
+DECLARE
+    name text;
+BEGIN
+    FOREACH name IN ARRAY ARRAY['chapterd_reader', 'chapterd_writer'] LOOP
+        IF to_regrole(name) IS NULL THEN
+            EXECUTE format('CREATE ROLE %I NOLOGIN', name);
+        END IF;
+    END LOOP;
+    FOR name IN SELECT unnest(tables) FROM chapterd.about LOOP
+        EXECUTE format('GRANT INSERT, DELETE ON chapterd.%I TO chapterd_writer', name);
+    END LOOP;
+    -- verify makes the rows once more, to compare
+    EXECUTE format('GRANT TEMPORARY ON DATABASE %I TO chapterd_writer', current_database());
+END
+$$;
+GRANT USAGE ON SCHEMA chapterd TO chapterd_reader, chapterd_writer;
+GRANT SELECT ON ALL TABLES IN SCHEMA chapterd TO chapterd_reader, chapterd_writer;
+GRANT UPDATE (node, federation, heard, signed_off) ON chapterd.about TO chapterd_writer;

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* setup.c - init and leave: a database's beginning and end. */
+#include "client/output/print.h"
+#include "client/pg/commands.h"
+#include "client/pg/feed.h"
+#include "client/pg/node.h"
+#include "client/pg/schema.h"
+#include "client/pg/sql.h"
+#include "client/pg/tables.h"
+
+enum exit_code pg_init(struct pg *pg)
+{
+    unsigned from = 0;
+    unsigned to = 0;
+
+    if (!sql_connect(pg) || !schema_init(pg, &from, &to))
+        return pg_report(pg);
+    if (pg->options.form == OUTPUT_JSON) {
+        json_auto_t *answer = json_pack("{s:s, s:i, s:i}", "database", pg->name,
+                                        "former_version", (int)from, "version", (int)to);
+
+        print_json(stdout, answer);
+    } else if (from == 0) {
+        print_line("%s has the schema chapterd now, version %u", pg->name, to);
+        print_line("  who runs chapterd-pg:  createuser --role chapterd_writer chapterd");
+        print_line("  who reads:             createuser --role chapterd_reader NAME");
+        print_line(
+            "  then:                  systemctl enable --now chapterd-pg, or chapterd-pg run");
+    } else if (from < to) {
+        print_line("%s: migrated from version %u to %u", pg->name, from, to);
+    } else {
+        print_line("%s is ready, at version %u", pg->name, to);
+    }
+    return EXIT_OK;
+}
+
+static bool delete_all(struct pg *pg)
+{
+    for (size_t i = 0; i < TABLE_COUNT; i++) {
+        char statement[SQL_SIZE];
+
+        (void)snprintf(statement, sizeof statement, "DELETE FROM chapterd.%s", tables[i].name);
+        if (!sql_script(pg, statement))
+            return false;
+    }
+    return sql_script(pg, "DELETE FROM chapterd.record; DELETE FROM chapterd.position;"
+                          "DELETE FROM chapterd.heard; UPDATE chapterd.about"
+                          " SET signed_off = true, node = NULL, federation = NULL");
+}
+
+/* A database that hears of no more erasures must hold nobody. */
+static bool empty_database(struct pg *pg)
+{
+    CLEANUP(heads_done) struct heads node = { 0 };
+    const struct heads none = { 0 };
+    bool leads = false;
+
+    if (!heads_of_node(pg, 0, &node))
+        return false;
+    if (!sql_connect(pg) || !schema_check(pg)) {
+        (void)snprintf(pg->remedy, sizeof pg->remedy,
+                       "if the database is gone for good: chapterd-pg leave NAME; chapterd-pg "
+                       "status has the names");
+        return false;
+    }
+    /* The server takes a moment to notice that a program has ended. */
+    for (int tries = 0; !leads && tries < 20; tries++) {
+        pg_pause_ms(tries == 0 ? 0 : 50);
+        if (!schema_lead(pg, &leads))
+            return false;
+    }
+    if (!leads)
+        return pg_fail(pg, FAILURE_SETUP, "systemctl disable --now chapterd-pg",
+                       "chapterd-pg run is still at work on %s", pg->name);
+    /* The node may never have heard of it; from here on there is a name to sign off. */
+    return feed_confirm(pg, &none) && sql_end(pg, schema_begin(pg) && delete_all(pg));
+}
+
+enum exit_code pg_leave(struct pg *pg, const char *name)
+{
+    const bool empties = name == NULL;
+    struct slice result;
+
+    if (empties)
+        name = pg->name;
+    if ((empties && !empty_database(pg)) ||
+        !node_ask(pg, "databases.leave", json_pack("{s:s}", "name", name), &result))
+        return pg_report(pg);
+    if (pg->options.form == OUTPUT_JSON) {
+        json_auto_t *answer = json_pack("{s:s, s:b}", "database", name, "emptied", empties);
+
+        print_json(stdout, answer);
+    } else {
+        print_line("%s is %ssigned off: erasures wait for it no more", name,
+                   empties ? "emptied and " : "");
+        print_line("its files, dumps and WAL archives are yours to clear");
+    }
+    return EXIT_OK;
+}

@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sql.c - libpq's calls, and its errors with their remedies. */
+#include "client/pg/sql.h"
+
+static const char how_to_connect[] =
+    "is the server running? PGHOST, PGDATABASE, PGUSER or PGSERVICE say where it is, a password"
+    " stands in ~/.pgpass or PGPASSFILE: man chapterd-pg";
+
+/* Only the message's first part is told: the details may quote a member's row. */
+static bool fail(struct pg *pg, const PGresult *result)
+{
+    static const struct {
+        const char *state;
+        enum failure failure;
+        const char *remedy;
+    } known[] = {
+        { "23505", FAILURE_DAMAGED, "chapterd-pg verify --repair" },
+        { "25006", FAILURE_OTHER, "connect to the primary server, not to a standby" },
+        { "42501", FAILURE_SETUP,
+          "run init as the database's administrator (postgres), all else as a member of the "
+          "role chapterd_writer" },
+        { "53100", FAILURE_OTHER, "make room on the database's disk" },
+    };
+    const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
+    const char *text = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
+
+    if (state == NULL || text == NULL)
+        return pg_fail(pg, FAILURE_OTHER, how_to_connect, "%s", PQerrorMessage(pg->connection));
+    for (size_t i = 0; i < sizeof known / sizeof known[0]; i++)
+        if (strcmp(state, known[i].state) == 0)
+            return pg_fail(pg, known[i].failure, known[i].remedy, "PostgreSQL: %s", text);
+    return pg_fail(pg, FAILURE_OTHER, "see the server's log", "PostgreSQL: %s", text);
+}
+
+static bool is_good(struct pg *pg, const PGresult *result)
+{
+    const ExecStatusType status = PQresultStatus(result);
+
+    return status == PGRES_COMMAND_OK || status == PGRES_TUPLES_OK || status == PGRES_COPY_IN ||
+           fail(pg, result);
+}
+
+/* Takes the results of one command that was sent.  The first failure is the one that counts. */
+static bool take_results(struct pg *pg, bool ok)
+{
+    for (PGresult *result; (result = PQgetResult(pg->connection)) != NULL; PQclear(result))
+        ok = ok && is_good(pg, result);
+    return ok;
+}
+
+/* After this nobody knows in which state the connection is. */
+static bool give_up(struct pg *pg)
+{
+    (void)fail(pg, NULL);
+    sql_disconnect(pg);
+    return false;
+}
+
+/* The name has the cluster's identity, not its address: it stays when a standby takes over, and
+ * a dump that is restored elsewhere cannot confirm erasures in the place of its original. */
+static bool find_name(struct pg *pg)
+{
+    CLEANUP(sql_clear)
+    PGresult *result = sql_query(
+        pg,
+        "SELECT current_database() || '@' || left(encode(sha256(int8send(system_identifier)),"
+        " 'hex'), 8), current_setting('server_encoding') FROM pg_control_system()",
+        NULL);
+
+    if (result == NULL)
+        return false;
+    if (strcmp(PQgetvalue(result, 0, 1), "UTF8") != 0)
+        return pg_fail(pg, FAILURE_SETUP, "createdb --encoding UTF8 --template template0 NAME",
+                       "the database's encoding is %s: members' names need UTF8",
+                       PQgetvalue(result, 0, 1));
+    (void)snprintf(pg->name, sizeof pg->name, "%s", PQgetvalue(result, 0, 0));
+    (void)snprintf(pg->address, sizeof pg->address, "%s:%s", PQhost(pg->connection),
+                   PQport(pg->connection));
+    return true;
+}
+
+bool sql_connect(struct pg *pg)
+{
+    /* Both ends notice within minutes that the other has gone without a word. */
+    static const char *const keys[] = { "client_encoding", "fallback_application_name",
+                                        "keepalives_idle", "keepalives_interval", NULL };
+    static const char *const values[] = { "UTF8", "chapterd-pg", "30", "10", NULL };
+    static const char settings[] =
+        "SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10;"
+        "SET search_path = pg_catalog; SET client_min_messages = error; SET jit = off;"
+        "SET default_transaction_isolation = 'read committed';"
+        /* An erasure that was confirmed must not come undone by a crash. */
+        "SELECT set_config('synchronous_commit', 'local', false)"
+        " WHERE current_setting('synchronous_commit') = 'off'";
+
+    sql_disconnect(pg);
+    pg->connection = PQconnectdbParams(keys, values, 0);
+    if (PQstatus(pg->connection) != CONNECTION_OK)
+        return give_up(pg);
+    return sql_script(pg, settings) && find_name(pg);
+}
+
+void sql_disconnect(struct pg *pg)
+{
+    PQfinish(pg->connection);
+    pg->connection = NULL;
+}
+
+bool sql_script(struct pg *pg, const char *statements)
+{
+    CLEANUP(sql_clear) PGresult *result = PQexec(pg->connection, statements);
+
+    return is_good(pg, result);
+}
+
+PGresult *sql_query(struct pg *pg, const char *statement, const char *const *parameters)
+{
+    PGresult *result;
+    int count = 0;
+
+    while (parameters != NULL && parameters[count] != NULL)
+        count++;
+    result = PQexecParams(pg->connection, statement, count, NULL, parameters, NULL, NULL, 1);
+    if (!is_good(pg, result))
+        sql_clear(&result);
+    return result;
+}
+
+bool sql_do(struct pg *pg, const char *statement, const char *const *parameters)
+{
+    CLEANUP(sql_clear) PGresult *result = sql_query(pg, statement, parameters);
+
+    return result != NULL;
+}
+
+bool sql_ask(struct pg *pg, const char *statement, bool *out_answer)
+{
+    CLEANUP(sql_clear) PGresult *result = sql_query(pg, statement, NULL);
+
+    if (result != NULL)
+        *out_answer = sql_number(result, 0, 0) != 0;
+    return result != NULL;
+}
+
+bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
+                 const uint8_t *const *ids, size_t count)
+{
+    static const int sizes[] = { 0, ID_SIZE };
+    static const int binary[] = { 0, 1 };
+    PGconn *connection = pg->connection;
+    bool ok;
+
+    if (count == 0)
+        return true;
+    ok = PQenterPipelineMode(connection) && PQsendPrepare(connection, "", statement, 2, NULL);
+    for (size_t i = 0; ok && i < count; i++)
+        ok = PQsendQueryPrepared(connection, "", 2, WITH(chapter, (const char *)ids[i]), sizes,
+                                 binary, 1);
+    if (!ok || !PQpipelineSync(connection))
+        return give_up(pg);
+    for (size_t i = 0; i <= count && PQstatus(connection) == CONNECTION_OK; i++)
+        ok = take_results(pg, ok);
+    PQclear(PQgetResult(connection)); /* of the sync */
+    return PQexitPipelineMode(connection) ? ok : give_up(pg);
+}
+
+static bool put(struct pg *pg, const void *data, size_t size)
+{
+    return PQputCopyData(pg->connection, data, (int)size) == 1 || give_up(pg);
+}
+
+bool sql_copy_begin(struct pg *pg, const char *target)
+{
+    static const char lead[19] = "PGCOPY\n\377\r\n"; /* no flags, no extensions */
+    char statement[SQL_SIZE];
+
+    (void)snprintf(statement, sizeof statement, "COPY %s FROM STDIN (FORMAT binary)", target);
+    return sql_script(pg, statement) && put(pg, lead, sizeof lead);
+}
+
+bool sql_copy_put(struct pg *pg, struct mp_writer *rows)
+{
+    const bool ok = rows->status == OK ? put(pg, rows->data, rows->size) : pg_no_memory(pg);
+
+    mp_writer_reset(rows);
+    return ok;
+}
+
+bool sql_copy_end(struct pg *pg)
+{
+    return put(pg, "\377\377", 2) && (PQputCopyEnd(pg->connection, NULL) == 1 || give_up(pg)) &&
+           take_results(pg, true);
+}
+
+bool sql_copy(struct pg *pg, const char *target, struct mp_writer *rows)
+{
+    return (rows->status == OK && rows->size == 0) ||
+           (sql_copy_begin(pg, target) && sql_copy_put(pg, rows) && sql_copy_end(pg));
+}
+
+bool sql_end(struct pg *pg, bool ok)
+{
+    if (ok)
+        return sql_script(pg, "COMMIT");
+    PQclear(PQexec(pg->connection, "ROLLBACK"));
+    return false;
+}
+
+void sql_clear(PGresult **result)
+{
+    PQclear(*result);
+    *result = NULL;
+}
+
+struct slice sql_bytes(const PGresult *result, int row, int column)
+{
+    return slice_of(PQgetvalue(result, row, column), (size_t)PQgetlength(result, row, column));
+}
+
+uint64_t sql_number(const PGresult *result, int row, int column)
+{
+    const struct slice bytes = sql_bytes(result, row, column);
+    uint64_t number = 0;
+
+    for (size_t i = 0; i < bytes.size; i++)
+        number = number << 8 | bytes.data[i];
+    return number;
+}

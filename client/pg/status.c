@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* status.c - how far the database is behind, and which databases the node knows. */
+#include <inttypes.h>
+
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/table.h"
+#include "client/pg/commands.h"
+#include "client/pg/heads.h"
+#include "client/pg/node.h"
+#include "client/pg/schema.h"
+#include "client/pg/sql.h"
+
+/* All but the one of that name, unless erasures wait for it. */
+static void print_databases(const json_t *databases, const char *name)
+{
+    for (size_t i = 0; i < json_array_size(databases); i++) {
+        const json_t *database = json_array_get(databases, i);
+        const bool awaited = json_is_true(json_object_get(database, "awaited"));
+
+        if (awaited || strcmp(json_text(database, "name"), name) != 0)
+            print_line("%s the database %s at %s",
+                       awaited ? "erasures wait for" : "the node knows",
+                       json_text(database, "name"), json_text(database, "address"));
+    }
+}
+
+/* all: also those that are in step. */
+static json_t *list_feeds(const struct heads *mine, const struct heads *node, bool all,
+                          uint64_t *out_behind)
+{
+    json_t *feeds = json_array();
+
+    *out_behind = 0;
+    for (const char *chapter = ""; (chapter = heads_next(mine, node, chapter)) != NULL;) {
+        const struct feed_places *here = heads_find(mine, chapter);
+        const struct feed_places *there = heads_find(node, chapter);
+        const struct head *head = &here->tier[TIER_FEDERATION].head;
+        const uint64_t behind = heads_behind(here, there);
+
+        *out_behind += behind;
+        if (all || behind != 0)
+            (void)json_array_append_new(
+                feeds, json_pack("{s:s, s:I, s:I, s:I, s:I, s:I}", "chapter", chapter,
+                                 "records", (json_int_t)head->count[TIER_FEDERATION], "epoch",
+                                 (json_int_t)head->epoch, "seq", (json_int_t)head->seq,
+                                 "node_seq", (json_int_t)there->tier[TIER_FEDERATION].head.seq,
+                                 "behind_changes", (json_int_t)behind));
+    }
+    return feeds;
+}
+
+static enum exit_code print_status(const struct pg *pg, const json_t *status, size_t feed_count)
+{
+    static const struct table_column columns[] = {
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "RECORDS", "records", NULL, COLUMN_RIGHT, 0 },
+        { "EPOCH", "epoch", NULL, COLUMN_RIGHT, 0 },
+        { "SEQ", "seq", NULL, COLUMN_RIGHT, 0 },
+        { "AT NODE", "node_seq", NULL, COLUMN_RIGHT, 0 },
+        { "BEHIND", "behind_changes", NULL, COLUMN_RIGHT, 0 },
+    };
+    const json_t *feeds = json_object_get(status, "feeds");
+    const long long behind = json_count(status, "behind_changes");
+
+    if (behind == 0)
+        print_line("%s at %s is in step with %s: %zu feed%s", pg->name, pg->address, pg->node,
+                   feed_count, feed_count == 1 ? "" : "s");
+    else
+        print_line("%s at %s is behind %s by %lld change%s", pg->name, pg->address, pg->node,
+                   behind, behind == 1 ? "" : "s");
+    if (!json_is_true(json_object_get(status, "running")))
+        print_line("nothing keeps it up: systemctl start chapterd-pg, or chapterd-pg run");
+    print_databases(json_object_get(status, "databases"), pg->name);
+    if (json_array_size(feeds) == 0)
+        return EXIT_OK;
+    return table_print_objects(&pg->options, columns, sizeof columns / sizeof columns[0],
+                               feeds);
+}
+
+enum exit_code pg_status(struct pg *pg)
+{
+    CLEANUP(heads_done) struct heads node = { 0 };
+    CLEANUP(heads_done) struct heads mine = { 0 };
+    json_auto_t *known = node_ask_json(pg, "databases.list", json_object());
+    json_auto_t *status = NULL;
+    json_t *databases = json_object_get(known, "databases");
+    const bool as_json = pg->options.form == OUTPUT_JSON;
+    bool running = false;
+    uint64_t behind;
+    json_t *feeds;
+
+    if (known == NULL || !heads_of_node(pg, 0, &node))
+        return pg_report(pg);
+    if (!sql_connect(pg) || !schema_check(pg) || !heads_of_table(pg, "position", &mine) ||
+        !schema_is_led(pg, &running) || !heads_of_node(pg, 0, &node)) {
+        /* Who has lost a database needs its name most. */
+        if (as_json)
+            print_json(stdout, known);
+        else
+            print_databases(databases, "");
+        return pg_report(pg);
+    }
+    feeds = list_feeds(&mine, &node, as_json || pg->options.verbose, &behind);
+    status = json_pack("{s:s, s:s, s:s, s:b, s:I, s:o, s:O}", "database", pg->name, "address",
+                       pg->address, "node", pg->node, "running", running, "behind_changes",
+                       (json_int_t)behind, "feeds", feeds, "databases", databases);
+    if (status == NULL) {
+        (void)pg_no_memory(pg);
+        return pg_report(pg);
+    }
+    if (!as_json)
+        return print_status(pg, status, node.count);
+    print_json(stdout, status);
+    return EXIT_OK;
+}

@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* tables.c - fields as columns.  The folder schema has the same tables in SQL. */
+#include "client/pg/tables.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <unicase.h>
+#include <uninorm.h>
+
+#include "client/pg/row.h"
+#include "client/session/json_mp.h"
+
+/* --- a record's fields, of which each column takes its own -------------------------------- */
+
+struct field {
+    struct slice name;
+    struct slice raw;
+    bool taken;
+};
+
+struct fields {
+    struct mp_writer *rows;
+    size_t count;
+    struct field list[TIERS_PUBLISHED * RECORD_FIELDS_MAX];
+};
+
+static struct field *find(struct fields *fields, struct slice name)
+{
+    for (size_t i = 0; i < fields->count; i++)
+        if (slice_equal(fields->list[i].name, name))
+            return &fields->list[i];
+    return NULL;
+}
+
+/* Of a field in both tiers the first counts, as at the node. */
+static void gather(struct fields *fields, struct slice value)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    if (value.size == 0 || value_is_removal(value))
+        return;
+    mp_reader_init_validated(&reader, value);
+    for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+
+        if (find(fields, name) == NULL)
+            fields->list[fields->count++] = (struct field){ name, raw, false };
+    }
+}
+
+/* Every table begins with chapter, id and seq. */
+static void begin_row(struct mp_writer *rows, const char *chapter, const struct record *record,
+                      size_t more)
+{
+    row_begin(rows, 3 + more);
+    row_text(rows, chapter);
+    row_bytes(rows, slice_of(record->open->id, ID_SIZE));
+    row_bigint(rows, (int64_t)record->open->seq);
+}
+
+static void begin_fields(struct fields *fields, struct mp_writer *rows,
+                         const struct record *record, size_t columns)
+{
+    fields->rows = rows;
+    fields->count = 0;
+    gather(fields, record->open->value[TIER_FEDERATION]);
+    gather(fields, record->hq);
+    begin_row(rows, record->chapter, record, columns);
+}
+
+/* The reader stands at the field's value; at nil if there is no such field. */
+static struct field *open_field(struct fields *fields, const char *name,
+                                struct mp_reader *out_reader)
+{
+    struct field *field = find(fields, slice_of_text(name));
+
+    mp_reader_init_validated(out_reader, field != NULL ? field->raw : slice_of("\xc0", 1));
+    return field;
+}
+
+/* True: the caller writes the column.  Else it is NULL. */
+static bool take(struct fields *fields, struct field *field, bool fits)
+{
+    if (field == NULL || !fits) {
+        row_null(fields->rows);
+        return false;
+    }
+    field->taken = true;
+    return true;
+}
+
+/* fits NULL: any text.  Returns what was written. */
+static struct slice take_text(struct fields *fields, const char *name,
+                              bool (*fits)(struct slice text))
+{
+    struct mp_reader reader;
+    struct field *field = open_field(fields, name, &reader);
+    const struct slice text = mp_read_str(&reader, RECORD_SIZE_MAX);
+
+    if (!take(fields, field, reader.status == OK && (fits == NULL || fits(text))))
+        return SLICE_NONE;
+    row_bytes(fields->rows, text);
+    return text;
+}
+
+static void take_date(struct fields *fields, const char *name)
+{
+    struct mp_reader reader;
+    struct field *field = open_field(fields, name, &reader);
+    int32_t days = 0;
+
+    if (take(fields, field, date_parse(mp_read_str(&reader, RECORD_SIZE_MAX), &days)))
+        row_date(fields->rows, days);
+}
+
+static void take_time(struct fields *fields, const char *name)
+{
+    struct mp_reader reader;
+    struct field *field = open_field(fields, name, &reader);
+    const uint64_t seconds = mp_read_uint(&reader, ROW_TIME_MAX);
+
+    if (take(fields, field, reader.status == OK))
+        row_time(fields->rows, seconds);
+}
+
+static void take_others(struct fields *fields)
+{
+    json_auto_t *others = NULL;
+
+    for (size_t i = 0; i < fields->count; i++) {
+        const struct field *field = &fields->list[i];
+        char name[FIELD_NAME_MAX + 1];
+
+        if (field->taken || !slice_copy_text(field->name, name, sizeof name))
+            continue;
+        if (others == NULL)
+            others = json_object();
+        if (json_object_set_new(others, name, json_mp_read_any(field->raw)) != 0)
+            fields->rows->status = NO_MEMORY;
+    }
+    row_jsonb(fields->rows, others);
+}
+
+/* --- members ------------------------------------------------------------------------------ */
+
+static bool is_kind(struct slice text)
+{
+    return member_kind_of(text) != KIND_NONE;
+}
+
+static bool is_status(struct slice text)
+{
+    return member_status_of(text) != MEMBER_NONE;
+}
+
+/* Assigned or not, as `counts` has it. */
+static bool is_country(struct slice text)
+{
+    return text.size == 2 && text.data[0] >= 'A' && text.data[0] <= 'Z' &&
+           text.data[1] >= 'A' && text.data[1] <= 'Z';
+}
+
+/* Short enough for an index, and one line in a list of addresses. */
+static bool is_email(struct slice text)
+{
+    const char *reason;
+
+    return field_check(field_rule_of(slice_of_text("email")), text, &reason) == OK;
+}
+
+/* As the node tells persons apart.  SQL's lower() would depend on the database's locale. */
+static void write_mailbox(struct mp_writer *rows, struct slice email)
+{
+    bool plain = true;
+    uint8_t *lower;
+    size_t size = 0;
+
+    for (size_t i = 0; i < email.size; i++)
+        plain &= email.data[i] < 0x80 && (email.data[i] < 'A' || email.data[i] > 'Z');
+    if (email.size == 0) {
+        row_null(rows);
+    } else if (plain) {
+        row_bytes(rows, email);
+    } else if ((lower = u8_tolower(email.data, email.size, NULL, UNINORM_NFC, NULL, &size)) ==
+               NULL) {
+        rows->status = NO_MEMORY;
+    } else {
+        row_bytes(rows, slice_of(lower, size));
+        free(lower);
+    }
+}
+
+static void take_unsubscribed(struct fields *fields)
+{
+    struct mp_reader reader;
+    struct field *field = open_field(fields, "mail", &reader);
+    const struct slice text = mp_read_str(&reader, RECORD_SIZE_MAX);
+    const bool no = text.size == 2 && strncasecmp((const char *)text.data, "no", 2) == 0;
+
+    if (field != NULL)
+        field->taken = no;
+    row_boolean(fields->rows, no);
+}
+
+static void write_member(struct mp_writer *rows, const struct record *record)
+{
+    struct fields fields;
+
+    begin_fields(&fields, rows, record, 16);
+    (void)take_text(&fields, "kind", is_kind);
+    (void)take_text(&fields, "status", is_status);
+    (void)take_text(&fields, "name", NULL);
+    write_mailbox(rows, take_text(&fields, "email", is_email));
+    take_unsubscribed(&fields);
+    (void)take_text(&fields, "country", is_country);
+    (void)take_text(&fields, "language", NULL);
+    take_date(&fields, "joined");
+    take_date(&fields, "expires");
+    (void)take_text(&fields, "city", NULL);
+    (void)take_text(&fields, "phone", NULL);
+    (void)take_text(&fields, "external_id", NULL);
+    (void)take_text(&fields, "notes", NULL);
+    take_time(&fields, "updated");
+    take_others(&fields);
+}
+
+/* --- the others --------------------------------------------------------------------------- */
+
+/* Only what a node would take into its roster: so there is one row for a code. */
+static void write_chapter(struct mp_writer *rows, const struct record *record)
+{
+    const struct slice value = record->open->value[TIER_FEDERATION];
+    uint8_t federation[HASH_SIZE];
+    struct roster_entry entry;
+    struct slice state;
+    uint8_t id[ID_SIZE];
+
+    if (strcmp(record->chapter, "hq") != 0 || roster_entry_read(value, &entry) != OK ||
+        !mp_map_get_text(value, "state", &state) ||
+        sodium_hex2bin(federation, HASH_SIZE, record->federation, 2 * HASH_SIZE, NULL, NULL,
+                       NULL) != 0)
+        return;
+    roster_id_of(federation, entry.code, id);
+    if (memcmp(id, record->open->id, ID_SIZE) != 0)
+        return;
+    begin_row(rows, entry.code, record, 4);
+    row_text(rows, entry.name);
+    row_text(rows, entry.country);
+    row_bytes(rows, state);
+    row_text(rows, entry.address);
+}
+
+const struct made_table tables[TABLE_COUNT] = {
+    { "member", RECORD_MEMBER,
+      "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
+      " city, phone, external_id, notes, updated, other",
+      "chapter", write_member },
+    { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter },
+};
