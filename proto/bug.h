@@ -78,6 +78,9 @@
     X(FORMER_KEY_BEGINS, "a directory with a former key begins the epoch")                     \
     X(VOID_HEAD_LEFT, "who holds a head of a void key is left alone")                          \
     X(KEY_IN_FORCE_EARLY, "HQ's next key is in force before that is durable")                  \
+    X(MOVER_LET_GO_UNHEARD, "a member is let go while the new chapter is not heard")           \
+    X(MOVER_ACTIVE_EARLY, "a member is taken in before the old chapter has let go")            \
+    X(MOVER_FORGOTTEN, "a move ends before the member has arrived")                            \
     X(ENDED_TAKEN, "heads beyond the end of a feed are taken")                                 \
     X(REVOKED_KEPT, "who stands beyond a revocation stays there")                              \
     X(REVOKED_ADMITTED, "who was shut out is admitted")                                        \

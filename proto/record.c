@@ -39,9 +39,11 @@ enum member_status member_status_of(struct slice name)
 
 const char *record_type_name(enum record_type type)
 {
-    static const char *const names[] = { NULL, "member", "office", "income", "chapter" };
+    static const char *const names[] = { NULL,     "member",  "office",
+                                         "income", "chapter", [RECORD_MOVE] = "move",
+                                         "rules" };
 
-    return (unsigned)type <= RECORD_CHAPTER ? names[type] : NULL;
+    return (unsigned)type < sizeof names / sizeof names[0] ? names[type] : NULL;
 }
 
 const char *tier_name(enum tier tier)
@@ -320,8 +322,7 @@ void roster_id_of(const uint8_t federation[HASH_SIZE], const char *code,
     crypto_generichash_update(&state, federation, HASH_SIZE);
     crypto_generichash_update(&state, (const uint8_t *)padded, sizeof padded);
     crypto_generichash_final(&state, out_id, ID_SIZE);
-    out_id[6] = (uint8_t)(0x80 | (out_id[6] & 0x0f));
-    out_id[8] = (uint8_t)(0x80 | (out_id[8] & 0x3f));
+    uuid_mark_v8(out_id);
 }
 
 uint64_t code_pair_hash(const char *a, const char *b)

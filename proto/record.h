@@ -14,7 +14,9 @@ enum record_type {
     RECORD_MEMBER = 1,
     RECORD_OFFICE = 2,
     RECORD_INCOME = 3,
-    RECORD_CHAPTER = 4
+    RECORD_CHAPTER = 4,
+    RECORD_MOVE = 7,
+    RECORD_RULES = 8
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };
@@ -150,6 +152,8 @@ bool code_valid(struct slice code); /* [a-z][a-z0-9-]{0,14} */
 #define UUID_TEXT_SIZE 37
 void uuid_format(const uint8_t id[ID_SIZE], char out_text[UUID_TEXT_SIZE]);
 bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE]);
+/* Sets version and variant of a UUIDv8 (RFC 9562). */
+void uuid_mark_v8(uint8_t id[ID_SIZE]);
 /* UUIDv7 of RFC 9562 from a wall clock in milliseconds and 10 random bytes. */
 void uuid_make_v7(uint64_t time_ms, const uint8_t random[10], uint8_t out_id[ID_SIZE]);
 /* Ids of one maker ascend, also within a millisecond and when the clock goes back (RFC 9562,

@@ -82,6 +82,12 @@ bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE])
     return true;
 }
 
+void uuid_mark_v8(uint8_t id[ID_SIZE])
+{
+    id[6] = (uint8_t)(0x80 | (id[6] & 0x0f));
+    id[8] = (uint8_t)(0x80 | (id[8] & 0x3f));
+}
+
 void uuid_make_v7(uint64_t time_ms, const uint8_t random[10], uint8_t out_id[ID_SIZE])
 {
     for (int i = 0; i < 6; i++)

@@ -235,3 +235,19 @@ FORM(
     "# A file with one feed in tier federation, of one chunk.  The chunk that ends a feed has\n"
     "# its head, here that of head.hex.",
     make_feeds_file, check_feeds_file, NULL, 0)
+
+FORM("office", "seats", "# An officer of fr who left on the last day; the name is in tier hq.",
+     make_office, check_office, LABELS(CHANGE_BOTH_LABELS))
+
+FORM("income", "seats", "# 950.50 euros of HQ's income.", make_income, check_income,
+     LABELS(CHANGE_BOTH_LABELS))
+
+FORM("move-offered", "seats",
+     "# fr offers a member to lu.  The federation is that of genesis.hex.", make_move_offered,
+     check_move_offered, LABELS(CHANGE_BOTH_LABELS))
+
+FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.", make_move_taken,
+     check_move_taken, LABELS(CHANGE_BOTH_LABELS))
+
+FORM("rules", "seats", "# Each chapter is to have 25 members, a chair and a treasurer.",
+     make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))

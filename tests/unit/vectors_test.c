@@ -3,6 +3,7 @@
  * keys, and the readers find in it what it says.  CHAPTERD_UPDATE_VECTORS=1 writes the files
  * and the corpus of the fuzzers anew: look at the difference before it is committed. */
 #include "tests/unit/vector_forms.h"
+#include "tests/unit/vector_seats.h"
 
 #include <dirent.h>
 #include <errno.h>

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* date.c - the Gregorian calendar. */
+#include "proto/date.h"
+
+#include <stdio.h>
+
+#define DAYS_UNTIL_1970 719468 /* from 1 March of year 0 */
+
+int32_t date_of_month(int32_t month)
+{
+    /* In years that begin with March, the leap day is the last. */
+    const int32_t year = (month - 2) / 12;
+    const int32_t within = (month - 2) % 12;
+
+    return year * 365 + year / 4 - year / 100 + year / 400 + (153 * within + 2) / 5 -
+           DAYS_UNTIL_1970;
+}
+
+int32_t date_month(int32_t date)
+{
+    /* 400 years have 4,800 months and 146,097 days; this guess is never too early. */
+    int32_t month = 1970 * 12 + (int32_t)((int64_t)date * 4800 / 146097) + 1;
+
+    while (date_of_month(month) > date)
+        month--;
+    return month;
+}
+
+const char *date_format(int32_t date, char out[DATE_TEXT_SIZE])
+{
+    const int32_t month = date_month(date);
+
+    (void)snprintf(out, DATE_TEXT_SIZE, "%04u-%02u-%02u", (unsigned)month / 12 % 10000,
+                   (unsigned)month % 12 + 1, (unsigned)(date - date_of_month(month) + 1) % 100);
+    return out;
+}

@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* move.h - a member on the way to another chapter: the record that each of the two chapters
+ * keeps in its own feed, under the same id, and the box that holds the member's fields. */
+#ifndef CHAPTERD_PROTO_MOVE_H
+#define CHAPTERD_PROTO_MOVE_H
+
+#include "proto/record.h"
+
+enum move_state {
+    MOVE_NONE, /* there is no record */
+    /* the old chapter's */
+    MOVE_OFFERED,
+    MOVE_RELEASED,
+    MOVE_WITHDRAWN,
+    /* the new chapter's */
+    MOVE_TAKEN,
+    MOVE_ARRIVED,
+    /* of both */
+    MOVE_REFUSED,
+    MOVE_STATES
+};
+
+/* Of a refusal.  Every node reads it, so it is no free text. */
+enum move_why { WHY_NONE, WHY_DECLINED, WHY_UNREADABLE, WHY_UNFIT, WHY_COUNT };
+
+#define MOVE_PADDING 256 /* so that the size of a box says little of a name's length */
+#define MOVE_PLAIN_MAX (62 * MOVE_PADDING)
+#define MOVE_SEALED_MAX (MOVE_PLAIN_MAX + 48)
+#define MOVE_FIELDS_MAX (MOVE_PLAIN_MAX - 128) /* bytes that always fit */
+
+struct move {
+    uint8_t id[ID_SIZE];
+    uint64_t seq; /* of this record */
+    char from[CODE_SIZE];
+    char to[CODE_SIZE];
+    enum move_state state;
+    enum move_why why;
+    uint64_t since; /* it is in that state; s since 1970, by its writer's clock */
+    /* the old chapter's */
+    uint8_t member[ID_SIZE];
+    struct slice sealed;   /* size 0: none */
+    uint8_t key[KEY_SIZE]; /* for which it is sealed */
+    uint64_t asked_ms;     /* when it asked whether the new chapter is there; 0: not yet */
+    /* the new chapter's */
+    uint64_t answers; /* seq of the old chapter's record */
+};
+
+const char *move_state_name(enum move_state state);
+const char *move_why_name(enum move_why why);
+
+/* Makes the random bytes of move->id an id that only a move between these two can have. */
+void move_mark_id(struct move *move);
+/* The member's id at the new chapter: the same however often a restored node takes them in. */
+void move_new_member(const struct move *move, uint8_t out_id[ID_SIZE]);
+
+/* The value of tier federation in the feed of origin, which is one of the two. */
+void move_write(struct mp_writer *writer, const struct move *move, const char *origin);
+bool move_read(const struct change *record, const char *origin, struct move *out_move);
+
+/* Seals a map of fields for move->key; move->sealed then points into box.  TOO_LARGE; INVALID:
+ * that is no key. */
+enum status move_seal(struct move *move, const uint8_t federation[HASH_SIZE],
+                      struct slice fields, uint8_t box[MOVE_SEALED_MAX]) MUST_CHECK;
+/* False if the box is for another key, or of another move.  *out_fields points into plain. */
+bool move_open(const struct move *move, const uint8_t federation[HASH_SIZE],
+               const uint8_t secret[KEY_SIZE], uint8_t plain[MOVE_PLAIN_MAX],
+               struct slice *out_fields);
+
+#endif

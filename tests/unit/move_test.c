@@ -1,0 +1,208 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* move_test.c - the records and the box of a move, and which step follows from what. */
+#include "daemon/core/move.h"
+
+#include <setjmp.h>
+#include <sodium.h>
+#include <stdarg.h>
+#include <stddef.h>
+
+#include <cmocka.h>
+
+static const uint8_t federation[HASH_SIZE] = { 7 };
+static uint8_t box[MOVE_SEALED_MAX], plain[MOVE_PLAIN_MAX], secret[KEY_SIZE];
+
+static struct move sealed_move(void)
+{
+    struct move move = { .from = "fr", .to = "lu", .state = MOVE_OFFERED };
+
+    move_mark_id(&move);
+    crypto_box_keypair(move.key, secret);
+    assert_int_equal(move_seal(&move, federation, slice_of_text("\x81\xa4name\xa1Z"), box), OK);
+    return move;
+}
+
+static bool opens(struct move move)
+{
+    struct slice fields;
+
+    return move_open(&move, federation, secret, plain, &fields);
+}
+
+static bool reads(struct move move, const char *writer_code, const char *reader_code)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct change change = { .seq = 1 };
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    move_write(&writer, &move, writer_code);
+    assert_int_equal(writer.status, OK);
+    change.value[TIER_FEDERATION] = mp_writer_bytes(&writer);
+    memcpy(change.id, move.id, ID_SIZE);
+    return move_read(&change, reader_code, &move);
+}
+
+static void test_a_box_is_of_one_move(void **state)
+{
+    struct move move = sealed_move();
+
+    (void)state;
+    assert_true(opens(move));
+    assert_int_equal(move.sealed.size, MOVE_PADDING + crypto_box_SEALBYTES);
+    for (size_t i = 0; i < move.sealed.size; i++) {
+        box[i] ^= 1;
+        assert_false(opens(move));
+        box[i] ^= 1;
+    }
+    move.id[5] ^= 1;
+    assert_false(opens(move));
+    move = sealed_move();
+    memcpy(move.from, "qc", 3);
+    assert_false(opens(move));
+    assert_false(reads(move, "qc", "qc")); /* nor is the id one of qc's */
+    memset(move.key, 0, KEY_SIZE);
+    assert_int_equal(move_seal(&move, federation, slice_of_text("\x80"), box), INVALID);
+}
+
+static void test_the_largest_fits_a_record(void **state)
+{
+    struct move move = sealed_move();
+
+    (void)state;
+    memset(move.from, 'a', CODE_SIZE - 1);
+    memset(move.to, 'b', CODE_SIZE - 1);
+    move_mark_id(&move);
+    move.since = move.asked_ms = UINT64_MAX;
+    assert_int_equal(move_seal(&move, federation, slice_of(plain, MOVE_FIELDS_MAX + 1), box),
+                     TOO_LARGE);
+    assert_int_equal(move_seal(&move, federation, slice_of(plain, MOVE_FIELDS_MAX), box), OK);
+    assert_true(reads(move, move.from, move.from));
+}
+
+static void test_each_says_only_its_own(void **state)
+{
+    struct move move = sealed_move();
+
+    (void)state;
+    move.why = WHY_UNFIT;
+    for (move.state = MOVE_NONE; move.state < MOVE_STATES; move.state++) {
+        const bool new_alone = move.state == MOVE_TAKEN || move.state == MOVE_ARRIVED;
+
+        assert_int_equal(reads(move, "fr", "fr"), move.state != MOVE_NONE && !new_alone);
+        assert_int_equal(reads(move, "lu", "lu"), new_alone || move.state == MOVE_REFUSED);
+        assert_false(reads(move, "lu", "qc") || reads(move, "lu", "fr"));
+    }
+    move = sealed_move();
+    memcpy(move.to, "fr", 3);
+    move_mark_id(&move);
+    assert_false(reads(move, "fr", "fr"));
+    assert_string_equal(move_state_name(MOVE_RELEASED), "released");
+    assert_string_equal(move_why_name(WHY_DECLINED), "declined");
+}
+
+enum {
+    AT_OLD = 1,
+    AT_NEW = 2,
+    REKEYED = 4,
+    STALE = 8,
+    REVOKED = 16,
+    MIDNIGHT = 32,
+    LATE = 64,
+    UNANSWERED = 128,
+    BEHIND = 256,
+    WEEKS = 512
+};
+
+static struct move_sight sight_of(enum move_state old, enum move_state new, unsigned how)
+{
+    return (struct move_sight){
+        .old = { .state = old, .seq = 9, .asked_ms = 1000 },
+        .new = { .state = new, .answers = how &UNANSWERED ? 8 : 9 },
+        .is_at_old = how &AT_OLD,
+        .is_at_new = how &AT_NEW,
+        .key_fits = !(how & REKEYED),
+        .other_current = !(how & STALE),
+        .other_revoked = how &REVOKED,
+        .other_seq = how &BEHIND ? 3 : 9,
+        .day_is_near = how &MIDNIGHT,
+        .now_ms =
+            how &WEEKS ? MOVE_REFUSAL_SHOWN_S * 1000 : 1000 + MOVE_HEARD_MS + !!(how & LATE),
+    };
+}
+
+#define OLD(old, new, how, step)                                                               \
+    {                                                                                          \
+        move_next_at_old, MOVE_##old, MOVE_##new, how, STEP_##step                             \
+    }
+#define NEW(old, new, how, step)                                                               \
+    {                                                                                          \
+        move_next_at_new, MOVE_##old, MOVE_##new, how, STEP_##step                             \
+    }
+
+static void test_steps(void **state)
+{
+    static const struct {
+        enum move_step (*next)(const struct move_sight *sight);
+        enum move_state old, new;
+        unsigned how;
+        enum move_step step;
+    } rows[] = {
+        OLD(OFFERED, NONE, AT_OLD, WAIT),
+        OLD(OFFERED, TAKEN, 0, END),
+        OLD(OFFERED, TAKEN, AT_OLD, RELEASE),
+        OLD(OFFERED, TAKEN, AT_OLD | LATE, ASK),
+        OLD(OFFERED, TAKEN, AT_OLD | UNANSWERED, WAIT),
+        OLD(OFFERED, TAKEN, AT_OLD | STALE, WAIT),
+        OLD(OFFERED, TAKEN, AT_OLD | MIDNIGHT, WAIT),
+        OLD(OFFERED, TAKEN, AT_OLD | REKEYED, SEAL_ANEW),
+        OLD(OFFERED, ARRIVED, AT_OLD | AT_NEW | STALE, RELEASE),
+        OLD(OFFERED, REFUSED, AT_OLD, NOTE_REFUSAL),
+        OLD(RELEASED, TAKEN, 0, WAIT),
+        OLD(RELEASED, NONE, 0, WAIT),
+        OLD(RELEASED, TAKEN, REKEYED, SEAL_ANEW),
+        OLD(RELEASED, TAKEN, REVOKED, NOTE_REFUSAL),
+        OLD(RELEASED, REFUSED, 0, NOTE_REFUSAL),
+        OLD(RELEASED, TAKEN, AT_OLD, NOTE_RETURN),
+        OLD(RELEASED, ARRIVED, 0, END),
+        OLD(WITHDRAWN, TAKEN, AT_OLD, WAIT),
+        OLD(WITHDRAWN, ARRIVED, AT_OLD | AT_NEW, WAIT),
+        OLD(WITHDRAWN, ARRIVED, AT_NEW, END),
+        OLD(REFUSED, NONE, AT_OLD, WAIT),
+        OLD(REFUSED, NONE, AT_OLD | WEEKS, END),
+        NEW(OFFERED, TAKEN, AT_OLD, WAIT),
+        NEW(OFFERED, TAKEN, AT_OLD | UNANSWERED, ANSWER),
+        NEW(OFFERED, TAKEN, AT_OLD | REVOKED, END),
+        NEW(RELEASED, TAKEN, 0, TAKE_IN),
+        NEW(RELEASED, TAKEN, REVOKED, TAKE_IN),
+        NEW(RELEASED, TAKEN, REKEYED, WAIT),
+        NEW(RELEASED, REFUSED, 0, WAIT),
+        NEW(RELEASED, ARRIVED, 0, WAIT),
+        NEW(NONE, TAKEN, BEHIND, WAIT),
+        NEW(NONE, ARRIVED, AT_NEW, END),
+        NEW(WITHDRAWN, TAKEN, AT_OLD, END),
+        NEW(WITHDRAWN, ARRIVED, AT_OLD | AT_NEW, WAIT),
+    };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        const struct move_sight sight = sight_of(rows[i].old, rows[i].new, rows[i].how);
+
+        if (rows[i].next(&sight) != rows[i].step)
+            fail_msg("row %zu: step %d", i, (int)rows[i].next(&sight));
+        assert_int_equal(move_waits(&sight),
+                         rows[i].new == MOVE_NONE &&rows[i].old != MOVE_REFUSED);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_a_box_is_of_one_move),
+        cmocka_unit_test(test_the_largest_fits_a_record),
+        cmocka_unit_test(test_each_says_only_its_own),
+        cmocka_unit_test(test_steps),
+    };
+
+    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+}

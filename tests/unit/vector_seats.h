@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* vector_seats.h - the examples of an office, an income, the rules and a move. */
+#ifndef CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
+#define CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
+
+#include "proto/move.h"
+#include "proto/seats.h"
+#include "proto/shelf.h"
+#include "tests/unit/vector_forms.h"
+
+#define SAMPLE_DAY 20454 /* 2026-01-01 */
+#define SAMPLE_MOVER                                                                           \
+    "\x82\xa6joined\xaa"                                                                       \
+    "2026-01-15\xa4name\xa3Zoe"
+
+struct shelved {
+    struct change change;
+    struct mp_writer value[TIERS_PUBLISHED];
+    uint8_t bytes[TIERS_PUBLISHED][1024];
+};
+
+static inline void count_up(uint8_t first, uint8_t *out, size_t size)
+{
+    for (size_t i = 0; i < size; i++)
+        out[i] = (uint8_t)(first + i);
+}
+
+static inline void begin_shelved(struct shelved *record, enum record_type type)
+{
+    record->change = (struct change){ .type = type, .seq = 6, .tiers = TIERS_BOTH };
+    if (type != RECORD_RULES)
+        count_up(0x10, record->change.id, ID_SIZE);
+    shelf_mark_id(type, record->change.id);
+    count_up(0xa0, record->change.salt, SALT_SIZE);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        mp_writer_init(&record->value[tier], record->bytes[tier], sizeof record->bytes[tier]);
+}
+
+static inline void end_shelved(struct vector *vector, struct shelved *record)
+{
+    struct mp_writer writer;
+
+    if (record->value[TIER_HQ].size == 0)
+        mp_write_map(&record->value[TIER_HQ], 0);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        record->change.value[tier] = mp_writer_bytes(&record->value[tier]);
+    begin_bytes(vector, &writer);
+    change_write(&writer, &record->change, TIERS_BOTH);
+    end_bytes(vector, &writer);
+}
+
+static inline struct change read_shelved(const struct vector *vector)
+{
+    struct mp_reader reader;
+    struct change change;
+
+    mp_reader_init(&reader, vector_bytes(vector));
+    change_read(&reader, TIERS_BOTH, &change);
+    assert_int_equal(mp_reader_finish(&reader), OK);
+    return change;
+}
+
+static inline void make_office(struct vector *vector)
+{
+    const struct office office = { .body = slice_of_text("officers"),
+                                   .seat = slice_of_text("chair"),
+                                   .holder = slice_of_text("Ana Lima"),
+                                   .appointed_by = slice_of_text("members"),
+                                   .begins = SAMPLE_DAY,
+                                   .ends = SAMPLE_DAY + 364,
+                                   .left = true };
+    struct shelved record;
+
+    begin_shelved(&record, RECORD_OFFICE);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        office_write(&record.value[tier], &office, (enum tier)tier, TIER_HQ);
+    end_shelved(vector, &record);
+}
+
+static inline void check_office(const struct vector *vector)
+{
+    struct change change = read_shelved(vector);
+    struct office office;
+
+    assert_true(office_read(&change, &office));
+    assert_true(slice_is_text(office.holder, "Ana Lima"));
+    assert_false(office_is_held(&office, SAMPLE_DAY - 1));
+    assert_true(office_is_held(&office, SAMPLE_DAY));
+    assert_false(office_is_held(&office, SAMPLE_DAY + 364));
+    office.left = false;
+    assert_true(office_is_held(&office, SAMPLE_DAY + 364));
+    assert_false(office_is_held(&office, SAMPLE_DAY + 365));
+    change.value[TIER_FEDERATION] = change.value[TIER_HQ];
+    assert_false(office_read(&change, &office));
+}
+
+static inline void make_income(struct vector *vector)
+{
+    const struct income income = {
+        .source = slice_of_text("meetings"), .year = 2026, .currency = "EUR", .amount = 95050
+    };
+    struct shelved record;
+
+    begin_shelved(&record, RECORD_INCOME);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        income_write(&record.value[tier], &income, (enum tier)tier);
+    end_shelved(vector, &record);
+}
+
+static inline void check_income(const struct vector *vector)
+{
+    struct change change = read_shelved(vector);
+    struct income income;
+
+    assert_true(income_read(&change, &income) && income.amount == 95050 && income.year == 2026);
+    change.value[TIER_HQ] = slice_of_text("\x82\246amount\x01\250currency\xa3usd");
+    assert_true(income_read(&change, &income) && income.currency[0] == '\0');
+    change.value[TIER_HQ] = SLICE_NONE;
+    assert_true(income_read(&change, &income) && income.currency[0] == '\0');
+    change.value[TIER_FEDERATION] = SLICE_NONE;
+    assert_false(income_read(&change, &income));
+}
+
+static inline void make_rules(struct vector *vector)
+{
+    const struct rules rules = { .rule = { [RULE_MEMBERS_MIN] = { true, SAMPLE_DAY, 25 },
+                                           [RULE_OFFICES] = { true, SAMPLE_DAY, 2 } },
+                                 .seats = { "chair", "treasurer" } };
+    struct shelved record;
+
+    begin_shelved(&record, RECORD_RULES);
+    rules_write(&record.value[TIER_FEDERATION], &rules);
+    end_shelved(vector, &record);
+}
+
+static inline void check_rules(const struct vector *vector)
+{
+    struct rules rules;
+
+    rules_read(read_shelved(vector).value[TIER_FEDERATION], &rules);
+    assert_true(rules.rule[RULE_MEMBERS_MIN].set && rules.rule[RULE_MEMBERS_MIN].number == 25);
+    assert_false(rules.rule[RULE_GRACE_DAYS].set);
+    assert_string_equal(rules.seats[1], "treasurer");
+}
+
+static inline void fixed_random(void *const buffer, const size_t size)
+{
+    count_up(0xc0, buffer, size);
+}
+
+static inline void make_move(struct vector *vector, enum move_state state, const char *origin)
+{
+    static randombytes_implementation fixed = { .buf = fixed_random };
+    struct move move = {
+        .from = "fr", .to = "lu", .state = state, .since = 1767225600, .answers = 6
+    };
+    uint8_t box[MOVE_SEALED_MAX];
+    uint8_t secret[KEY_SIZE];
+    uint8_t member[ID_SIZE];
+    struct shelved record;
+
+    begin_shelved(&record, RECORD_MOVE);
+    count_up(0x10, move.id, ID_SIZE);
+    move_mark_id(&move);
+    memcpy(record.change.id, move.id, ID_SIZE);
+    memcpy(move.member, sample_get()->changes[ZOE_CHANGED].id, ID_SIZE);
+    count_up(0xe0, secret, KEY_SIZE);
+    crypto_scalarmult_base(move.key, secret);
+    randombytes_set_implementation(&fixed); /* a box has a key of its own */
+    assert_int_equal(
+        move_seal(&move, sample_get()->federation, slice_of_text(SAMPLE_MOVER), box), OK);
+    randombytes_set_implementation(&randombytes_sysrandom_implementation);
+    move_write(&record.value[TIER_FEDERATION], &move, origin);
+    end_shelved(vector, &record);
+    move_new_member(&move, member);
+    vector_state_hex(vector, "id of the member at lu", member, ID_SIZE);
+    if (state == MOVE_OFFERED) {
+        vector_state_hex(vector, "secret key of lu", secret, KEY_SIZE);
+        vector_state_hex(vector, "fields", SAMPLE_MOVER, strlen(SAMPLE_MOVER));
+    }
+}
+
+static inline void make_move_offered(struct vector *vector)
+{
+    make_move(vector, MOVE_OFFERED, "fr");
+}
+
+static inline void make_move_taken(struct vector *vector)
+{
+    make_move(vector, MOVE_TAKEN, "lu");
+}
+
+static inline void check_move_offered(const struct vector *vector)
+{
+    const struct change change = read_shelved(vector);
+    uint8_t plain[MOVE_PLAIN_MAX];
+    uint8_t secret[KEY_SIZE];
+    struct slice fields;
+    struct move move;
+
+    count_up(0xe0, secret, KEY_SIZE);
+    assert_true(move_read(&change, "fr", &move));
+    assert_true(move_open(&move, sample_get()->federation, secret, plain, &fields));
+    assert_true(slice_is_text(fields, SAMPLE_MOVER));
+}
+
+static inline void check_move_taken(const struct vector *vector)
+{
+    const struct change change = read_shelved(vector);
+    struct move move;
+
+    assert_true(move_read(&change, "lu", &move) && move.state == MOVE_TAKEN &&
+                move.answers == 6);
+}
+
+#endif
