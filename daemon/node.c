@@ -29,6 +29,7 @@
 #include "daemon/records/verify.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
+#include "daemon/seats/moves.h"
 #include "daemon/sync/allow.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/build.h"
@@ -257,6 +258,7 @@ static void set_limits(struct node_config *config)
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(enrolment) X(grants)                                                                     \
     X(recovery) X(offers)                                                                      \
+    X(moves)                                                                                   \
     X(compaction) X(daily)                                                                     \
     X(requests) X(finder)
 /* clang-format on */
@@ -402,6 +404,7 @@ static void forget_derived(struct node *node)
     const int64_t now = turn_now(node);
 
     node->agenda->vector_known = false;
+    node->agenda->moves_known = false;
     node->agenda->tick_due = true;
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
@@ -498,6 +501,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, horizon_next_ms(node));
     due = earliest(due, keys_next_ms(node));
     due = earliest(due, address_next_ms(node));
+    due = earliest(due, moves_next_ms(node));
     due = earliest(due, cleared_next_ms(node));
     due = earliest(due, serve_next_ms(node));
     due = earliest(due, trial_next_ms(node));
@@ -546,6 +550,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             node->turn->more |= persons_slice(node);
             keys_turn(node);
             address_turn(node);
+            moves_turn(node);
             erase_plan(node);
             retier_plan(node);
             horizon_turn(node);

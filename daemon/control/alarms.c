@@ -4,6 +4,7 @@
 #include "daemon/control/at_hq.h"
 #include "daemon/control/finding.h"
 #include "daemon/control/in_step.h"
+#include "daemon/control/notices.h"
 #include "daemon/control/path.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
@@ -509,6 +510,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_recovered(request, &alarms);
     about_followed(node, &alarms);
     about_surplus(request->node, &alarms);
+    alarms.count += notices_write_alarms(request->node, &alarms.list);
     about_store(node, &alarms);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);

@@ -30,6 +30,26 @@
     X("members.restore", control_members_restore, TAKES(id), TAKES(id), WRITES)                \
     X("members.who_sees", control_members_who_sees, TAKES(id), TAKES(id), READS)               \
     X("members.lapse", control_members_lapse, TAKES(confirm), 0, ACTS)                         \
+    X("members.transfer", control_members_transfer, TAKES(id) | TAKES(to),                     \
+      TAKES(id) | TAKES(to), WRITES)                                                           \
+    X("members.dupes", control_members_dupes, TAKES(cursor), 0, READS)                         \
+    X("members.dupes_keep", control_members_dupes_keep, TAKES(chapter) | TAKES(id),            \
+      TAKES(chapter) | TAKES(id), ACTS)                                                        \
+    X("transfers.list", control_transfers_list, 0, 0, READS)                                   \
+    X("transfers.answer", control_transfers_answer,                                            \
+      TAKES(answer) | TAKES(confirm) | TAKES(id), TAKES(answer) | TAKES(id), WRITES)           \
+    X("offices.list", control_offices_list,                                                    \
+      TAKES(all) | TAKES(body) | TAKES(chapter) | TAKES(cursor) | TAKES(expiring), 0, READS)   \
+    X("offices.add", control_offices_add, TAKES(fields), TAKES(fields), WRITES)                \
+    X("offices.end", control_offices_end, TAKES(ends) | TAKES(id), TAKES(id), WRITES)          \
+    X("offices.remove", control_offices_remove, TAKES(id), TAKES(id), WRITES)                  \
+    X("funding", control_funding, TAKES(by), 0, READS)                                         \
+    X("funding.list", control_funding_list, 0, 0, READS)                                       \
+    X("funding.add", control_funding_add, TAKES(fields), TAKES(fields), WRITES)                \
+    X("funding.remove", control_funding_remove, TAKES(id), TAKES(id), WRITES)                  \
+    X("health", control_health, TAKES(chapter), 0, SHOWS)                                      \
+    X("health.rules", control_health_rules, 0, 0, SHOWS)                                       \
+    X("health.set", control_health_set, TAKES(fields), TAKES(fields), WRITES)                  \
     X("import.begin", control_import_begin, TAKES(file), TAKES(file), WRITES)                  \
     X("import.list", control_import_list, 0, 0, READS)                                         \
     X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import), TAKES(import),        \

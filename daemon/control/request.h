@@ -34,8 +34,10 @@ enum argument_form {
     X(address, FORM_TEXT)                                                                      \
     X(after, FORM_MAP)                                                                         \
     X(against, FORM_CODE)                                                                      \
+    X(all, FORM_BOOL)                                                                          \
     X(answer, FORM_TEXT)                                                                       \
     X(approve, FORM_BOOL)                                                                      \
+    X(body, FORM_TEXT)                                                                         \
     X(brief, FORM_BOOL)                                                                        \
     X(by, FORM_TEXT)                                                                           \
     X(bytes_max, FORM_UINT)                                                                    \
@@ -45,6 +47,8 @@ enum argument_form {
     X(cursor, FORM_TEXT)                                                                       \
     X(days, FORM_UINT)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
+    X(ends, FORM_TEXT)                                                                         \
+    X(expiring, FORM_UINT)                                                                     \
     X(fields, FORM_MAP)                                                                        \
     X(file, FORM_TEXT)                                                                         \
     X(header, FORM_TEXT)                                                                       \
@@ -72,6 +76,7 @@ enum argument_form {
     X(status, FORM_TEXT)                                                                       \
     X(tier, FORM_TEXT)                                                                         \
     X(timeout_ms, FORM_UINT)                                                                   \
+    X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)

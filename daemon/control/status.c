@@ -5,9 +5,11 @@
 #include "daemon/control/at_hq.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/in_step.h"
+#include "daemon/control/notices.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
+#include "daemon/records/census.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -116,19 +118,6 @@ static void write_counters(struct mp_writer *writer, const struct node *node)
 
 /* --- feeds -------------------------------------------------------------------------------- */
 
-/* HQ's feed holds the roster besides its members. */
-static uint64_t members_of(const struct node *node, const struct node_feed *feed,
-                           uint64_t records)
-{
-    uint64_t chapters = 0;
-
-    if (strcmp(feed->replica.feed.origin, "hq") != 0)
-        return records;
-    for (size_t i = 0; i < node->roster->count; i++)
-        chapters += node->roster->list[i]->present;
-    return records > chapters ? records - chapters : 0;
-}
-
 static const char *hold_reason(const struct node *node, const struct node_feed *feed)
 {
     const struct roster_node *place = roster_find(node, feed->replica.feed.origin);
@@ -158,7 +147,7 @@ static void write_hash_or_empty(struct mp_writer *writer, const char *key, bool 
         mp_write_text(writer, "");
 }
 
-static void write_feed(struct mp_writer *writer, const struct node *node,
+static void write_feed(struct mp_writer *writer, struct node *node,
                        const struct node_feed *feed)
 {
     const struct feed_mark *mine = feed->replica.feed.tier;
@@ -179,7 +168,7 @@ static void write_feed(struct mp_writer *writer, const struct node *node,
     mp_write_text(writer, "hold_reason");
     write_or_nil(writer, hold_reason(node, feed));
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
-    mp_write_key_uint(writer, "members", members_of(node, feed, records));
+    mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
@@ -198,7 +187,7 @@ static void write_feeds(struct mp_writer *writer, const struct request *request)
     mp_write_array(writer, wanted);
     for (size_t i = 0; i < count; i++)
         if (is_wanted(request, node->feeds->list[order[i]]->replica.feed.origin))
-            write_feed(writer, node, node->feeds->list[order[i]]);
+            write_feed(writer, request->node, node->feeds->list[order[i]]);
 }
 
 /* --- peers -------------------------------------------------------------------------------- */
@@ -312,7 +301,7 @@ enum status control_status(struct request *request, struct mp_writer *writer)
 
     if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
         return status;
-    mp_write_map(writer, 5);
+    mp_write_map(writer, 6);
     mp_write_text(writer, "alarms");
     if ((status = alarms_write(request, writer)) != OK)
         return status;
@@ -322,6 +311,8 @@ enum status control_status(struct request *request, struct mp_writer *writer)
     write_feeds(writer, request);
     mp_write_text(writer, "node");
     write_node(writer, request->node);
+    if ((status = notices_write(request->node, writer)) != OK)
+        return status;
     mp_write_text(writer, "peers");
     return write_peers(writer, request);
 }

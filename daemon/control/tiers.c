@@ -7,6 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/requests.h"
 #include "daemon/own/retier.h"
+#include "daemon/seats/sight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -219,6 +220,9 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     const struct node *node = request->node;
     const char *origin = feed->replica.feed.origin;
     char text[UUID_TEXT_SIZE];
+    struct move_sight sight;
+    const bool moves =
+        sight_of_member(request->node, view->change->id, &sight) && sight.old.sealed.size != 0;
     size_t count = 1;
 
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
@@ -228,13 +232,15 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     count += write_value(&list, node, origin, view->hq, TIER_HQ);
     count += write_value(&list, node, origin, view->chapter, TIER_CHAPTER);
     uuid_format(view->change->id, text);
-    mp_write_map(writer, 4);
+    mp_write_map(writer, 4u + moves);
     mp_write_key_text(writer, "chapter", origin);
     mp_write_key_bool(writer, "complete", feed->replica.own);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
     mp_write_key_text(writer, "id", text);
+    if (moves)
+        mp_write_key_text(writer, "sealed_for", sight.old.to);
 }
 
 enum status control_members_who_sees(struct request *request, struct mp_writer *writer)

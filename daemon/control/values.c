@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* values.c - values as control messages have them: times, hex, ids. */
 #include "daemon/control/values.h"
+#include "proto/date.h"
 #include "proto/record.h"
 
 #include <stdio.h>
@@ -74,6 +75,22 @@ void value_write_uuid(struct mp_writer *writer, const uint8_t id[ID_SIZE])
 
     uuid_format(id, text);
     mp_write_text(writer, text);
+}
+
+void value_write_date(struct mp_writer *writer, int32_t date)
+{
+    char text[DATE_TEXT_SIZE];
+
+    mp_write_text(writer, date_format(date, text));
+}
+
+void value_write_key_text(struct mp_writer *writer, const char *key, struct slice text)
+{
+    mp_write_text(writer, key);
+    if (text.size == 0)
+        mp_write_nil(writer);
+    else
+        mp_write_str(writer, text);
 }
 
 /* Binary values have no JSON form. */

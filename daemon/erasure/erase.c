@@ -9,6 +9,7 @@
 #include "daemon/own/reviews.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/seats/moves.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
@@ -184,6 +185,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = erased_note_traits(node, node->batch->scratch.old, "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
+        (status = moves_forget(node, id)) != OK ||
         (status = erased_note_id(node, id, who, *out_seq)) != OK ||
         (status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1)) != OK)
         return status;

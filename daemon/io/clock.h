@@ -14,4 +14,9 @@ static inline uint64_t clock_wall_s(void)
     return (uint64_t)(clock_wall_ms() / 1000);
 }
 
+static inline int32_t clock_wall_day(void)
+{
+    return (int32_t)(clock_wall_ms() / 86400000);
+}
+
 #endif

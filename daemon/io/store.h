@@ -136,6 +136,9 @@ struct store_row {
 };
 enum status store_get_row(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
                           struct store_row *out) MUST_CHECK;
+/* The lowest id above `after` that a row of the number has.  NOT_FOUND. */
+enum status store_next_id(struct store_txn *txn, uint32_t number, const uint8_t after[ID_SIZE],
+                          uint8_t out_id[ID_SIZE]) MUST_CHECK;
 /* Puts the tiers of change (change->tiers) as the newest version.  They leave the row at the
  * older seq, which goes when no tier is left in it, and stand at change->seq.  The list of
  * removals is kept; sums and census are the caller's. */
@@ -201,6 +204,15 @@ enum status store_set_person(struct store_txn *txn, const char *origin,
                              const uint8_t id[ID_SIZE], enum person_form form,
                              const uint8_t hash[PERSON_HASH_SIZE]) MUST_CHECK;
 enum status store_person_count(struct store_txn *txn, uint64_t *out_count) MUST_CHECK;
+struct store_membership {
+    char origin[CODE_SIZE];
+    uint8_t id[ID_SIZE];
+    uint8_t hash[PERSON_HASH_SIZE];
+    bool shared; /* another one has that hash, too */
+};
+/* Replaces it by the next that was stated, ascending by origin and id.  NOT_FOUND. */
+enum status store_next_membership(struct store_txn *txn,
+                                  struct store_membership *membership) MUST_CHECK;
 
 /* --- heads and evidence ------------------------------------------------------------------- */
 /* Remembers an accepted head; keeps the newest HEADS_KEPT of the origin. */

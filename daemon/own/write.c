@@ -284,6 +284,8 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
             out_result, TOO_LARGE,
             "the feed of this chapter is as large as HQ allows; let HQ raise it:"
             " chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
+    if (op->trial)
+        return OK;
     status = append_history(node, id, scratch->exists && !scratch->removed ? "edit" : "add",
                             who, published ? node->batch->seq + 1 : scratch->old_seq);
     if (status != OK)
@@ -339,6 +341,17 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
     status = op->remove ? apply_removal(node, op, who, out_result)
                         : apply_put(node, out_result->id, op, who, out_result);
     return turn_check(node, status);
+}
+
+enum status write_whole(struct node *node, struct change *change)
+{
+    enum status status;
+
+    if ((status = batch_open(node)) != OK || (status = write_load(node, change->id)) != OK)
+        return turn_check(node, status);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        node->batch->scratch.value_size[tier] = change->value[tier].size;
+    return is_over_quota(node) ? TOO_LARGE : turn_check(node, write_put(node, change));
 }
 
 enum status write_again(struct node *node, const struct change *change, uint64_t *out_seq)

@@ -11,6 +11,7 @@ struct write_result;
 struct write_op {
     bool remove;
     bool again; /* a put is meant, even if it is of somebody who was erased */
+    bool trial; /* a put is judged, and not made */
     bool has_id;
     uint8_t id[ID_SIZE];
     enum record_type type;
@@ -29,6 +30,10 @@ enum status write_entry(struct node *node, const struct roster_entry *entry) MUS
  * nothing is merged.  Its values must not point into the store's map. */
 enum status write_again(struct node *node, const struct change *change,
                         uint64_t *out_seq) MUST_CHECK;
+/* Puts or removes a record that is no member, just as change says, and without history.  Its
+ * values must not point into the store's map.  TOO_LARGE, and the turn goes on: the feed is as
+ * large as HQ allows. */
+enum status write_whole(struct node *node, struct change *change) MUST_CHECK;
 /* Loads the former version of id into the scratch. */
 enum status write_load(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Gives the change the next seq, and puts it.  Its former version must be in the scratch, and

@@ -2,6 +2,7 @@
 /* census.c - what a turn adds to the counters of members, gathered before it is put. */
 #include "daemon/core/census.h"
 #include "daemon/records/census.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/turn.h"
 
@@ -53,4 +54,30 @@ enum status census_add(struct node *node, uint32_t number, const struct census_d
         slot->delta += delta->delta;
         return OK;
     }
+}
+
+static enum status add_up(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint64_t count)
+{
+    uint64_t *by_status = context;
+    struct census_group group;
+
+    census_group_of(key, &group);
+    by_status[MEMBER_NONE] += count;
+    if (group.status < MEMBER_STATUS_COUNT)
+        by_status[group.status] += count;
+    return OK;
+}
+
+uint64_t census_members(struct node *node, const struct node_feed *feed,
+                        enum member_status status)
+{
+    static const uint8_t dimension = CENSUS_COUNTRY;
+    const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
+    struct store_txn *txn = number == 0 ? NULL : turn_read(node);
+    uint64_t by_status[MEMBER_STATUS_COUNT] = { 0 };
+
+    if (txn != NULL && turn_check(node, census_flush(node)) == OK)
+        (void)turn_check(node,
+                         store_census_scan(txn, number, &dimension, 1, add_up, by_status));
+    return by_status[status];
 }

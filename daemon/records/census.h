@@ -7,6 +7,7 @@
 
 struct census_delta;
 struct node;
+struct node_feed;
 
 struct census_slot {
     uint32_t number;
@@ -28,5 +29,8 @@ enum status census_add(struct node *node, uint32_t number,
 /* Puts what was gathered. */
 enum status census_flush(struct node *node) MUST_CHECK;
 void census_drop(struct node *node);
+/* The feed's members of that status; MEMBER_NONE: of any.  A failure fails the turn. */
+uint64_t census_members(struct node *node, const struct node_feed *feed,
+                        enum member_status status);
 
 #endif

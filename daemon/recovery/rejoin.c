@@ -203,10 +203,10 @@ static enum status unite(struct rejoin *rejoin)
     return store_put_sum(&node->turn->txn, rejoin->fresh, TIER_HQ, &rejoin->hq_sum);
 }
 
-/* A roster entry has nothing in tier hq (section 4), nor has who was removed. */
+/* Only members, offices and income have something in tier hq, and not once they are removed. */
 static void note_refilled(struct report *report, const struct change *change)
 {
-    if (change->type == RECORD_CHAPTER || value_is_removal(change->value[TIER_FEDERATION]))
+    if (change->type >= RECORD_CHAPTER || value_is_removal(change->value[TIER_FEDERATION]))
         return;
     if (report->refilled < RECOVERED_IDS_MAX)
         memcpy(report->refilled_ids[report->refilled], change->id, ID_SIZE);

@@ -18,6 +18,7 @@ struct agenda {
     int64_t last_beat_ms;
     int64_t vector_at_ms;
     bool vector_known; /* the vector's hash is of the present state */
+    bool moves_known;  /* no feed has advanced since the moves were looked at */
     bool sweep_more;
     int64_t compact_at_ms; /* due then; 0: not */
     int64_t compact_not_before_ms;

@@ -107,6 +107,7 @@ void feeds_advanced(struct node *node, uint32_t index)
     const int64_t now = turn_now(node);
 
     node->agenda->vector_known = false;
+    node->agenda->moves_known = false;
     if (node->agenda->vector_at_ms > now + VECTOR_AFTER_CHANGE_MS)
         node->agenda->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
     if (node->feeds->list[index]->replica.own &&

@@ -13,6 +13,7 @@
 #define META_IMPORTS "imports" /* the newest import's number */
 #define META_IMPORT "import."  /* and a number: own/imports.c */
 #define META_REVIEW "review."  /* and an id: own/reviews.c */
+#define META_DUPE "dupe."      /* and a hash: control/dupes.c */
 #define META_MAP "map."        /* and a fingerprint: own/maps.c */
 
 #define META_AUTHOR "author."          /* and epoch and seq: own/authors.c */

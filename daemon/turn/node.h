@@ -24,6 +24,7 @@ struct jobs;
 struct kept;
 struct lapse;
 struct links;
+struct moves;
 struct offers;
 struct own_batch;
 struct persons;
@@ -73,6 +74,7 @@ struct node {
     struct grants *grants;
     struct recovery *recovery;
     struct offers *offers;
+    struct moves *moves;
     struct compaction *compaction;
     struct daily *daily;
     struct requests *requests;

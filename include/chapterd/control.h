@@ -31,7 +31,8 @@
       "dialled, link, version; node also carries at_hq: {seq, behind_changes, "                \
       "behind_seconds, since,"                                                                 \
       " cause, text}, what HQ has of this chapter; plus counters {name: number} and alarms"    \
-      " [{text, remedy, level: warning|critical|passing}]; passing: may end by itself")        \
+      " [{text, remedy, level: warning|critical|passing}]; passing: may end by itself;"        \
+      " notices [{text, remedy}]: terms that end, transfers that wait")                        \
     X("explain",                                                                               \
       "{chapter} -> {chapter, name, state, head: {epoch, seq, time}, behind_changes,"          \
       " behind_seconds, heard_seconds, fresh_seconds, own, cause, text, remedy,"               \
@@ -65,8 +66,43 @@
       "[code], databases: [{name, node}]}; asked again it only tells how far it is")           \
     X("members.restore", "{id} -> {id, seq}: a member who was removed within 30 days")         \
     X("members.who_sees",                                                                      \
-      "{id} -> {id, chapter, complete, fields: [{field, tier, receivers: [code]}]}")           \
+      "{id} -> {id, chapter, complete, fields: [{field, tier, receivers: [code]}],"            \
+      " sealed_for?}: the chapter to which the member is offered")                             \
     X("members.lapse", "{confirm?} -> {due, lapsed, confirmed}: what the daily job asks")      \
+    X("members.transfer", "{id, to} -> {transfer: {...}}: offers the member to that chapter")  \
+    X("members.dupes",                                                                         \
+      "{cursor?} -> {members: [{id, chapter, name, email, joined, person, kept}], cursor?}:"   \
+      " active individuals whose e-mail another one has, too; these have one person (HQ)")     \
+    X("members.dupes_keep", "{chapter, id} -> {}: from now on that one is kept (HQ)")          \
+    X("transfers.list",                                                                        \
+      "{} -> {transfers: [{id, from, to, incoming, waits, state: offered|taken|released|"      \
+      "arrived|refused|withdrawn|twice, why, since, member, name, fields}], more}: waits: for" \
+      " this chapter's answer; member: the id here, now or to come; fields: of incoming ones") \
+    X("transfers.answer",                                                                      \
+      "{id, answer: accept|refuse|withdraw, confirm?} -> {transfer: {...}}: the new chapter"   \
+      " accepts (confirm: somebody who was erased here) or refuses, the old one withdraws"     \
+      " (confirm: somebody whom it has let go)")                                               \
+    X("offices.list",                                                                          \
+      "{all?, body?, chapter?, expiring?, cursor?} -> {offices: [{id, chapter, body, seat,"    \
+      " holder, appointed_by, begins, ends, state: coming|serving|ended}], cursor?}: by"       \
+      " chapter, who leaves next first; ended ones with all, or expiring: a year")             \
+    X("offices.add",                                                                           \
+      "{fields: {seat, holder, body?, appointed_by?, begins?, ends?}} -> {office: {...}}")     \
+    X("offices.end", "{id, ends?} -> {office: {...}}: at once, or after that day")             \
+    X("offices.remove", "{id} -> {id}: as if it had never been")                               \
+    X("funding",                                                                               \
+      "{by?: source|year} -> {by, rows: [{key, currency, amount, entries}]}: in the"           \
+      " currency's smallest unit; amount and currency are nil but at HQ")                      \
+    X("funding.list", "{} -> {income: [{id, source, year, amount, currency}]}")                \
+    X("funding.add", "{fields: {source, year, amount, currency}} -> {income: {...}} (HQ)")     \
+    X("funding.remove", "{id} -> {id} (HQ)")                                                   \
+    X("health",                                                                                \
+      "{chapter?} -> {health: [{chapter, name, state: good|at-risk|failing, since, rules:"     \
+      " [{rule: members_min|offices|days_missed_max, kept, wanted, found, since, remedy}]}]}:" \
+      " wanted and found are numbers, of offices lists of seats")                              \
+    X("health.rules", "{} -> {rules: {members_min, offices: [seat], days_missed_max, "         \
+                      "grace_days}}: nil: unset")                                              \
+    X("health.set", "{fields: {rule: as in health.rules}} -> as health.rules (HQ)")            \
     X("import.begin", "{file} -> {import}: the number of an import; file is the list's name")  \
     X("import.list",                                                                           \
       "{} -> {imports: [{import, time, who, file, added, changed, removed, undoes, undone_by}" \

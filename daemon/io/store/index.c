@@ -78,6 +78,26 @@ enum status index_put(struct store_txn *txn, uint32_t number, const uint8_t id[I
                      slice_of(value, (size_t)(packer.at - value)));
 }
 
+enum status store_next_id(struct store_txn *txn, uint32_t number, const uint8_t after[ID_SIZE],
+                          uint8_t out_id[ID_SIZE])
+{
+    uint8_t from[INDEX_KEY_SIZE + 1] = { 0 }; /* the first key after a key has a NUL more */
+    struct unpacker unpacker;
+    struct slice key;
+    struct slice value;
+    enum status status;
+
+    (void)index_key(from, number, after);
+    if ((status = table_seek(txn, TABLE_BY_ID, slice_of(from, sizeof from), &key, &value)) !=
+        OK)
+        return status;
+    unpacker = unpacker_of(key);
+    if (unpack_u32(&unpacker) != number)
+        return NOT_FOUND;
+    unpack_bytes(&unpacker, out_id, ID_SIZE);
+    return unpacked_all(&unpacker) && memcmp(out_id, after, ID_SIZE) > 0 ? OK : STORE_DAMAGED;
+}
+
 unsigned index_tiers_at(const struct row_index *index, uint64_t seq)
 {
     unsigned tiers = 0;

@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dupes.c - HQ: memberships that share an e-mail, and HQ's note that this is as it should
+ * be. */
+#include "daemon/control/commands.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/values.h"
+#include "daemon/records/persons.h"
+#include "daemon/seats/shelf.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <sodium.h>
+#include <stdio.h>
+
+#define COUNTED_RETRY_MS 100
+
+/* A hash, so that nothing of a member is in it who is erased later; and it ends with the
+ * address. */
+static void name_note(const struct store_membership *membership, char out[META_NAME_SIZE])
+{
+    uint8_t hash[16];
+
+    crypto_generichash(hash, sizeof hash, membership->hash, PERSON_HASH_SIZE, membership->id,
+                       ID_SIZE);
+    memcpy(out, META_DUPE, sizeof META_DUPE);
+    hex_format(hash, sizeof hash, out + strlen(META_DUPE));
+}
+
+static struct slice text_of(const struct change *member, const char *name)
+{
+    struct slice text = SLICE_NONE;
+
+    if (!mp_map_get_text(member->value[TIER_FEDERATION], name, &text))
+        (void)mp_map_get_text(member->value[TIER_HQ], name, &text);
+    return text;
+}
+
+static enum status list_one(struct node *node, struct store_txn *txn,
+                            const struct store_membership *membership, struct listing *listing)
+{
+    char note[META_NAME_SIZE];
+    struct mp_writer *writer;
+    struct change member;
+    uint64_t kept = 0;
+    enum status status;
+
+    name_note(membership, note);
+    if ((status = store_get_meta_uint(txn, note, &kept)) != OK ||
+        !shelf_get(node, feeds_find(node, membership->origin), RECORD_MEMBER, membership->id,
+                   &member))
+        return status;
+    writer = listing_add(listing);
+    mp_write_map(writer, 7);
+    mp_write_key_text(writer, "chapter", membership->origin);
+    value_write_key_text(writer, "email", text_of(&member, "email"));
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, membership->id);
+    value_write_key_text(writer, "joined", text_of(&member, "joined"));
+    mp_write_key_bool(writer, "kept", kept != 0);
+    value_write_key_text(writer, "name", text_of(&member, "name"));
+    mp_write_text(writer, "person");
+    value_write_hex(writer, membership->hash, PERSON_HASH_SIZE);
+    return OK;
+}
+
+static enum status only_hq(struct request *request)
+{
+    return request_error(request, REFUSED, "give this command at HQ",
+                         "only HQ has the e-mail addresses of all chapters");
+}
+
+/* The last membership that was looked at: its id, then its chapter. */
+static bool read_cursor(struct slice text, struct store_membership *out)
+{
+    const size_t size = UUID_TEXT_SIZE - 1;
+
+    return text.size > size && uuid_parse(slice_of(text.data, size), out->id) &&
+           slice_copy_text(slice_of(text.data + size, text.size - size), out->origin,
+                           CODE_SIZE);
+}
+
+enum status control_members_dupes(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing listing = { 0 };
+    const struct argument *cursor = ARGUMENT(request, cursor);
+    struct store_membership at = { .origin = "" };
+    struct node *node = request->node;
+    char next[UUID_TEXT_SIZE + CODE_SIZE];
+    struct store_txn *txn;
+    enum status status;
+
+    if (!node->self->is_hq)
+        return only_hq(request);
+    if (cursor->given && !read_cursor(cursor->text, &at))
+        return request_error(request, USAGE, "begin without one",
+                             "that is no cursor of this command");
+    if (node->persons->due) {
+        request->due_ms = turn_now(node) + COUNTED_RETRY_MS;
+        return AGAIN;
+    }
+    if ((status = request_read(request, &txn)) != OK)
+        return status;
+    listing_init(&listing);
+    for (size_t i = 0;
+         status == OK && i < CONTROL_VISITS_MAX && listing.items.size < CONTROL_PAGE_SIZE; i++)
+        if ((status = store_next_membership(txn, &at)) == OK && at.shared)
+            status = list_one(node, txn, &at, &listing);
+    if (status != OK && status != NOT_FOUND)
+        return request_store_error(request, status);
+    mp_write_map(writer, 1u + (status == OK));
+    if (status == OK) {
+        uuid_format(at.id, next);
+        memcpy(next + UUID_TEXT_SIZE - 1, at.origin, CODE_SIZE);
+        mp_write_key_text(writer, "cursor", next);
+    }
+    listing_write(writer, "members", &listing);
+    return OK;
+}
+
+enum status control_members_dupes_keep(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    struct store_membership membership;
+    char note[META_NAME_SIZE];
+    struct change member;
+
+    if (!node->self->is_hq)
+        return only_hq(request);
+    memcpy(membership.id, ARGUMENT(request, id)->id, ID_SIZE);
+    if (!shelf_get(node, feeds_find(node, ARGUMENT(request, chapter)->code), RECORD_MEMBER,
+                   membership.id, &member) ||
+        !persons_email_hash(text_of(&member, "email"), membership.hash))
+        return request_error(request, NOT_FOUND, "chapterctl members dupes",
+                             "no member of that chapter has that id and an e-mail");
+    name_note(&membership, note);
+    mp_write_map(writer, 0);
+    return turn_write(node) == NULL
+               ? node->turn->error
+               : turn_check(node, store_put_meta_uint(&node->turn->txn, note, 1));
+}

@@ -1,0 +1,131 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* form.c - the argument "fields", checked, and the errors of a write. */
+#include "daemon/control/form.h"
+#include "daemon/control/requests.h"
+#include "daemon/control/values.h"
+#include "daemon/seats/shelf.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "proto/words.h"
+
+#include <stdio.h>
+
+enum status form_wrong(struct request *request, const char *name, const char *objection)
+{
+    const char *command = request->command->name;
+    char remedy[CONTROL_TEXT_SIZE];
+
+    (void)snprintf(remedy, sizeof remedy, "chapterctl help %.*s", (int)strcspn(command, "."),
+                   command);
+    return request_error(request, USAGE, remedy, "\"%s\" %s", name, objection);
+}
+
+static enum status unknown(struct request *request, struct slice name, const char *const *names,
+                           size_t count)
+{
+    char quote[CONTROL_QUOTE_SIZE];
+    char text[CONTROL_TEXT_SIZE] = "is not known";
+    const char *meant = words_nearest(request_quote(name, quote), names, count);
+
+    if (meant != NULL)
+        (void)snprintf(text, sizeof text, "is not known; did you mean %s?", meant);
+    return form_wrong(request, quote, text);
+}
+
+enum status form_known(struct request *request, const char *const *names, size_t count)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, ARGUMENT(request, fields)->text);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+        size_t at = 0;
+
+        (void)mp_read_raw(&reader, CONTROL_SIZE_MAX);
+        while (at < count && !slice_is_text(name, names[at]))
+            at++;
+        if (at == count)
+            return unknown(request, name, names, count);
+    }
+    return OK;
+}
+
+static bool is_given(const struct request *request, const char *name)
+{
+    const struct slice raw = mp_map_get(ARGUMENT(request, fields)->text, name);
+
+    return raw.size != 0 && !value_is_removal(raw);
+}
+
+enum status form_text(struct request *request, const char *name, size_t size_max, bool optional,
+                      struct slice *value)
+{
+    const struct field_rule rule = { .name = name, .form = FIELD_TEXT, .size_max = size_max };
+    const char *objection = "";
+    struct slice text = SLICE_NONE;
+
+    if (is_given(request, name) &&
+        !mp_map_get_text(ARGUMENT(request, fields)->text, name, &text))
+        return form_wrong(request, name, "must be a text");
+    while (text.size != 0 && text.data[0] == ' ')
+        text = slice_of(text.data + 1, text.size - 1);
+    while (text.size != 0 && text.data[text.size - 1] == ' ')
+        text.size--;
+    if (text.size == 0)
+        return optional || value->size != 0 ? OK : form_wrong(request, name, "is required");
+    if (field_check(&rule, text, &objection) != OK)
+        return form_wrong(request, name, objection);
+    *value = text;
+    return OK;
+}
+
+enum status form_date(struct request *request, const char *name, int32_t *value)
+{
+    struct slice text;
+
+    if (!is_given(request, name) ||
+        (mp_map_get_text(ARGUMENT(request, fields)->text, name, &text) &&
+         date_parse(text, value)))
+        return OK;
+    return form_wrong(request, name, "is not a real date written YYYY-MM-DD");
+}
+
+enum status form_may_write(struct request *request, const char *hq_alone)
+{
+    enum status status;
+
+    if (hq_alone != NULL && !request->node->self->is_hq)
+        return request_error(request, REFUSED, "give this command at HQ", "only HQ %s",
+                             hq_alone);
+    if ((status = requests_may_write(request)) == OK)
+        request->ops = 1;
+    return status;
+}
+
+enum status form_written(struct request *request, enum status status)
+{
+    if (status != TOO_LARGE)
+        return status;
+    return request_error(request, status,
+                         "remove old ones, or at HQ: chapterctl chapters edit CHAPTER "
+                         "--records-max N --bytes-max SIZE",
+                         "this feed is as large as HQ allows, or has %d records of this kind",
+                         SHELF_RECORDS_MAX);
+}
+
+enum status form_remove(struct request *request, enum record_type type, const char *lister,
+                        struct mp_writer *writer)
+{
+    const uint8_t *id = ARGUMENT(request, id)->id;
+    struct node *node = request->node;
+    struct change record;
+
+    if (!shelf_get(node, node->feeds->own, type, id, &record))
+        return request_error(request, NOT_FOUND, lister, "no %s of %s has that id",
+                             record_type_name(type), node->self->code);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, id);
+    return shelf_remove(node, type, id);
+}

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* health.c - health, health.rules and health.set. */
+#include "daemon/control/commands.h"
+#include "daemon/control/form.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/values.h"
+#include "daemon/io/clock.h"
+#include "daemon/seats/rules.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/node.h"
+#include "proto/words.h"
+
+#include <stdio.h>
+
+#define REMEDY_SIZE (RULE_SEATS_MAX * (SEAT_TEXT_MAX + 2) + 128)
+
+/* --- the rules ---------------------------------------------------------------------------- */
+
+enum status control_health_rules(struct request *request, struct mp_writer *writer)
+{
+    struct rules rules;
+
+    rules_get(request->node, &rules);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "rules");
+    mp_write_map(writer, RULE_KINDS);
+    for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++) {
+        mp_write_text(writer, rule_name(kind));
+        if (rules.rule[kind].set)
+            rule_write(writer, &rules, kind);
+        else if (kind == RULE_GRACE_DAYS)
+            mp_write_uint(writer, RULE_GRACE_DAYS_DEFAULT);
+        else
+            mp_write_nil(writer);
+    }
+    return OK;
+}
+
+static bool are_seats_valid(const struct rules *rules)
+{
+    for (size_t i = 0; i < rules->rule[RULE_OFFICES].number; i++)
+        if (!words_name_valid(rules->seats[i], sizeof rules->seats[i]))
+            return false;
+    return true;
+}
+
+/* A rule that is said again as it was keeps its date, and so every chapter its own. */
+static enum status set_rule(struct request *request, enum rule_kind kind, struct rules *rules)
+{
+    const struct slice raw = mp_map_get(ARGUMENT(request, fields)->text, rule_name(kind));
+    const struct rules before = *rules;
+    struct rule *rule = &rules->rule[kind];
+    struct mp_reader reader;
+
+    if (raw.size == 0)
+        return OK;
+    mp_reader_init(&reader, raw);
+    rule->set = !mp_take_nil(&reader);
+    if (!rule->set)
+        return OK;
+    rule_read(&reader, kind, rules);
+    if (kind == RULE_OFFICES && (reader.status != OK || !are_seats_valid(rules)))
+        return form_wrong(request, rule_name(kind), "must be a list of up to 12 seats");
+    if (kind == RULE_DAYS_MISSED_MAX &&
+        (reader.status != OK || rule->number >= HEALTH_DAYS_MAX))
+        return form_wrong(request, rule_name(kind), "must be a whole number below 40");
+    if (reader.status != OK)
+        return form_wrong(request, rule_name(kind), "must be a whole number up to a million");
+    if (!before.rule[kind].set || before.rule[kind].number != rule->number ||
+        memcmp(before.seats, rules->seats, sizeof before.seats) != 0)
+        rule->since = clock_wall_day();
+    return OK;
+}
+
+enum status control_health_set(struct request *request, struct mp_writer *writer)
+{
+    const char *names[RULE_KINDS];
+    struct rules rules;
+    enum status status;
+
+    for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++)
+        names[kind] = rule_name(kind);
+    if ((status = form_may_write(request, "makes the rules")) != OK ||
+        (status = form_known(request, names, RULE_KINDS)) != OK)
+        return status;
+    rules_get(request->node, &rules);
+    for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++)
+        if ((status = set_rule(request, kind, &rules)) != OK)
+            return status;
+    status = form_written(request, rules_put(request->node, &rules));
+    return status == OK ? control_health_rules(request, writer) : status;
+}
+
+/* --- the chapters ------------------------------------------------------------------------- */
+
+struct verdict {
+    struct rules rules;
+    struct health_facts facts;
+    struct health health;
+};
+
+static void say_remedy(const struct verdict *verdict, enum rule_kind kind,
+                       char out[REMEDY_SIZE])
+{
+    const unsigned long long wanted = verdict->rules.rule[kind].number;
+    const unsigned long long found = verdict->health.findings[kind].found;
+    size_t used = 0;
+
+    if (kind == RULE_MEMBERS_MIN) {
+        (void)snprintf(out, REMEDY_SIZE, "win or renew members: %llu active, %llu wanted",
+                       found, wanted);
+    } else if (kind == RULE_DAYS_MISSED_MAX) {
+        (void)snprintf(out, REMEDY_SIZE,
+                       "run an up-to-date node in touch with HQ; days not signed: %llu", found);
+    } else {
+        for (size_t i = 0; i < wanted; i++)
+            if (!verdict->facts.seats[i].held)
+                used +=
+                    (size_t)snprintf(out + used, REMEDY_SIZE - used, "%s%s",
+                                     used == 0 ? "fill, and enter with offices add: " : ", ",
+                                     verdict->rules.seats[i]);
+    }
+}
+
+static void write_since(struct mp_writer *writer, bool known, int32_t since)
+{
+    mp_write_text(writer, "since");
+    if (known)
+        value_write_date(writer, since);
+    else
+        mp_write_nil(writer);
+}
+
+static void write_finding(struct mp_writer *writer, const struct verdict *verdict,
+                          enum rule_kind kind)
+{
+    const struct health_finding *finding = &verdict->health.findings[kind];
+    char remedy[REMEDY_SIZE] = "";
+
+    if (finding->broken)
+        say_remedy(verdict, kind, remedy);
+    mp_write_map(writer, 6);
+    mp_write_text(writer, "found");
+    if (kind == RULE_OFFICES) {
+        mp_write_array(writer, (size_t)finding->found);
+        for (size_t i = 0; i < RULE_SEATS_MAX; i++)
+            if (verdict->facts.seats[i].held)
+                mp_write_text(writer, verdict->rules.seats[i]);
+    } else {
+        mp_write_uint(writer, finding->found);
+    }
+    mp_write_key_bool(writer, "kept", !finding->broken);
+    value_write_key_text(writer, "remedy", slice_of_text(remedy));
+    mp_write_key_text(writer, "rule", rule_name(kind));
+    write_since(writer, finding->broken, finding->since);
+    mp_write_text(writer, "wanted");
+    rule_write(writer, &verdict->rules, kind);
+}
+
+static void write_chapter(struct mp_writer *writer, const struct roster_entry *entry,
+                          const struct verdict *verdict)
+{
+    static const char *const states[] = { "good", "at-risk", "failing" };
+    static const enum rule_kind kinds[] = { RULE_MEMBERS_MIN, RULE_OFFICES,
+                                            RULE_DAYS_MISSED_MAX };
+    CLEANUP(listing_done) struct listing findings = { 0 };
+
+    listing_init(&findings);
+    for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
+        if (verdict->rules.rule[kinds[i]].set)
+            write_finding(listing_add(&findings), verdict, kinds[i]);
+    mp_write_map(writer, 5);
+    mp_write_key_text(writer, "chapter", entry->code);
+    mp_write_key_text(writer, "name", entry->name);
+    listing_write(writer, "rules", &findings);
+    write_since(writer, verdict->health.state != HEALTH_GOOD, verdict->health.since);
+    mp_write_key_text(writer, "state", states[verdict->health.state]);
+}
+
+enum status control_health(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing chapters = { 0 };
+    const struct argument *only = ARGUMENT(request, chapter);
+    struct node *node = request->node;
+    struct verdict verdict;
+    enum status status;
+
+    if (only->given && roster_find(node, only->code) == NULL)
+        return request_unknown_chapter(request, only->code);
+    listing_init(&chapters);
+    rules_get(node, &verdict.rules);
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (strcmp(entry->code, "hq") == 0 || entry->state == CHAPTER_REVOKED ||
+            (only->given && strcmp(entry->code, only->code) != 0))
+            continue;
+        if ((status = rules_facts(node, &verdict.rules, entry->code, &verdict.facts)) != OK)
+            return request_store_error(request, status);
+        health_judge(&verdict.rules, &verdict.facts, &verdict.health);
+        write_chapter(listing_add(&chapters), entry, &verdict);
+    }
+    if (only->given && chapters.count == 0)
+        return request_error(request, REFUSED, "chapterctl health",
+                             "the rules are neither for HQ nor for a revoked chapter");
+    mp_write_map(writer, 1);
+    listing_write(writer, "health", &chapters);
+    return OK;
+}

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* listing.c - a list of an answer whose length is known only at its end. */
+#include "daemon/control/listing.h"
+#include "chapterd/limits.h"
+
+void listing_init(struct listing *listing)
+{
+    mp_writer_init_heap(&listing->items, CONTROL_SIZE_MAX);
+    listing->count = 0;
+}
+
+void listing_done(struct listing *listing)
+{
+    mp_writer_done(&listing->items);
+}
+
+struct mp_writer *listing_add(struct listing *listing)
+{
+    listing->count++;
+    return &listing->items;
+}
+
+void listing_write(struct mp_writer *writer, const char *key, const struct listing *listing)
+{
+    mp_write_text(writer, key);
+    mp_write_array(writer, listing->count);
+    mp_write_raw(writer, mp_writer_bytes(&listing->items));
+    if (writer->status == OK)
+        writer->status = listing->items.status;
+}

@@ -1,0 +1,179 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* offices.c - offices.list, add, end and remove. */
+#include "daemon/seats/offices.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/form.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/values.h"
+#include "daemon/io/clock.h"
+#include "daemon/seats/shelf.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+
+#define LISTER "chapterctl offices list --all"
+
+static void write_office(struct mp_writer *writer, const char *chapter,
+                         const struct office *office)
+{
+    const int32_t today = clock_wall_day();
+
+    mp_write_map(writer, 9);
+    value_write_key_text(writer, "appointed_by", office->appointed_by);
+    mp_write_text(writer, "begins");
+    value_write_date(writer, office->begins);
+    value_write_key_text(writer, "body", office->body);
+    mp_write_key_text(writer, "chapter", chapter);
+    mp_write_text(writer, "ends");
+    if (office->ends == OFFICE_OPEN_END)
+        mp_write_nil(writer);
+    else
+        value_write_date(writer, office->ends);
+    value_write_key_text(writer, "holder", office->holder);
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, office->id);
+    value_write_key_text(writer, "seat", office->seat);
+    mp_write_key_text(writer, "state",
+                      office_has_ended(office, today) ? "ended"
+                      : office_is_held(office, today) ? "serving"
+                                                      : "coming");
+}
+
+static bool is_wanted(const struct request *request, const struct office *office)
+{
+    const struct argument *body = ARGUMENT(request, body);
+    const struct argument *expiring = ARGUMENT(request, expiring);
+
+    if (body->given && !offices_same_name(body->text, office->body))
+        return false;
+    if (!expiring->given)
+        return ARGUMENT(request, all)->flag || !office_has_ended(office, clock_wall_day());
+    return office->ends != OFFICE_OPEN_END &&
+           (uint64_t)(date_month(office->ends) / 12) == expiring->number;
+}
+
+static enum status list_feed(struct request *request, uint32_t feed, struct listing *listing)
+{
+    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    const enum status status = offices_load(request->node, feed, &offices);
+
+    for (size_t i = 0; i < offices.count; i++)
+        if (is_wanted(request, &offices.list[i]))
+            write_office(listing_add(listing),
+                         request->node->feeds->list[feed]->replica.feed.origin,
+                         &offices.list[i]);
+    return status;
+}
+
+/* HQ's come first.  A page ends between two chapters: its cursor is the code of the next. */
+enum status control_offices_list(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing listing = { 0 };
+    const struct node *node = request->node;
+    const uint32_t hq = feeds_find(node, "hq");
+    uint32_t order[ORIGINS_MAX];
+    const size_t count = feeds_order(node, order);
+    const char *next = NULL;
+    char from[CODE_SIZE];
+    uint32_t only;
+    enum status status;
+
+    if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
+        return status;
+    if (!slice_copy_text(ARGUMENT(request, cursor)->text, from, sizeof from))
+        return form_wrong(request, "cursor", "is not one of this command's");
+    listing_init(&listing);
+    if (from[0] == '\0')
+        status = list_feed(request, only != NO_PEER ? only : hq, &listing);
+    for (size_t i = 0; i < count && only == NO_PEER && next == NULL && status == OK; i++) {
+        const char *code = node->feeds->list[order[i]]->replica.feed.origin;
+
+        if (order[i] == hq || strcmp(code, from) < 0)
+            continue;
+        if (listing.items.size >= CONTROL_PAGE_SIZE)
+            next = code;
+        else
+            status = list_feed(request, order[i], &listing);
+    }
+    mp_write_map(writer, 1u + (next != NULL));
+    if (next != NULL)
+        mp_write_key_text(writer, "cursor", next);
+    listing_write(writer, "offices", &listing);
+    return status;
+}
+
+/* The answer is written first: the office may point into the store. */
+static enum status put(struct request *request, const struct office *office,
+                       struct mp_writer *writer)
+{
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "office");
+    write_office(writer, request->node->self->code, office);
+    return form_written(request, offices_put(request->node, office));
+}
+
+enum status control_offices_add(struct request *request, struct mp_writer *writer)
+{
+    static const char *const names[] = { "appointed_by", "begins", "body",
+                                         "ends",         "holder", "seat" };
+    struct office office = { .body = slice_of_text(request->node->self->is_hq ? "board"
+                                                                              : "officers"),
+                             .begins = clock_wall_day(),
+                             .ends = OFFICE_OPEN_END };
+    enum status status;
+
+    if ((status = form_known(request, names, sizeof names / sizeof names[0])) != OK ||
+        (status = form_text(request, "seat", SEAT_TEXT_MAX, false, &office.seat)) != OK ||
+        (status = form_text(request, "holder", HOLDER_TEXT_MAX, false, &office.holder)) != OK ||
+        (status = form_text(request, "body", SEAT_TEXT_MAX, false, &office.body)) != OK ||
+        (status = form_text(request, "appointed_by", SEAT_TEXT_MAX, true,
+                            &office.appointed_by)) != OK ||
+        (status = form_date(request, "begins", &office.begins)) != OK ||
+        (status = form_date(request, "ends", &office.ends)) != OK)
+        return status;
+    if (office.ends < office.begins)
+        return form_wrong(request, "ends", "is before \"begins\", which is today unless told");
+    if ((status = form_may_write(request, NULL)) != OK)
+        return status;
+    if ((status = shelf_new_id(request->node, RECORD_OFFICE, office.id)) != OK)
+        return form_written(request, status);
+    return put(request, &office, writer);
+}
+
+enum status control_offices_end(struct request *request, struct mp_writer *writer)
+{
+    const struct argument *ends = ARGUMENT(request, ends);
+    struct node *node = request->node;
+    int32_t day = clock_wall_day();
+    struct change record;
+    struct office office;
+    enum status status;
+
+    if (ends->given && !date_parse(ends->text, &day))
+        return request_error(request, USAGE, "chapterctl help offices end",
+                             "the last day is not a real date written YYYY-MM-DD");
+    if ((status = form_may_write(request, NULL)) != OK)
+        return status;
+    if (!shelf_get(node, node->feeds->own, RECORD_OFFICE, ARGUMENT(request, id)->id, &record) ||
+        !office_read(&record, &office))
+        return request_error(request, NOT_FOUND, LISTER, "no office of %s has that id",
+                             node->self->code);
+    if (day < office.begins)
+        return request_error(request, REFUSED, "chapterctl offices remove ID",
+                             "that term would end before it begins");
+    if (!ends->given && office_has_ended(&office, day))
+        return request_error(request, REFUSED, "chapterctl offices end ID --on DATE",
+                             "that term is over already");
+    office.ends = day;
+    office.left = !ends->given;
+    return put(request, &office, writer);
+}
+
+enum status control_offices_remove(struct request *request, struct mp_writer *writer)
+{
+    enum status status;
+
+    if ((status = form_may_write(request, NULL)) != OK ||
+        (status = form_remove(request, RECORD_OFFICE, LISTER, writer)) != OK)
+        return status;
+    return shelf_wipe(request->node); /* it had a person's name */
+}

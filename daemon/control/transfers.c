@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* transfers.c - members.transfer, transfers.list and transfers.answer. */
+#include "daemon/control/commands.h"
+#include "daemon/control/form.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/values.h"
+#include "daemon/own/fields.h"
+#include "daemon/seats/moves.h"
+#include "daemon/seats/sight.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+
+#define LISTER "chapterctl members transfers"
+
+/* Of the two records, the one that is further on. */
+static const struct move *leading(const struct move_sight *sight)
+{
+    if (sight->new.state == MOVE_NONE || sight->old.state == MOVE_WITHDRAWN ||
+        (sight->new.state == MOVE_TAKEN && sight->old.state != MOVE_OFFERED))
+        return &sight->old;
+    return &sight->new;
+}
+
+/* Another chapter wrote them: only texts are passed on. */
+static void write_fields(struct mp_writer *writer, struct slice fields)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    size_t count;
+
+    mp_reader_init_validated(&reader, fields);
+    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    mp_write_map(writer, count);
+    for (size_t i = 0; i < count; i++) {
+        mp_write_str(writer, mp_read_key(&reader, &last));
+        if (mp_peek(&reader) == MP_STR) {
+            mp_write_raw(writer, mp_read_raw(&reader, RECORD_SIZE_MAX));
+        } else {
+            (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
+            mp_write_nil(writer);
+        }
+    }
+}
+
+static void write_transfer(struct mp_writer *writer, struct node *node,
+                           const struct move_sight *sight)
+{
+    const bool incoming = sight_is_incoming(node, sight);
+    const struct move *move = leading(sight);
+    uint8_t buffer[MOVE_PLAIN_MAX];
+    uint8_t member[ID_SIZE];
+    struct slice fields;
+    struct slice name = SLICE_NONE;
+
+    /* Who has arrived is shown as a member, and may have been erased as one. */
+    if ((incoming && move->state == MOVE_ARRIVED) ||
+        !sight_fields(node, sight, buffer, &fields))
+        fields = SLICE_NONE;
+    (void)mp_map_get_text(fields, "name", &name);
+    move_new_member(move, member);
+    mp_write_map(writer, 11);
+    mp_write_text(writer, "fields");
+    write_fields(writer, incoming ? fields : SLICE_NONE);
+    mp_write_key_text(writer, "from", move->from);
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, move->id);
+    mp_write_key_bool(writer, "incoming", incoming);
+    mp_write_text(writer, "member");
+    value_write_uuid(writer, incoming ? member : sight->old.member);
+    value_write_key_text(writer, "name", name);
+    mp_write_text(writer, "since");
+    value_write_time(writer, move->since);
+    mp_write_key_text(writer, "state",
+                      move_is_twice(sight) ? "twice" : move_state_name(move->state));
+    mp_write_key_text(writer, "to", move->to);
+    mp_write_key_bool(writer, "waits", incoming && move_waits(sight));
+    value_write_key_text(writer, "why", slice_of_text(move_why_name(move->why)));
+}
+
+struct transfers {
+    struct node *node;
+    struct listing *listing;
+    bool more;
+};
+
+/* What the new chapter has nothing more to do with is the old one's matter. */
+static void list_one(void *context, const struct move_sight *sight)
+{
+    struct transfers *transfers = context;
+
+    if (sight_is_incoming(transfers->node, sight) && sight->new.state == MOVE_NONE &&
+        !move_waits(sight))
+        return;
+    if (transfers->listing->items.size >= CONTROL_PAGE_SIZE)
+        transfers->more = true;
+    else
+        write_transfer(listing_add(transfers->listing), transfers->node, sight);
+}
+
+enum status control_transfers_list(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing listing = { 0 };
+    struct transfers transfers = { request->node, &listing, false };
+
+    listing_init(&listing);
+    sight_each(request->node, list_one, &transfers);
+    mp_write_map(writer, 2);
+    mp_write_key_bool(writer, "more", transfers.more);
+    listing_write(writer, "transfers", &listing);
+    return OK;
+}
+
+static enum status explain(struct request *request, enum status status,
+                           const struct write_result *result)
+{
+    if (status != REFUSED || result->error == NULL)
+        return form_written(request, status);
+    if (result->status == REFUSED && result->field[0] != '\0')
+        return request_error(request, REFUSED, LISTER " accept ID --again",
+                             "the %s is that of a person who was erased here", result->field);
+    return request_error(request, REFUSED, LISTER, "%s%s%s", result->field,
+                         result->field[0] != '\0' ? ": " : "", result->error);
+}
+
+/* sight: as it was before the command. */
+static void write_answer(struct mp_writer *writer, struct node *node, struct move_sight *sight)
+{
+    struct move_sight now;
+
+    if (sight_find(node, sight->old.id, &now))
+        *sight = now;
+    else
+        sight->old.state = MOVE_WITHDRAWN;
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "transfer");
+    write_transfer(writer, node, sight);
+}
+
+enum status control_members_transfer(struct request *request, struct mp_writer *writer)
+{
+    const char *to = ARGUMENT(request, to)->code;
+    const uint8_t *id = ARGUMENT(request, id)->id;
+    struct node *node = request->node;
+    const struct roster_node *place = roster_find(node, to);
+    struct write_result result = { .status = OK };
+    struct move_sight sight = { .now_ms = 0 };
+    struct change member;
+    enum status status;
+
+    if ((status = form_may_write(request, NULL)) != OK)
+        return status;
+    if (place == NULL)
+        return request_unknown_chapter(request, to);
+    if (!shelf_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
+        return request_error(
+            request, NOT_FOUND, "chapterctl members list --search TEXT",
+            "no member of this chapter has that id; a transfer begins at the old chapter");
+    if (strcmp(to, node->self->code) == 0)
+        return request_error(request, REFUSED, "chapterctl chapters list", "%s is this chapter",
+                             to);
+    if (place->entry.state != CHAPTER_ENROLLED)
+        return request_error(request, REFUSED, "chapterctl chapters list",
+                             "HQ has suspended or revoked %s", to);
+    if ((status = moves_offer(node, id, to, &result)) != OK)
+        return explain(request, status, &result);
+    memcpy(sight.old.id, result.id, ID_SIZE);
+    write_answer(writer, node, &sight);
+    return OK;
+}
+
+static enum status withdraw(struct request *request, const struct move_sight *sight)
+{
+    struct write_result result = { .status = OK };
+    const bool released = sight->old.state == MOVE_RELEASED;
+
+    if (sight_is_incoming(request->node, sight))
+        return request_error(request, REFUSED, LISTER " refuse ID",
+                             "only %s can withdraw its offer", sight->old.from);
+    if (released && (sight->is_at_new || sight->new.state == MOVE_ARRIVED))
+        return request_error(request, REFUSED, "ask that chapter for a transfer back",
+                             "the member has arrived at %s", sight->old.to);
+    if (released && !ARGUMENT(request, confirm)->flag)
+        return request_error(request, REFUSED, LISTER " withdraw ID --confirm",
+                             "the member was let go, and %s may have taken them in unheard: "
+                             "then they would be counted twice",
+                             sight->old.to);
+    return explain(request, moves_withdraw(request->node, sight, &result), &result);
+}
+
+/* Who has accepted may still refuse, but not the other way round: the old chapter may have
+ * taken the member back already. */
+static enum status decide(struct request *request, const struct move_sight *sight, bool accepts)
+{
+    struct write_result result = { .status = OK };
+    struct node *node = request->node;
+    enum status status;
+
+    if (!sight_is_incoming(node, sight))
+        return request_error(request, REFUSED, LISTER " withdraw ID", "it is for %s to answer",
+                             sight->old.to);
+    if (!move_waits(sight) && (sight->new.state != MOVE_TAKEN || sight->is_at_new))
+        return request_error(request, REFUSED, LISTER,
+                             "that transfer waits for no answer any more");
+    status = accepts ? moves_accept(node, sight, ARGUMENT(request, confirm)->flag, &result)
+                     : moves_refuse(node, sight);
+    return explain(request, status, &result);
+}
+
+struct search {
+    const uint8_t *member;
+    uint8_t id[ID_SIZE];
+};
+
+/* The two operators may speak of a transfer by the member's id at the old chapter. */
+static void find_by_member(void *context, const struct move_sight *sight)
+{
+    struct search *search = context;
+
+    if (memcmp(sight->old.member, search->member, ID_SIZE) == 0 &&
+        (sight->is_at_old || sight->old.state == MOVE_RELEASED))
+        memcpy(search->id, sight->old.id, ID_SIZE);
+}
+
+static bool find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight *out_sight)
+{
+    struct search search = { .member = id };
+
+    if (sight_find(node, id, out_sight))
+        return true;
+    sight_each(node, find_by_member, &search);
+    return sight_find(node, search.id, out_sight);
+}
+
+enum status control_transfers_answer(struct request *request, struct mp_writer *writer)
+{
+    const struct slice answer = ARGUMENT(request, answer)->text;
+    const bool accepts = slice_is_text(answer, "accept");
+    const bool withdraws = slice_is_text(answer, "withdraw");
+    struct move_sight sight;
+    enum status status;
+
+    if (!accepts && !withdraws && !slice_is_text(answer, "refuse"))
+        return request_error(request, USAGE, "chapterctl help members transfers",
+                             "the answer is accept, refuse or withdraw");
+    if ((status = form_may_write(request, NULL)) != OK)
+        return status;
+    if (!find(request->node, ARGUMENT(request, id)->id, &sight))
+        return request_error(request, NOT_FOUND, LISTER,
+                             "no transfer from or to this chapter has that id");
+    status = withdraws ? withdraw(request, &sight) : decide(request, &sight, accepts);
+    if (status == OK)
+        write_answer(writer, request->node, &sight);
+    return status;
+}

@@ -1,0 +1,336 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* moves.c - members go to another chapter.
+ *
+ * From the release to the arrival the member is in no feed.  For so long the old chapter keeps
+ * their fields in its own tier, under the move's id: it cannot open its own box. */
+#include "daemon/seats/moves.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/write.h"
+#include "daemon/seats/sight.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/agenda.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#define LOOK_SPACING_MS 50    /* however fast feeds advance */
+#define LOOK_INTERVAL_MS 2000 /* clocks and beats matter, too */
+#define STEPS_PER_TURN 64
+#define WHO "transfer" /* for the history */
+
+static enum status refuse(struct write_result *result, const char *error)
+{
+    result->error = error;
+    return REFUSED;
+}
+
+static enum status write_member(struct node *node, struct write_op op,
+                                const uint8_t id[ID_SIZE], struct write_result *result)
+{
+    enum status status;
+
+    op.type = RECORD_MEMBER;
+    op.has_id = true;
+    memcpy(op.id, id, ID_SIZE);
+    status = write_apply(node, &op, WHO, result);
+    return status == OK && result->status != OK ? REFUSED : status;
+}
+
+static enum status put(struct node *node, struct move move, enum move_state state)
+{
+    const bool is_news = move.state != state;
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct mp_writer writer;
+    enum status status;
+
+    if (is_news)
+        move.since = clock_wall_s();
+    move.state = state;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    move_write(&writer, &move, node->self->code);
+    ASSERT(writer.status == OK);
+    status = shelf_put(node, RECORD_MOVE, move.id, mp_writer_bytes(&writer), SLICE_NONE);
+    if (status == OK && is_news)
+        log_event(LOG_NOTICE, "event=transfer from=%s to=%s state=%s", move.from, move.to,
+                  move_state_name(state));
+    return status;
+}
+
+/* --- the old chapter ---------------------------------------------------------------------- */
+
+/* A number in this chapter's register would be somebody else's in the other's. */
+static void write_without_number(struct mp_writer *writer, struct slice fields)
+{
+    static const char number[] = "external_id";
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    size_t count;
+
+    mp_reader_init_validated(&reader, fields);
+    count = mp_read_map(&reader, SIZE_MAX);
+    mp_write_map(writer, count - (mp_map_get(fields, number).size != 0));
+    for (size_t i = 0; i < count; i++) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+
+        if (!slice_is_text(name, number)) {
+            mp_write_str(writer, name);
+            mp_write_raw(writer, raw);
+        }
+    }
+}
+
+/* Puts the record with the fields as they are now, for the key as it is now. */
+static enum status put_sealed(struct node *node, const struct move_sight *sight,
+                              enum move_state state, struct write_result *result)
+{
+    const struct roster_node *place = roster_find(node, sight->old.to);
+    struct move move = sight->old;
+    uint8_t all[MOVE_PLAIN_MAX];
+    uint8_t sent[MOVE_PLAIN_MAX];
+    uint8_t box[MOVE_SEALED_MAX];
+    struct mp_writer writer;
+    struct slice fields;
+    enum status status;
+
+    if (!sight_fields(node, sight, all, &fields))
+        return refuse(result, "the member's fields take more than 15 KiB together");
+    if (place == NULL)
+        return refuse(result, "that chapter is not in the roster");
+    memcpy(move.key, place->entry.curve_key, KEY_SIZE);
+    mp_writer_init(&writer, sent, sizeof sent);
+    write_without_number(&writer, fields);
+    if (move_seal(&move, node->self->federation, mp_writer_bytes(&writer), box) != OK)
+        return refuse(result, "nothing can be sealed for that chapter's key");
+    if ((status = put(node, move, state)) != OK || state != MOVE_RELEASED)
+        return status;
+    return turn_check(node, store_put_private(&node->turn->txn, move.id, fields));
+}
+
+/* Puts the record without its box, or for MOVE_NONE removes it. */
+static enum status put_unsealed(struct node *node, const struct move *move,
+                                enum move_state state)
+{
+    enum status status = state == MOVE_NONE ? shelf_remove(node, RECORD_MOVE, move->id)
+                                            : put(node, *move, state);
+
+    if (status != OK || move->sealed.size == 0)
+        return status;
+    status = turn_check(node, store_put_private(&node->turn->txn, move->id, SLICE_NONE));
+    return status == OK ? shelf_wipe(node) : status;
+}
+
+static enum status release(struct node *node, const struct move_sight *sight,
+                           struct write_result *result)
+{
+    const enum status status = put_sealed(node, sight, MOVE_RELEASED, result);
+
+    if (status != OK)
+        return status;
+    return turn_check(node, write_member(node, (struct write_op){ .remove = true },
+                                         sight->old.member, result));
+}
+
+static enum status take_back(struct node *node, const struct move_sight *sight,
+                             enum move_state state, enum move_why why,
+                             struct write_result *result)
+{
+    struct write_op op = { .again = true };
+    struct move move = sight->old;
+    uint8_t buffer[MOVE_PLAIN_MAX];
+    enum status status = OK;
+
+    if (!sight->is_at_old)
+        status =
+            sight_fields(node, sight, buffer, &op.fields)
+                ? write_member(node, op, move.member, result)
+                : refuse(result,
+                         "this node was restored since, and has the member's fields no more");
+    move.why = why;
+    return status == OK ? put_unsealed(node, &move, state) : status;
+}
+
+enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
+                        struct write_result *result)
+{
+    struct move_sight sight;
+    enum status status;
+
+    if (sight_of_member(node, member, &sight)) {
+        if (sight.old.state != MOVE_REFUSED)
+            return refuse(result, "that member's last transfer is not over");
+        if ((status = put_unsealed(node, &sight.old, MOVE_NONE)) != OK)
+            return status;
+    }
+    memset(&sight, 0, sizeof sight);
+    memcpy(sight.old.from, node->self->code, CODE_SIZE);
+    (void)slice_copy_text(slice_of_text(to), sight.old.to, CODE_SIZE);
+    memcpy(sight.old.member, member, ID_SIZE);
+    if ((status = shelf_new_id(node, RECORD_MOVE, sight.old.id)) != OK)
+        return status;
+    move_mark_id(&sight.old);
+    memcpy(result->id, sight.old.id, ID_SIZE);
+    return put_sealed(node, &sight, MOVE_OFFERED, result);
+}
+
+enum status moves_withdraw(struct node *node, const struct move_sight *sight,
+                           struct write_result *result)
+{
+    return sight->old.state == MOVE_RELEASED
+               ? take_back(node, sight, MOVE_WITHDRAWN, WHY_NONE, result)
+               : put_unsealed(node, &sight->old, MOVE_NONE);
+}
+
+enum status moves_forget(struct node *node, const uint8_t member[ID_SIZE])
+{
+    struct move_sight sight;
+    enum status status = OK;
+
+    while (status == OK && sight_of_member(node, member, &sight))
+        status = put_unsealed(node, &sight.old, MOVE_NONE);
+    return status;
+}
+
+/* --- the new chapter ---------------------------------------------------------------------- */
+
+static enum status answer(struct node *node, const struct move_sight *sight,
+                          enum move_state state, enum move_why why)
+{
+    struct move move = sight->new;
+
+    move.answers = sight->old.seq;
+    move.why = why;
+    return put(node, move, state);
+}
+
+static enum status take_in(struct node *node, const struct move_sight *sight,
+                           struct write_result *result)
+{
+    struct write_op op = { .again = true }; /* the operator was asked before accepting */
+    uint8_t buffer[MOVE_PLAIN_MAX];
+    uint8_t member[ID_SIZE];
+    enum status status = OK;
+
+    if (!sight_fields(node, sight, buffer, &op.fields))
+        return answer(node, sight, MOVE_REFUSED, WHY_UNREADABLE);
+    move_new_member(&sight->old, member);
+    if (!sight->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
+        return answer(node, sight, MOVE_REFUSED, WHY_UNFIT);
+    return status == OK ? answer(node, sight, MOVE_ARRIVED, WHY_NONE) : status;
+}
+
+enum status moves_accept(struct node *node, const struct move_sight *sight, bool again,
+                         struct write_result *result)
+{
+    struct write_op op = { .again = again, .trial = true };
+    uint8_t buffer[MOVE_PLAIN_MAX];
+    uint8_t member[ID_SIZE];
+    enum status status;
+
+    if (!sight_fields(node, sight, buffer, &op.fields))
+        return refuse(result, sight->key_fits
+                                  ? "what was sealed cannot be opened"
+                                  : "it is sealed for this chapter's former key, and is sealed "
+                                    "anew when the old chapter is heard");
+    if (sight->new.state == MOVE_NONE &&
+        (status = shelf_new_id(node, RECORD_MOVE, member)) != OK)
+        return status; /* asked only to know that there is a place */
+    move_new_member(&sight->old, member);
+    status = write_member(node, op, member, result);
+    return status == OK ? answer(node, sight, MOVE_TAKEN, WHY_NONE) : status;
+}
+
+enum status moves_refuse(struct node *node, const struct move_sight *sight)
+{
+    return answer(node, sight, MOVE_REFUSED, WHY_DECLINED);
+}
+
+/* --- by itself ---------------------------------------------------------------------------- */
+
+static enum status take_step(struct node *node, struct move_sight *sight, enum move_step step)
+{
+    struct write_result result;
+    enum status status = OK;
+
+    switch (step) {
+    case STEP_WAIT:
+        break;
+    case STEP_END:
+        return put_unsealed(node, sight_is_incoming(node, sight) ? &sight->new : &sight->old,
+                            MOVE_NONE);
+    case STEP_NOTE_REFUSAL:
+        return take_back(node, sight, MOVE_REFUSED, sight->new.why, &result);
+    case STEP_NOTE_RETURN:
+        return put_unsealed(node, &sight->old, MOVE_WITHDRAWN);
+    case STEP_ANSWER:
+        return answer(node, sight, MOVE_TAKEN, WHY_NONE);
+    case STEP_TAKE_IN:
+        return take_in(node, sight, &result);
+    case STEP_ASK:
+    case STEP_SEAL_ANEW:
+        sight->old.asked_ms = step == STEP_ASK ? sight->now_ms : 0;
+        status = put_sealed(node, sight, sight->old.state, &result);
+        break;
+    case STEP_RELEASE:
+        status = release(node, sight, &result);
+        break;
+    }
+    /* The member has outgrown the box since the offer. */
+    if (status != OK && !node->turn->failed && sight->is_at_old)
+        return take_back(node, sight, MOVE_REFUSED, WHY_UNFIT, &result);
+    return status;
+}
+
+/* A batch that is full is signed at once.  The two changes of a step belong under one head. */
+static enum status make_room(struct node *node)
+{
+    const struct own_batch *batch = node->batch;
+
+    return batch_is_open(node) &&
+                   (batch->changes > TURN_WRITES_MAX / 2 || batch->bytes > EVENT_FILL_SIZE / 2)
+               ? turn_check(node, batch_seal(node))
+               : OK;
+}
+
+static void look(struct node *node)
+{
+    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct move_sight sight;
+    size_t steps = 0;
+
+    while (steps < STEPS_PER_TURN && make_room(node) == OK && sight_next(&shelf, &sight)) {
+        const enum move_step step = sight_is_incoming(node, &sight) ? move_next_at_new(&sight)
+                                                                    : move_next_at_old(&sight);
+
+        steps += step != STEP_WAIT && take_step(node, &sight, step) == OK;
+    }
+}
+
+int64_t moves_next_ms(const struct node *node)
+{
+    if (!node->moves->any)
+        return INT64_MAX;
+    return node->moves->looked_ms +
+           (node->agenda->moves_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
+}
+
+void moves_turn(struct node *node)
+{
+    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct moves *moves = node->moves;
+    struct change record;
+    const char *error;
+    const char *remedy;
+
+    if (node->turn->failed ||
+        (moves->any ? turn_now(node) < moves_next_ms(node) : node->agenda->moves_known))
+        return;
+    node->agenda->moves_known = true;
+    moves->looked_ms = turn_now(node);
+    moves->any = shelf_next(&shelf, &record);
+    if (moves->any && signing_ready(node, &error, &remedy) == OK)
+        look(node);
+}

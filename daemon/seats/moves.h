@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* moves.h - members go to another chapter: what operators say, and the steps that follow by
+ * themselves (core/move.h). */
+#ifndef CHAPTERD_SEATS_MOVES_H
+#define CHAPTERD_SEATS_MOVES_H
+
+#include "daemon/core/move.h"
+
+struct node;
+struct write_result;
+
+struct moves {
+    bool any; /* the own feed had a record of a move at the last look */
+    int64_t looked_ms;
+};
+
+void moves_turn(struct node *node);
+int64_t moves_next_ms(const struct node *node);
+
+/* For these the node must be ready to sign.  They return TOO_LARGE where the feed is full, and
+ * REFUSED with the reason in *result; after any other failure the turn has failed. */
+
+/* result->id becomes the move's. */
+enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
+                        struct write_result *result) MUST_CHECK;
+/* again: even if it is somebody who was erased here. */
+enum status moves_accept(struct node *node, const struct move_sight *sight, bool again,
+                         struct write_result *result) MUST_CHECK;
+enum status moves_refuse(struct node *node, const struct move_sight *sight) MUST_CHECK;
+/* A member who was let go is put back. */
+enum status moves_withdraw(struct node *node, const struct move_sight *sight,
+                           struct write_result *result) MUST_CHECK;
+/* The member is being erased: their move ends, wherever it stands. */
+enum status moves_forget(struct node *node, const uint8_t member[ID_SIZE]) MUST_CHECK;
+
+#endif

@@ -1,0 +1,99 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* offices.c - seats with terms. */
+#include "daemon/seats/offices.h"
+#include "daemon/seats/shelf.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+
+#include <stdlib.h>
+#include <unicase.h>
+#include <unistr.h>
+
+#define OFFICE_SIZE_MAX (3 * SEAT_TEXT_MAX + HOLDER_TEXT_MAX + 128)
+#define HANDOVER_DAYS 31 /* a successor may begin so much earlier */
+
+static int compare_offices(const void *a, const void *b)
+{
+    const struct office *left = a;
+    const struct office *right = b;
+    int order = (left->ends > right->ends) - (left->ends < right->ends);
+
+    if (order == 0)
+        order = u8_cmp2(left->seat.data, left->seat.size, right->seat.data, right->seat.size);
+    return order != 0 ? order : memcmp(left->id, right->id, ID_SIZE);
+}
+
+enum status offices_load(struct node *node, uint32_t feed, struct offices *out)
+{
+    struct shelf shelf = shelf_of(node, feed, RECORD_OFFICE);
+    struct offices offices = { NULL, 0 };
+    struct change record;
+
+    while (shelf_next(&shelf, &record)) {
+        if (offices.list == NULL &&
+            (offices.list = malloc(SHELF_RECORDS_MAX * sizeof *offices.list)) == NULL)
+            return NO_MEMORY;
+        offices.count += office_read(&record, &offices.list[offices.count]);
+    }
+    if (offices.count != 0)
+        qsort(offices.list, offices.count, sizeof *offices.list, compare_offices);
+    *out = offices;
+    return OK;
+}
+
+void offices_done(struct offices *offices)
+{
+    free(offices->list);
+}
+
+enum status offices_put(struct node *node, const struct office *office)
+{
+    uint8_t bytes[TIERS_PUBLISHED][OFFICE_SIZE_MAX];
+    struct mp_writer values[TIERS_PUBLISHED];
+
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
+        mp_writer_init(&values[tier], bytes[tier], sizeof bytes[tier]);
+        office_write(&values[tier], office, (enum tier)tier,
+                     node->self->is_hq ? TIER_FEDERATION : TIER_HQ);
+        ASSERT(values[tier].status == OK);
+    }
+    return shelf_put(node, RECORD_OFFICE, office->id, mp_writer_bytes(&values[TIER_FEDERATION]),
+                     mp_writer_bytes(&values[TIER_HQ]));
+}
+
+bool offices_same_name(struct slice a, struct slice b)
+{
+    int order = 1;
+
+    return slice_equal(a, b) ||
+           (a.size != 0 && b.size != 0 &&
+            u8_casecmp(a.data, a.size, b.data, b.size, NULL, UNINORM_NFC, &order) == 0 &&
+            order == 0);
+}
+
+static bool is_same_seat(const struct office *a, const struct office *b)
+{
+    return offices_same_name(a->seat, b->seat) && offices_same_name(a->body, b->body) &&
+           (a->appointed_by.size == 0 || b->appointed_by.size == 0 ||
+            offices_same_name(a->appointed_by, b->appointed_by));
+}
+
+/* A board may call all its seats "trustee": then each who leaves needs a successor. */
+bool offices_needs_successor(const struct offices *offices, const struct office *office,
+                             int32_t today)
+{
+    size_t leaving = 0;
+    size_t coming = 0;
+
+    if (office->ends > today + OFFICE_NOTICE_DAYS || office->ends < today - OFFICE_NOTICE_DAYS)
+        return false;
+    for (size_t i = 0; i < offices->count; i++) {
+        const struct office *other = &offices->list[i];
+
+        if (other->ends == office->ends && other <= office)
+            leaving += is_same_seat(office, other);
+        else if (other->ends > office->ends && other->begins >= office->ends - HANDOVER_DAYS)
+            coming += is_same_seat(office, other);
+    }
+    return coming < leaving;
+}

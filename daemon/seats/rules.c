@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* rules.c - the federation's rules for its chapters, and the facts by which one is judged. */
+#include "daemon/seats/rules.h"
+#include "daemon/io/clock.h"
+#include "daemon/records/census.h"
+#include "daemon/seats/offices.h"
+#include "daemon/seats/shelf.h"
+#include "daemon/turn/feeds.h"
+
+void rules_get(struct node *node, struct rules *out_rules)
+{
+    struct change record = { .seq = 0 };
+    uint8_t id[ID_SIZE] = { 0 };
+
+    shelf_mark_id(RECORD_RULES, id);
+    (void)shelf_get(node, feeds_find(node, "hq"), RECORD_RULES, id, &record);
+    rules_read(record.value[TIER_FEDERATION], out_rules);
+}
+
+enum status rules_put(struct node *node, const struct rules *rules)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    uint8_t id[ID_SIZE] = { 0 };
+    struct mp_writer writer;
+
+    shelf_mark_id(RECORD_RULES, id);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    rules_write(&writer, rules);
+    return shelf_put(node, RECORD_RULES, id, mp_writer_bytes(&writer), SLICE_NONE);
+}
+
+static struct health_seat look_at_seat(const struct offices *offices, const char *name,
+                                       int32_t today)
+{
+    struct health_seat seat = { false, 0 };
+
+    for (size_t i = 0; i < offices->count; i++) {
+        const struct office *office = &offices->list[i];
+
+        if (!offices_same_name(office->seat, slice_of_text(name)))
+            continue;
+        seat.held |= office_is_held(office, today);
+        if (office_has_ended(office, today))
+            seat.vacated = office->ends + !office->left;
+    }
+    return seat;
+}
+
+enum status rules_facts(struct node *node, const struct rules *rules, const char *code,
+                        struct health_facts *out_facts)
+{
+    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    const uint32_t feed = feeds_find(node, code);
+    const enum status status = offices_load(node, feed, &offices);
+
+    memset(out_facts, 0, sizeof *out_facts);
+    out_facts->today = clock_wall_day();
+    for (size_t i = 0; i < rules->rule[RULE_OFFICES].number; i++)
+        out_facts->seats[i] = look_at_seat(&offices, rules->seats[i], out_facts->today);
+    if (feed != NO_PEER)
+        out_facts->members = census_members(node, node->feeds->list[feed], MEMBER_ACTIVE);
+    return status;
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* rules.h - the federation's rules for its chapters, and the facts by which one is judged. */
+#ifndef CHAPTERD_SEATS_RULES_H
+#define CHAPTERD_SEATS_RULES_H
+
+#include "daemon/core/health.h"
+
+struct node;
+
+void rules_get(struct node *node, struct rules *out_rules);
+/* HQ.  TOO_LARGE as for shelf_put. */
+enum status rules_put(struct node *node, const struct rules *rules) MUST_CHECK;
+enum status rules_facts(struct node *node, const struct rules *rules, const char *code,
+                        struct health_facts *out_facts) MUST_CHECK;
+
+#endif

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* shelf.h - the records of one type in one feed (proto/shelf.h): read, and in the own feed
+ * written.  A failure of the store fails the turn, and nothing more is found. */
+#ifndef CHAPTERD_SEATS_SHELF_H
+#define CHAPTERD_SEATS_SHELF_H
+
+#include "proto/shelf.h"
+
+struct node;
+
+/* No cursor is open between two steps, so the turn may write there. */
+struct shelf {
+    struct node *node;
+    uint32_t feed;
+    enum record_type type;
+    uint8_t after[ID_SIZE];
+    size_t count; /* of records so far */
+};
+
+/* feed may be NO_PEER: that shelf is empty. */
+struct shelf shelf_of(struct node *node, uint32_t feed, enum record_type type);
+/* In the order of ids, without removals.  The value of tier hq is SLICE_NONE where it is not
+ * held.  Values are valid until the turn writes. */
+bool shelf_next(struct shelf *shelf, struct change *out_record);
+/* One record, of any type: members, too. */
+bool shelf_get(struct node *node, uint32_t feed, enum record_type type,
+               const uint8_t id[ID_SIZE], struct change *out_record);
+
+/* An id for a record of the own feed.  TOO_LARGE: the shelf is full. */
+enum status shelf_new_id(struct node *node, enum record_type type,
+                         uint8_t out_id[ID_SIZE]) MUST_CHECK;
+/* Values must not point into the store's map; hq may be SLICE_NONE.  TOO_LARGE, and the turn
+ * goes on: the feed is as large as HQ allows. */
+enum status shelf_put(struct node *node, enum record_type type, const uint8_t id[ID_SIZE],
+                      struct slice federation, struct slice hq) MUST_CHECK;
+enum status shelf_remove(struct node *node, enum record_type type,
+                         const uint8_t id[ID_SIZE]) MUST_CHECK;
+/* What was just replaced or removed is to go from every node's files, as after an erasure. */
+enum status shelf_wipe(struct node *node) MUST_CHECK;
+
+#endif

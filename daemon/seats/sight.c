@@ -1,0 +1,158 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sight.c - the moves that concern this chapter, as the feeds here have them. */
+#include "daemon/seats/sight.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/history.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+bool sight_is_incoming(const struct node *node, const struct move_sight *sight)
+{
+    return strcmp(sight->old.to, node->self->code) == 0;
+}
+
+/* Where there is none, out has its id and the two codes all the same. */
+static void get_record(struct node *node, const struct move *move, const char *origin,
+                       struct move *out)
+{
+    struct change record;
+
+    if (shelf_get(node, feeds_find(node, origin), RECORD_MOVE, move->id, &record) &&
+        move_read(&record, origin, out) && strcmp(out->from, move->from) == 0 &&
+        strcmp(out->to, move->to) == 0)
+        return;
+    memset(out, 0, sizeof *out);
+    memcpy(out->id, move->id, ID_SIZE);
+    memcpy(out->from, move->from, CODE_SIZE);
+    memcpy(out->to, move->to, CODE_SIZE);
+}
+
+static bool has_member(struct node *node, const char *origin, const uint8_t id[ID_SIZE])
+{
+    struct change record;
+
+    return shelf_get(node, feeds_find(node, origin), RECORD_MEMBER, id, &record);
+}
+
+static void look_at_other(struct node *node, const char *code, struct move_sight *sight)
+{
+    const uint32_t index = feeds_find(node, code);
+    const struct replica_feed *feed;
+    enum feed_state state;
+
+    if (index == NO_PEER)
+        return;
+    feed = &node->feeds->list[index]->replica;
+    state = freshness_state(feed, &node->feeds->hq_beats, node->self->is_hq, turn_now(node));
+    sight->other_current = state == STATE_CURRENT;
+    sight->other_revoked = state == STATE_REVOKED && feed->revoked;
+    sight->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
+}
+
+void sight_take(struct node *node, const struct move *move, struct move_sight *out_sight)
+{
+    const struct roster_node *place = roster_find(node, move->to);
+    struct move_sight sight = { .now_ms = (uint64_t)clock_wall_ms() };
+    uint8_t member[ID_SIZE];
+
+    get_record(node, move, move->from, &sight.old);
+    get_record(node, move, move->to, &sight.new);
+    move_new_member(move, member);
+    sight.is_at_old = has_member(node, move->from, sight.old.member);
+    sight.is_at_new = has_member(node, move->to, member);
+    sight.key_fits =
+        place != NULL && memcmp(place->entry.curve_key, sight.old.key, KEY_SIZE) == 0;
+    look_at_other(node, sight_is_incoming(node, &sight) ? move->from : move->to, &sight);
+    *out_sight = sight;
+}
+
+static bool take_if_mine(struct node *node, uint32_t feed, const struct change *record,
+                         struct move_sight *out_sight)
+{
+    struct move move;
+
+    if (!move_read(record, node->feeds->list[feed]->replica.feed.origin, &move) ||
+        (feed != node->feeds->own && strcmp(move.to, node->self->code) != 0))
+        return false;
+    sight_take(node, &move, out_sight);
+    return true;
+}
+
+bool sight_next(struct shelf *shelf, struct move_sight *out_sight)
+{
+    struct change record;
+
+    while (shelf_next(shelf, &record))
+        if (take_if_mine(shelf->node, shelf->feed, &record, out_sight))
+            return true;
+    return false;
+}
+
+bool sight_find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight *out_sight)
+{
+    struct change record;
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
+        if (shelf_get(node, feed, RECORD_MOVE, id, &record) &&
+            take_if_mine(node, feed, &record, out_sight) && out_sight->old.state != MOVE_NONE)
+            return true;
+    return false;
+}
+
+void sight_each(struct node *node, sight_visit *visit, void *context)
+{
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        struct shelf shelf = shelf_of(node, feed, RECORD_MOVE);
+        struct move_sight sight;
+
+        while (sight_next(&shelf, &sight))
+            if (feed != node->feeds->own || !sight_is_incoming(node, &sight))
+                visit(context, &sight);
+    }
+}
+
+bool sight_of_member(struct node *node, const uint8_t member[ID_SIZE],
+                     struct move_sight *out_sight)
+{
+    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+
+    while (sight_next(&shelf, out_sight))
+        if (!sight_is_incoming(node, out_sight) &&
+            memcmp(out_sight->old.member, member, ID_SIZE) == 0)
+            return true;
+    return false;
+}
+
+static struct slice private_of(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct store_txn *txn = turn_read(node);
+    struct slice map;
+    const enum status status = txn == NULL ? NOT_FOUND : store_get_private(txn, id, &map);
+
+    return status != NOT_FOUND && turn_check(node, status) == OK ? map : SLICE_NONE;
+}
+
+bool sight_fields(struct node *node, const struct move_sight *sight,
+                  uint8_t buffer[MOVE_PLAIN_MAX], struct slice *out_fields)
+{
+    const struct move *move = &sight->old;
+    struct change member = { .seq = 0 };
+    struct slice values[TIERS_ALL];
+    struct mp_writer writer;
+    bool here;
+
+    if (sight_is_incoming(node, sight))
+        return move_open(move, node->self->federation, node->self->identity.curve_secret,
+                         buffer, out_fields);
+    here = shelf_get(node, node->feeds->own, RECORD_MEMBER, move->member, &member);
+    values[TIER_FEDERATION] = member.value[TIER_FEDERATION];
+    values[TIER_HQ] = member.value[TIER_HQ];
+    values[TIER_CHAPTER] = private_of(node, here ? move->member : move->id);
+    mp_writer_init(&writer, buffer, MOVE_FIELDS_MAX);
+    if ((!here && values[TIER_CHAPTER].size == 0) || history_fields(values, &writer) != OK)
+        return false;
+    *out_fields = mp_writer_bytes(&writer);
+    return true;
+}
