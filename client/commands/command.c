@@ -21,7 +21,7 @@ static const struct command_option global_options[] = { COMMAND_OPTION_TABLE(OPT
 static const struct {
     const char *noun;
     const char *verb;
-} later[] = { { "offices", "" }, { "funding", "" }, { "top", "" } };
+} later[] = { { "top", "" } };
 
 const struct command *command_list(size_t *out_count)
 {

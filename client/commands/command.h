@@ -63,6 +63,20 @@
     X(command_members_lapse, "members", "lapse", "[--confirm]",                                \
       "members past their date of expiry", 0,                                                  \
       "  --confirm    sets them to lapsed, however many they are\n")                           \
+    X(command_members_transfer, "members", "transfer", "ID --to CHAPTER",                      \
+      "offers a member to another chapter", 0,                                                 \
+      "All fields but external_id go there, notes too, sealed for that chapter alone.\n"       \
+      "The member is counted here until it has accepted and both nodes are heard.\n")          \
+    X(command_members_transfers, "members", "transfers",                                       \
+      "[accept|refuse|withdraw ID] [--again] [--confirm]",                                     \
+      "members on their way, and the answer", 0,                                               \
+      "The new chapter accepts or refuses; the old one may withdraw.\n"                        \
+      "  --again      accepts even somebody who was erased here\n"                             \
+      "  --confirm    withdraws even somebody who was let go, and has not arrived\n")          \
+    X(command_members_dupes, "members", "dupes", "[keep ID] [--all]",                          \
+      "one e-mail in several chapters (HQ)", 0,                                                \
+      "  keep ID      that person stays in all of them, and is not listed again\n"             \
+      "  --all        lists these, too\n")                                                     \
     X(command_import, "import", "",                                                            \
       "FILE [--apply] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"                        \
       " [--mode update|fill|skip] [--absent keep|lapse] [--force]",                            \
@@ -185,6 +199,35 @@
       "Its links are cut; its feed ends with the change that HQ holds now, everywhere.  "      \
       "What\n"                                                                                 \
       "is held of its members stays; the chapter counts no more among the chapters.\n")        \
+    X(command_offices_list, "offices", "list",                                                 \
+      "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                    \
+      "trustees and officers, who leaves next first", COMMAND_READS,                           \
+      "  --body B     of that body             --chapter C  of that chapter, or hq\n"          \
+      "  --expiring   terms that end in that year, and who appoints to those seats\n"          \
+      "  --all        terms that are over, too\n")                                             \
+    X(command_offices_add, "offices", "add", "FIELD=VALUE...", "a term in a seat", 0,          \
+      "Fields: seat, holder; body (board at HQ, else officers), appointed_by, begins\n"        \
+      "(today), ends (the last day).\n"                                                        \
+      "  e.g. chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n")          \
+    X(command_offices_end, "offices", "end", "ID [--on DATE]", "ends a term now", 0,           \
+      "  --on DATE    makes that day its last instead, be it earlier or later\n")              \
+    X(command_offices_remove, "offices", "remove", "ID",                                       \
+      "takes a term and its holder's name out, for good", 0, "")                               \
+    X(command_funding, "funding", "", "[--by source|year]",                                    \
+      "the federation's income; amounts at HQ alone", COMMAND_READS, "")                       \
+    X(command_funding_list, "funding", "list", "", "each entry of income", COMMAND_READS, "")  \
+    X(command_funding_add, "funding", "add", "FIELD=VALUE...", "enters income (HQ)", 0,        \
+      "  e.g. chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")  \
+    X(command_funding_remove, "funding", "remove", "ID", "takes an entry out (HQ)", 0, "")     \
+    X(command_health, "health", "", "[CHAPTER]", "which chapters keep the federation's rules", \
+      COMMAND_READS,                                                                           \
+      "good: all are kept; at-risk: one is not; failing: for grace_days or more.\n")           \
+    X(command_health_rules, "health", "rules", "[set RULE=VALUE...]",                          \
+      "those rules; HQ sets them", 0,                                                          \
+      "  members_min=25           active members\n"                                            \
+      "  offices=chair,treasurer  seats that must be filled\n"                                 \
+      "  days_missed_max=2        of the last days that count, not signed in a row\n"          \
+      "  grace_days=90            from at-risk to failing          RULE= drops a rule\n")      \
     X(command_keys_show, "keys", "show", "", "the keys of this node", COMMAND_READS, "")       \
     X(command_keys_rotate, "keys", "rotate", "[--recovery]",                                   \
       "another signing key in the place of this one", 0,                                       \

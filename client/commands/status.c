@@ -335,6 +335,21 @@ static void print_alarms(const struct options *options, const json_t *alarms, bo
         printf("  ! and %zu more; -v lists all\n", count - shown);
 }
 
+/* Those with one remedy stand together, and it is said once. */
+static void print_notices(const struct options *options, const json_t *notices)
+{
+    for (size_t i = 0; i < json_array_size(notices); i++) {
+        const char *remedy = json_text(json_array_get(notices, i), "remedy");
+        char *here = report_remedy_here(options, remedy);
+
+        print_wrapped("  * ", json_text(json_array_get(notices, i), "text"));
+        if (here != NULL &&
+            strcmp(remedy, json_text(json_array_get(notices, i + 1), "remedy")) != 0)
+            print_wrapped("    see: ", here);
+        free(here);
+    }
+}
+
 /* Is this a terminal that cannot show all rows at once? */
 static bool is_brief(const struct options *options, const json_t *feeds, const json_t *peers)
 {
@@ -355,6 +370,7 @@ static enum exit_code print_status(const struct options *options, const json_t *
         return table_print_objects(options, feed_columns, COUNT_OF(feed_columns), feeds);
     print_node(options, json_object_get(status, "node"));
     print_alarms(options, json_object_get(status, "alarms"), brief);
+    print_notices(options, json_object_get(status, "notices"));
     fputc('\n', stdout);
     if ((code = print_listing(options, &feed_listing, feeds, brief)) != EXIT_OK)
         return code;

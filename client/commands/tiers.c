@@ -164,6 +164,12 @@ enum exit_code command_who_sees(struct session *session, int argc, char **argv)
         }
         code =
             table_print_objects(options, columns, sizeof columns / sizeof columns[0], fields);
+        if (json_text(result, "sealed_for")[0] != '\0')
+            report_notice(
+                options,
+                "on the way to %s, which can read all but id and external_id; until the "
+                "transfer ends every node holds them, sealed for that chapter's link key",
+                json_text(result, "sealed_for"));
         if (!json_is_true(json_object_get(result, "complete")))
             report_notice(options,
                           "a member of %s: that chapter may have fields that are not seen here",

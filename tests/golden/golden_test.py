@@ -13,6 +13,7 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
 from federation import BIN, Federation, Node, check, main, wait_until  # noqa: E402
+from seats_commands import AT_HQ, SEATS, ZOE  # noqa: E402
 from sheets import read_cells  # noqa: E402
 
 UPDATE = os.environ.get("CHAPTERD_UPDATE_GOLDEN")
@@ -289,6 +290,8 @@ COMMANDS = [
 ]
 
 WORDS = [
+    (r"\b0063640[-0-9a-f]{29}|(?<=\"member\":\").{14}8[-0-9a-f]{21}", "NEW-ID"),
+    (r"(at-risk +|at-risk since |no +|\"since\":\")20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"\b[0-9a-f]{64}\b", "DIGEST"),
     (r"\b(?=[0-9a-f]*[a-f])(?=[0-9a-f]*[0-9])[0-9a-f]{16}\b", "SHORT-DIGEST"),
     (r"(?m)(SHORT-DIGEST +\d+ +)\d+( +\d+)$", r"\1N\2"),  # bytes fetched
@@ -399,6 +402,7 @@ def arguments_of(f, words):
              "WRONG-CONFIG": os.path.join(f.dir, "wrong.conf"),
              "BACKUP": os.path.join(f.dir, "backup"), "BACKUP-2": os.path.join(f.dir, "backup-2")}
     words = [files.get(w, w) for w in words]
+    words = [f.hq.json(w[6:], "list")[0]["id"] if w.startswith("FIRST:") else w for w in words]
     if any(w.startswith("ID-OF-") for w in words):
         ids = {"ID-OF-" + i["chapter"]: i["id"] for i in f.hq.json("invite", "list")}
         words = [ids.get(w, w) for w in words]
@@ -468,6 +472,18 @@ def test_golden():
         check(not bad, "\n" + "\n".join(bad))
 
 
+def test_seats():
+    with Federation("Golden Society") as f:
+        for node, member in ((f.join("fr"), ZOE), (f.hq, AT_HQ)):
+            node.apply([{"op": "put", "id": member, "fields": members()[0]["fields"]}])
+        bad = []
+        for row in SEATS:
+            f.agree()
+            f.hq_has_all()
+            bad.append(run(f, *row))
+        check(not any(bad), "\n" + "\n".join(b for b in bad if b))
+
+
 def commands():
     """Those that chapterctl says it has."""
     out = subprocess.run([os.path.join(BIN, "chapterctl"), "help"], check=True, text=True,
@@ -488,7 +504,7 @@ def test_help_of_each_command():
 def test_each_command_is_here():
     """A new command brings its own: text, JSON and an error."""
     def runs(command, json, good):
-        for _, _, words, expected, *_ in COMMANDS:
+        for _, _, words, expected, *_ in COMMANDS + SEATS:
             plain = [w for w in words if w not in ("--json", "--csv", "-v", "-q")]
             if (" ".join(plain) + " ").startswith(command + " ") and \
                     ("--json" in words) == json and (expected in (0, 4)) == good:
@@ -509,6 +525,7 @@ def test_each_command_is_here():
     check(not missing, "no golden file of " + ", ".join(missing))
     files = {n[:-len(".golden")] for n in os.listdir(os.path.join(HERE, "expected"))}
     known = {row[0] for row in COMMANDS} | {"help-" + c.replace(" ", "-") for c in commands()}
+    known |= {row[0] for row in SEATS}
     check(files == known, "files that nothing prints: %s" % sorted(files - known))
 
 
@@ -543,4 +560,5 @@ def test_what_is_replaced():
 
 
 if __name__ == "__main__":
-    main(test_what_is_replaced, test_golden, test_help_of_each_command, test_each_command_is_here)
+    main(test_what_is_replaced, test_golden, test_seats, test_help_of_each_command,
+         test_each_command_is_here)

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* money.c - amounts as text. */
+#include "client/base/money.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#define DIGITS "0123456789"
+
+/* ISO 4217 gives all others two. */
+static size_t decimals_of(const char *currency)
+{
+    static const char *const codes[] = {
+        [0] = "BIF CLP DJF GNF ISK JPY KMF KRW PYG RWF UGX UYI VND VUV XAF XOF XPF",
+        [3] = "BHD IQD JOD KWD LYD OMR TND",
+        [4] = "CLF UYW",
+    };
+
+    for (size_t i = 0; i < sizeof codes / sizeof codes[0] && strlen(currency) == 3; i++)
+        if (codes[i] != NULL && strstr(codes[i], currency) != NULL)
+            return i;
+    return 2;
+}
+
+bool money_parse(const char *text, const char *currency, int64_t *out_amount)
+{
+    const size_t decimals = decimals_of(currency);
+    const char *whole = text + (text[0] == '-');
+    const size_t whole_size = strspn(whole, DIGITS);
+    const char *part = whole + whole_size + (whole[whole_size] == '.');
+    const size_t part_size = strspn(part, DIGITS);
+    int64_t amount = 0;
+
+    if (whole_size == 0 || whole_size + decimals > 18 || part_size > decimals ||
+        part[part_size] != '\0')
+        return false;
+    for (size_t i = 0; i < whole_size; i++)
+        amount = amount * 10 + (whole[i] - '0');
+    for (size_t i = 0; i < decimals; i++)
+        amount = amount * 10 + (i < part_size ? part[i] - '0' : 0);
+    *out_amount = whole == text ? amount : -amount;
+    return true;
+}
+
+const char *money_format(int64_t amount, const char *currency, char out[MONEY_TEXT_SIZE])
+{
+    const size_t decimals = decimals_of(currency);
+    const uint64_t size = amount < 0 ? -(uint64_t)amount : (uint64_t)amount;
+    uint64_t unit = 1;
+
+    for (size_t i = 0; i < decimals; i++)
+        unit *= 10;
+    (void)snprintf(out, MONEY_TEXT_SIZE, "%s%" PRIu64 "%s%.*" PRIu64, amount < 0 ? "-" : "",
+                   size / unit, decimals == 0 ? "" : ".", (int)decimals, size % unit);
+    return out;
+}

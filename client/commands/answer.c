@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* answer.c - a list that comes in pages, and the answer to a change of one thing. */
+#include "client/commands/answer.h"
+
+#include <stdlib.h>
+
+#include "client/commands/arguments.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+
+enum exit_code answer_gather(struct session *session, const char *command, json_t *args,
+                             const char *key, json_t **out_list)
+{
+    json_auto_t *list = json_array();
+
+    for (bool more = true; more;) {
+        json_auto_t *page = NULL;
+        const enum exit_code code = session_request(session, command, args, &page);
+
+        if (code != EXIT_OK)
+            return code;
+        (void)json_array_extend(list, json_object_get(page, key));
+        more = json_text(page, "cursor")[0] != '\0' &&
+               json_object_set(args, "cursor", json_object_get(page, "cursor")) == 0;
+    }
+    *out_list = json_incref(list);
+    return EXIT_OK;
+}
+
+enum exit_code answer_change(struct session *session, const char *command, json_t *args,
+                             const char *key, const char *done)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *result = NULL;
+    const enum exit_code code = session_request(session, command, args, &result);
+    const json_t *object = key == NULL ? result : json_object_get(result, key);
+
+    if (code != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, object);
+    else if (options->quiet)
+        print_line("%s", json_text(object, "id"));
+    else
+        print_line("%s %s", done, json_text(object, "id"));
+    return EXIT_OK;
+}
+
+enum exit_code answer_removal(struct session *session, const char *command, int argc,
+                              char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
+        !arguments_id(options, arguments.words[0]))
+        return EXIT_USAGE;
+    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    return answer_change(session, command, arguments.args, NULL, "removed");
+}
+
+void answer_as_number(json_t *fields, const char *key)
+{
+    const char *text = json_text(fields, key);
+
+    if (text[0] != '\0' && text[strspn(text, "0123456789")] == '\0')
+        (void)json_object_set_new(fields, key, json_integer(strtoll(text, NULL, 10)));
+}

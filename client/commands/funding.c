@@ -1,0 +1,136 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* funding.c - where the federation's money comes from: funding, and its list, add and
+ * remove. */
+#include <limits.h>
+
+#include "client/base/money.h"
+#include "client/commands/answer.h"
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "client/output/table.h"
+
+/* Of all that came in the row's currency. */
+static void add_share(json_t *row, const json_t *rows)
+{
+    double total = 0;
+
+    for (size_t i = 0; i < json_array_size(rows); i++)
+        if (strcmp(json_text(json_array_get(rows, i), "currency"),
+                   json_text(row, "currency")) == 0)
+            total += (double)json_count(json_array_get(rows, i), "amount");
+    if (total > 0)
+        (void)json_object_set_new(
+            row, "percent",
+            json_sprintf("%.1f", 100 * (double)json_count(row, "amount") / total));
+}
+
+static enum exit_code print_rows(const struct options *options,
+                                 const struct table_column *columns, size_t count,
+                                 const json_t *rows)
+{
+    bool hidden = false;
+    enum exit_code code;
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        json_t *row = json_array_get(rows, i);
+        const char *currency = json_text(row, "currency");
+        char text[MONEY_TEXT_SIZE];
+
+        hidden |= currency[0] == '\0';
+        if (currency[0] != '\0')
+            (void)json_object_set_new(
+                row, "amount",
+                json_string(money_format(json_count(row, "amount"), currency, text)));
+    }
+    code = table_print_objects(options, columns, count, rows);
+    if (hidden)
+        report_notice(options, "amounts are in HQ's store and its backups alone");
+    if (json_array_size(rows) == 0)
+        report_notice(options, "no income is entered; at HQ: funding add");
+    return code;
+}
+
+enum exit_code command_funding(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--by", "by", ARGUMENT_TEXT } };
+    struct table_column columns[] = { { "SOURCE", "key", NULL, COLUMN_SHRINKS, 0 },
+                                      { "CURRENCY", "currency", NULL, 0, 0 },
+                                      { "AMOUNT", "amount", NULL, COLUMN_RIGHT, 0 },
+                                      { "PERCENT", "percent", NULL, COLUMN_RIGHT, 4 },
+                                      { "ENTRIES", "entries", NULL, COLUMN_RIGHT, 5 } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *result = NULL;
+    const json_t *rows;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, rules, 1, 0, 0, &arguments))
+        return EXIT_USAGE;
+    if ((code = session_request(session, "funding", arguments.args, &result)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, result);
+        return EXIT_OK;
+    }
+    if (strcmp(json_text(result, "by"), "year") == 0)
+        columns[0].title = "YEAR";
+    rows = json_object_get(result, "rows");
+    for (size_t i = 0; i < json_array_size(rows); i++)
+        add_share(json_array_get(rows, i), rows);
+    return print_rows(options, columns, sizeof columns / sizeof columns[0], rows);
+}
+
+enum exit_code command_funding_list(struct session *session, int argc, char **argv)
+{
+    static const struct table_column columns[] = {
+        { "ID", "id", NULL, 0, 0 },
+        { "YEAR", "year", NULL, 0, 0 },
+        { "SOURCE", "source", NULL, COLUMN_SHRINKS, 0 },
+        { "CURRENCY", "currency", NULL, 0, 0 },
+        { "AMOUNT", "amount", NULL, COLUMN_RIGHT, 0 }
+    };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *income = NULL;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 0, &arguments))
+        return EXIT_USAGE;
+    if ((code = answer_gather(session, "funding.list", arguments.args, "income", &income)) !=
+        EXIT_OK)
+        return code;
+    if (options->form != OUTPUT_JSON)
+        return print_rows(options, columns, sizeof columns / sizeof columns[0], income);
+    print_json(stdout, income);
+    return EXIT_OK;
+}
+
+enum exit_code command_funding_add(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *fields = json_object();
+    int64_t amount;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments) ||
+        !arguments_fields(options, arguments.word_count, arguments.words, fields))
+        return EXIT_USAGE;
+    if (!money_parse(json_text(fields, "amount"), json_text(fields, "currency"), &amount)) {
+        report_error(options, "chapterctl help funding add",
+                     "\"amount\" is required: a number such as 1250.50, with no more decimals "
+                     "than the currency has");
+        return EXIT_USAGE;
+    }
+    (void)json_object_set_new(fields, "amount", json_integer(amount));
+    answer_as_number(fields, "year");
+    (void)json_object_set(arguments.args, "fields", fields);
+    return answer_change(session, "funding.add", arguments.args, "income", "added");
+}
+
+enum exit_code command_funding_remove(struct session *session, int argc, char **argv)
+{
+    return answer_removal(session, "funding.remove", argc, argv);
+}

@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* health.c - which chapters keep the federation's rules, and those rules. */
+#include <limits.h>
+
+#include "client/commands/answer.h"
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "client/output/table.h"
+
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Adds to the text under key. */
+static void append(json_t *object, const char *key, const char *between, const char *text)
+{
+    const char *so_far = json_text(object, key);
+
+    if (text != NULL && text[0] != '\0')
+        (void)json_object_set_new(
+            object, key,
+            json_sprintf("%s%s%s", so_far, so_far[0] == '\0' ? "" : between, text));
+}
+
+/* A list of seats becomes a text, as it is typed. */
+static void join_seats(json_t *object, const char *key)
+{
+    json_auto_t *seats = json_incref(json_object_get(object, key));
+
+    if (json_is_array(seats))
+        (void)json_object_set_new(object, key, json_string(""));
+    for (size_t i = 0; i < json_array_size(seats); i++)
+        append(object, key, ",", json_string_value(json_array_get(seats, i)));
+}
+
+static void split_seats(json_t *object, const char *key)
+{
+    const char *text = json_text(object, key);
+    json_auto_t *seats = json_array();
+
+    while (*(text += strspn(text, ", ")) != '\0') {
+        size_t size = strcspn(text, ",");
+
+        while (text[size - 1] == ' ')
+            size--;
+        (void)json_array_append_new(seats, json_stringn(text, size));
+        text += size;
+    }
+    if (json_array_size(seats) != 0)
+        (void)json_object_set(object, key, seats);
+}
+
+static void gather_remedies(json_t *chapter)
+{
+    const json_t *rules = json_object_get(chapter, "rules");
+
+    for (size_t i = 0; i < json_array_size(rules); i++)
+        append(chapter, "remedy", "; ", json_text(json_array_get(rules, i), "remedy"));
+}
+
+static size_t add_rows(struct table *table, const json_t *chapters, const char *state,
+                       enum cell_color color)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
+        json_t *chapter = json_array_get(chapters, i);
+
+        if (strcmp(json_text(chapter, "state"), state) != 0)
+            continue;
+        gather_remedies(chapter);
+        table_row_of(table, chapter);
+        table_color(table, "state", color);
+        count++;
+    }
+    return count;
+}
+
+static enum exit_code print_all(const struct options *options, const json_t *chapters)
+{
+    static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 0 },
+                                                   { "NAME", "name", NULL, COLUMN_VERBOSE, 5 },
+                                                   { "STATE", "state", NULL, 0, 0 },
+                                                   { "SINCE", "since", NULL, 0, 0 },
+                                                   { "TO DO", "remedy", NULL, COLUMN_SHRINKS,
+                                                     0 } };
+    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    const size_t failing = add_rows(table, chapters, "failing", CELL_BAD);
+    const size_t at_risk = add_rows(table, chapters, "at-risk", CELL_WARNING);
+    const size_t good = add_rows(table, chapters, "good", CELL_GOOD);
+
+    if (options->form == OUTPUT_TEXT)
+        print_line("%zu failing, %zu at risk, %zu good", failing, at_risk, good);
+    return table_print(table);
+}
+
+static enum exit_code print_one(const struct options *options, json_t *chapter)
+{
+    static const struct table_column columns[] = { { "RULE", "rule", NULL, 0, 0 },
+                                                   { "KEPT", "kept", NULL, 0, 0 },
+                                                   { "SINCE", "since", NULL, 0, 5 },
+                                                   { "WANTED", "wanted", NULL, 0, 0 },
+                                                   { "FOUND", "found", NULL, 0, 0 } };
+    const json_t *rules = json_object_get(chapter, "rules");
+    const char *since = json_text(chapter, "since");
+
+    if (options->form == OUTPUT_TEXT)
+        print_line("%s is %s%s%s", json_text(chapter, "chapter"), json_text(chapter, "state"),
+                   since[0] == '\0' ? "" : " since ", since);
+    for (size_t i = 0; i < json_array_size(rules); i++) {
+        json_t *rule = json_array_get(rules, i);
+
+        join_seats(rule, "wanted");
+        join_seats(rule, "found");
+        if (options->form == OUTPUT_TEXT && json_text(rule, "remedy")[0] != '\0')
+            print_wrapped("  to do: ", json_text(rule, "remedy"));
+    }
+    return table_print_objects(options, columns, COUNT_OF(columns), rules);
+}
+
+enum exit_code command_health(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *chapters = NULL;
+    json_t *first;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 1, &arguments) ||
+        (arguments.word_count == 1 && !arguments_code(options, arguments.words[0])))
+        return EXIT_USAGE;
+    if (arguments.word_count == 1)
+        (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+    if ((code = answer_gather(session, "health", arguments.args, "health", &chapters)) !=
+        EXIT_OK)
+        return code;
+    first = json_array_get(chapters, 0);
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, chapters);
+    else
+        code = arguments.word_count == 1 ? print_one(options, first)
+                                         : print_all(options, chapters);
+    if (first != NULL && json_array_size(json_object_get(first, "rules")) == 0)
+        report_notice(options, "there are no rules yet; at HQ: health rules set RULE=VALUE");
+    return code;
+}
+
+static bool read_rules(const struct options *options, struct arguments *arguments)
+{
+    json_auto_t *fields = json_object();
+
+    if (arguments->word_count < 2 || strcmp(arguments->words[0], "set") != 0) {
+        report_error(options, "chapterctl help health rules",
+                     "health rules takes nothing, or set RULE=VALUE...");
+        return false;
+    }
+    if (!arguments_fields(options, arguments->word_count - 1, arguments->words + 1, fields))
+        return false;
+    answer_as_number(fields, "members_min");
+    answer_as_number(fields, "days_missed_max");
+    answer_as_number(fields, "grace_days");
+    split_seats(fields, "offices");
+    (void)json_object_set(arguments->args, "fields", fields);
+    return true;
+}
+
+enum exit_code command_health_rules(struct session *session, int argc, char **argv)
+{
+    static const char *const order[] = { "members_min", "offices", "days_missed_max", NULL };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *result = NULL;
+    json_t *rules;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 0, INT_MAX, &arguments) ||
+        (arguments.word_count != 0 && !read_rules(options, &arguments)))
+        return EXIT_USAGE;
+    code = session_request(session, arguments.word_count == 0 ? "health.rules" : "health.set",
+                           arguments.args, &result);
+    if (code != EXIT_OK)
+        return code;
+    rules = json_object_get(result, "rules");
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, rules);
+        return EXIT_OK;
+    }
+    join_seats(rules, "offices");
+    return table_print_object(options, order, rules);
+}

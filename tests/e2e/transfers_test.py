@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Members who move to another chapter: none is lost, none counted twice.
+
+CHAPTERD_FORMER names the directory with programs that know nothing of it, and carry it all the
+same; without it this version does."""
+
+import itertools
+import os
+import shutil
+import time
+
+from federation import BIN, CLEARED, HEARD, Federation, check, main, wait_until
+from seats_test import NO_ID, add, holders, notices, refused
+
+FIELDS = {"name": "Quillebeuf", "email": "q@example.org", "joined": "2001-02-03",
+          "expires": "2091-12-31", "notes": "plays the ophicleide", "shoe": "44"}
+
+
+def own(node):
+    return node.ask("members.list", chapter=node.code)["members"]
+
+
+def states(node):
+    return [x["state"] for x in node.ask("transfers.list")["transfers"]]
+
+
+def sees(node, *wanted):
+    wait_until(lambda: states(node) == list(wanted), HEARD, "%s at %s" % (wanted, node.code))
+
+
+def offer(old, new, member):
+    transfer = old.json("members", "transfer", member, "--to", new.code)["id"]
+    sees(new, "offered")
+    return transfer
+
+
+def answer(node, *words):
+    return node.json("members", "transfers", *words)
+
+
+def ends_at(node, other):
+    """The one member, once all is over."""
+    sees(other)
+    sees(node)
+    check(len(own(node)) == 1 and not own(other), "%s and %s" % (own(node), own(other)))
+    member = node.json("members", "show", own(node)[0]["id"])
+    check(FIELDS.items() <= member.items(), member)
+    return member
+
+
+def no_box_is_left(f):
+    wait_until(lambda: not any(f.files_contain(code, "sealed") for code in f.nodes), CLEARED,
+               "the box is in no file", 0.2)
+
+
+class FormerHq(Federation):
+    bin = os.environ.get("CHAPTERD_FORMER", BIN)
+
+
+def test_there_and_back_through_former_nodes():
+    with FormerHq() as f:
+        qc = f.join("qc", listen=False)
+        f.bin = BIN
+        fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
+        add(fr, "offices", seat="chair", holder="Ana")
+        member = fr.add(external_id="17", **FIELDS)["id"]
+        f.agree()
+        transfer = offer(fr, lu, member)
+        f.agree()
+        check(answer(lu)[0]["name"] == "Quillebeuf" and "answer" in notices(lu)[0], "lu is told")
+        check(fr.json("who-sees", member)["sealed_for"] == "lu", "who-sees says it")
+        check(f.files_contain("qc", "sealed") and not f.files_contain("qc", "Quillebeuf") and
+              not f.files_contain("hq", "ophicleide"), "others carry it, and cannot read it")
+        fr.ctl("members", "edit", member, "phone=123")
+        answer(lu, "accept", transfer)
+        moved = ends_at(lu, fr)
+        check(moved["phone"] == "123" and "external_id" not in moved, moved)
+        offer(lu, fr, moved["id"])
+        answer(fr, "accept", moved["id"])
+        member = ends_at(fr, lu)["id"]
+        no_box_is_left(f)
+
+        # What each has carried, it finds once it is updated.
+        fr.ctl("members", "transfer", member, "--to", "qc")
+        for node in (f.hq, qc):
+            f.agree()
+            f.hq_has_all()
+            f.verify_all()
+            check(node.json("counts")["memberships"] == 1, "counted once")
+            node.stop()
+            node.bin = BIN
+            node.start()
+            add(f.hq, "funding", source="meetings", year=2026, amount=1, currency="EUR")
+            f.hq.ctl("health", "rules", "set", "members_min=1")
+        check(holders(f.hq) == ["Ana"] and qc.json("funding", "list"), "offices and income")
+        answer(qc, "accept", member)
+        ends_at(qc, fr)
+        f.check_logs()
+
+
+def test_each_order_of_being_away():
+    """All three are killed in the midst of it, and come back in the same order."""
+    with Federation() as f:
+        old, new = f.join("fr"), f.join("lu")
+        member = old.add(**FIELDS)["id"]
+        f.agree()
+        for order in itertools.permutations(range(3)):
+            nodes = [(old, new, f.hq)[at] for at in order]
+            transfer = offer(old, new, member)
+            for node in nodes:
+                if node is new:
+                    new.ask("transfers.answer", id=transfer, answer="accept")
+                node.kill()
+            for node in nodes:
+                node.start()
+                if old.running() and new.running():  # with HQ or without
+                    wait_until(lambda: own(new), HEARD, "arrived: %s" % (order,))
+                    check(not own(old), "counted twice: %s" % (order,))
+            member = ends_at(new, old)["id"]
+            old, new = new, old
+        f.agree()
+        check(all(x["memberships"] == 1 for x in f.ask_all("counts").values()), "counted once")
+        f.check_logs()
+
+
+def test_nobody_is_let_go_to_who_has_just_left():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.agree()
+        transfer = offer(fr, lu, fr.add(**FIELDS)["id"])
+        before = fr.feeds()["fr"]
+        fr.kill()
+        answer(lu, "accept", transfer)
+        f.agree()
+        f.all_current([lu])
+        lu.kill()
+        fr.start()
+        sees(fr, "taken")
+        deadline = time.monotonic() + 3  # it asks, if it still takes lu for current
+        while fr.feeds()["fr"] == before and time.monotonic() < deadline:
+            time.sleep(0.1)
+        check(own(fr) and states(fr) == ["taken"], "let go to nobody")
+
+        # lu comes back with nothing, and with keys that cannot open the box.
+        shutil.rmtree(lu.dir)
+        lu = f.join("lu", token=f.hq.json("chapters", "rekey", "lu")["token"])
+        ends_at(lu, fr)
+
+
+def test_refused_withdrawn_erased():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        member = fr.add(**FIELDS)["id"]
+        f.agree()
+        refused(fr, 1, "no chapter", "members transfer %s --to zz" % member)
+        refused(fr, 1, "this chapter", "members transfer %s --to fr" % member)
+        refused(lu, 1, "no member", "members transfer %s --to hq" % member)
+        refused(fr, 2, "new chapter", "members transfer " + member)
+        refused(lu, 1, "no transfer", "members transfers accept " + NO_ID)
+        transfer = offer(fr, lu, member)
+        refused(fr, 1, "not over", "members transfer %s --to hq" % member)
+        refused(fr, 1, "for lu to answer", "members transfers accept " + transfer)
+        answer(lu, "refuse", transfer)
+        sees(lu)
+        check(answer(fr)[0]["why"] == "declined" and "refused" in notices(fr)[0], answer(fr))
+        refused(lu, 1, "no answer any more", "members transfers accept " + transfer)
+        answer(fr, "withdraw", offer(fr, lu, member))
+        ends_at(fr, lu)
+
+        lu.ask("members.erase", id=lu.add(name="Q", email=FIELDS["email"])["id"])
+        refused(lu, 1, "--again", "members transfers accept " + offer(fr, lu, member))
+        fr.ctl("members", "erase", member, "--wait", str(CLEARED), timeout=2 * CLEARED)
+        check(not any(f.files_contain(code, text) for code in f.nodes
+                      for text in ("sealed", "ophicleide")), "erased on the way")
+        sees(lu)
+        f.check_logs()
+
+
+def test_back_from_a_chapter_that_became_full():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.agree()
+        transfer = offer(fr, lu, fr.add(external_id="17", **FIELDS)["id"])
+        fr.stop()
+        answer(lu, "accept", transfer)
+        f.hq.ctl("chapters", "edit", "lu", "--records-max", "1")
+        f.agree()
+        fr.start()
+        sees(lu)
+        check(answer(fr)[0]["why"] == "unfit", answer(fr))
+        answer(fr, "withdraw", transfer)
+        check(ends_at(fr, lu)["external_id"] == "17", "back with everything")
+
+
+main(test_there_and_back_through_former_nodes, test_each_order_of_being_away,
+     test_nobody_is_let_go_to_who_has_just_left, test_refused_withdrawn_erased,
+     test_back_from_a_chapter_that_became_full)

@@ -1,0 +1,53 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Rows for golden_test.py, of a federation of their own.  FIRST:NOUN is the first id that
+`NOUN list` shows."""
+
+ZOE, AT_HQ = ("00000000-0000-4000-8000-00000000000%d" % n for n in (1, 2))
+TRUSTEE = "offices add appointed_by=IETF begins=2020-07-01 "
+
+SEATS = [(name, node, words.split(), code) for name, node, words, code in [
+    ("offices-add", "hq", TRUSTEE + "seat=first holder=Ana ends=2091-06-30", 0),
+    ("offices-add-json", "hq", "--json " + TRUSTEE + "seat=second holder=Bo ends=2092-06-30", 0),
+    ("offices-add-wrong", "hq", "offices add seat=chair holdr=Cy", 2),
+    ("offices-list", "fr", "offices list", 0),
+    ("offices-list-json", "fr", "--json offices list --expiring 2092", 0),
+    ("offices-list-wrong", "fr", "offices list --expiring soon", 2),
+    ("offices-end", "hq", "offices end FIRST:offices --on 2090-12-31", 0),
+    ("offices-end-json", "hq", "--json offices end FIRST:offices --on 2090-11-30", 0),
+    ("offices-end-early", "hq", "offices end FIRST:offices --on 2019-01-01", 1),
+    ("offices-remove-of-others", "fr", "offices remove FIRST:offices", 1),
+    ("offices-remove", "hq", "offices remove FIRST:offices", 0),
+    ("offices-remove-json", "hq", "--json offices remove FIRST:offices", 0),
+    ("funding-add", "hq", "funding add source=registry year=2025 amount=3000 currency=USD", 0),
+    ("funding-add-json", "hq",
+     "--json funding add source=meetings year=2026 amount=950.5 currency=USD", 0),
+    ("funding-add-wrong", "hq", "funding add source=a year=2026 amount=1,000 currency=USD", 2),
+    ("funding", "hq", "funding", 0),
+    ("funding-elsewhere", "fr", "funding", 0),
+    ("funding-json", "hq", "--json funding --by year", 0),
+    ("funding-wrong", "hq", "funding --by month", 2),
+    ("funding-list", "hq", "funding list", 0),
+    ("funding-list-json", "hq", "--json funding list", 0),
+    ("funding-list-word", "hq", "funding list all", 2),
+    ("funding-remove-elsewhere", "fr", "funding remove FIRST:funding", 1),
+    ("funding-remove", "hq", "funding remove FIRST:funding", 0),
+    ("funding-remove-json", "hq", "--json funding remove FIRST:funding", 0),
+    ("health-rules", "hq", "health rules set members_min=25 offices=chair,treasurer", 0),
+    ("health-rules-json", "fr", "--json health rules", 0),
+    ("health-rules-wrong", "hq", "health rules members_min=25", 2),
+    ("health", "hq", "health", 0),
+    ("health-one", "fr", "health fr", 0),
+    ("health-json", "fr", "--json health", 0),
+    ("health-unknown", "fr", "health frr", 1),
+    ("members-dupes", "hq", "members dupes", 0),
+    ("members-dupes-json", "hq", "--json members dupes", 0),
+    ("members-dupes-keep", "hq", "members dupes keep " + ZOE, 0),
+    ("members-dupes-elsewhere", "fr", "members dupes", 1),
+    ("members-transfer", "fr", "members transfer %s --to hq" % ZOE, 0),
+    ("members-transfer-twice", "fr", "members transfer %s --to hq" % ZOE, 1),
+    ("members-transfers", "hq", "members transfers", 0),
+    ("members-transfers-json", "hq", "--json members transfers", 0),
+    ("members-transfers-wrong", "hq", "members transfers take " + ZOE, 2),
+    ("members-transfer-json", "hq", "--json members transfer %s --to fr" % AT_HQ, 0),
+    ("members-transfers-accept", "hq", "members transfers accept " + ZOE, 0),
+]]
