@@ -12,6 +12,7 @@
  * sim_found.c    a federation is founded
  * sim_load.c     the writers, and what they were promised
  * sim_operators.c what operators ask for: erasing, tiers, keys, places
+ * sim_transfers.c members who move to another chapter
  * sim_packets.c  packets under way
  * sim_network.c  transport.h: links, streams, faults of the network
  * sim_liar.c     what a chapter that lies makes of what its node sends

@@ -11,6 +11,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_transfers.h"
 
 /* --- agreement ---------------------------------------------------------------------------- */
 
@@ -136,6 +137,8 @@ static const char *unsettled(void)
         if (!sim_is_shut_out(i) && !all_current(i))
             return "not all are current";
     }
+    if (!sim_transfers_settled())
+        return "a member who moves";
     if (!tiers_meet())
         return "HQ's tiers of a feed, or its persons";
     return sim_rules_settled() ? NULL : "what operators asked for";

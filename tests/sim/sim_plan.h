@@ -63,7 +63,8 @@
     X(SUSPEND, "suspension")                                                                   \
     X(REVOKE, "revocation")                                                                    \
     X(HQ_TWICE, "hq-twice")                                                                    \
-    X(ADDRESS, "new-address")
+    X(ADDRESS, "new-address")                                                                  \
+    X(TRANSFER, "transfers")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -91,7 +92,7 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
      1ull << FAULT_SUSPEND | 1ull << FAULT_REVOKE | 1ull << FAULT_HQ_TWICE)
 
 /* Drawn last, for the same reason. */
-#define FAULTS_OF_PLACES (1ull << FAULT_ADDRESS)
+#define FAULTS_OF_PLACES (1ull << FAULT_ADDRESS | 1ull << FAULT_TRANSFER)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -124,7 +125,8 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
     X(MOVE, "move",                                                                            \
       "all meet a daemon with the copy of HQ, while HQ goes on alone (b = 1: HQ again)")       \
     X(ADDRESS, "address",                                                                      \
-      "node a is started anew at another address; the former one leads there for value ms")
+      "node a is started anew at another address; the former one leads there for value ms")    \
+    X(TRANSFER, "transfer", "a member of a is to move to b; value: what the operators say")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

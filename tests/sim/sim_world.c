@@ -8,6 +8,7 @@
 
 #include "daemon/io/clock.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_transfers.h"
 
 #define HEAL_MS 180000 /* by then all agree, without faults */
 #define QUIET_MS 20000 /* then nothing but beats and vectors moves */
@@ -183,6 +184,7 @@ bool sim_step(int64_t until_ms)
         take_turns(i);
     }
     sim_take_replies();
+    sim_transfers_operate();
     return !sim_failed();
 }
 
@@ -283,6 +285,9 @@ static void act(const struct sim_action *action)
             sim_move_back();
         else
             sim_move_hq();
+        break;
+    case ACTION_TRANSFER:
+        sim_transfers_begin(action);
         break;
     case ACTION_ADDRESS:
         sim_move(action->a, value);
@@ -429,6 +434,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
 
     memset(&world, 0, sizeof world);
     sim_liar_forget();
+    sim_transfers_forget();
     world.plan = *plan;
     world.node_count = plan->nodes;
     world.trace = trace;

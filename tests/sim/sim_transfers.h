@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sim_transfers.h - members who move to another chapter: nobody is lost, nobody counted
+ * twice. */
+#ifndef CHAPTERD_TESTS_SIM_SIM_TRANSFERS_H
+#define CHAPTERD_TESTS_SIM_SIM_TRANSFERS_H
+
+#include "tests/sim/sim_plan.h"
+
+/* Adds some to a plan that is drawn otherwise, by dice of their own. */
+void sim_transfers_draw(struct sim_plan *plan, uint64_t allowed);
+void sim_transfers_forget(void); /* a new run */
+void sim_transfers_begin(const struct sim_action *action);
+void sim_transfers_operate(void);    /* after each instant */
+void sim_transfers_check(int index); /* after each turn, and each start */
+bool sim_transfers_settled(void);
+
+#endif
