@@ -9,6 +9,7 @@ import sys
 import time
 
 import first_act
+import seats
 import second_act
 from screen import Screen
 from society import Failed, Society, read_chapters
@@ -96,6 +97,7 @@ def play(screen, options, chapters):
         try:
             figures = first_act.play(screen, society, options)
             figures += second_act.play(screen, society)
+            seats.play(screen, society)
             summary(screen, figures, begun)
             if options.stay:
                 stay(screen, society)

@@ -1,0 +1,76 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The rest of the association: who leaves the board next, where the money comes from, and which
+chapter is at risk."""
+
+import json
+import os
+import sys
+
+from first_act import SAMPLES, run_shown
+from screen import plural
+from society import check
+
+
+def words(fields):
+    return ["%s=%s" % pair for pair in fields.items()]
+
+
+def enter(screen, society):
+    """The samples, once all nodes have them."""
+    with screen.step("offices", "trustees, officers, income and rules are entered"):
+        today = society.hq.json("counts")["as_of"][:10]
+        status, output, errors = society.run(
+            [sys.executable, os.path.join(SAMPLES, "association.py"), "samples", today])
+        check(status == 0, errors.strip())
+        samples = json.loads(output)
+        terms = [(code, "offices", fields) for code, offices in samples["offices"].items()
+                 for fields in offices]
+        entries = terms + [("hq", "funding", fields) for fields in samples["income"]]
+        society.each(lambda entry: society.nodes[entry[0]].ctl(entry[1], "add", *words(entry[2])),
+                     entries, lambda done: screen.progress("enter", done, len(entries)))
+        screen.line("%s and ten years of income" % plural(len(terms), "term"))
+        run_shown(screen, society.hq, "health", "rules", "set", *words(samples["rules"]))
+        nodes = society.running()
+        society.agreement(nodes, lambda done: screen.progress("agree", done, len(nodes)))
+    return samples
+
+
+def who_leaves(screen, society, board):
+    screen.heading("who leaves the board next, and who appoints")
+    last_day = min(term["ends"] for term in board)
+    command = "offices", "list", "--body", "board", "--expiring", last_day[:4]
+    run_shown(screen, society.nodes["qc"], *command)
+    leaving = society.nodes["qc"].json(*command)
+    check(sorted(term["holder"] for term in leaving) ==
+          sorted(term["holder"] for term in board if term["ends"] == last_day), str(leaving))
+    screen.line("%d of the IETF's %d trustees leaves on %s" % (
+        *(sum(term["appointed_by"] == "IETF" for term in terms) for terms in (leaving, board)),
+        last_day))
+
+
+def funding(screen, society, income):
+    screen.heading("where the money comes from")
+    run_shown(screen, society.hq, "funding")
+    check(sum(row["amount"] for row in society.hq.json("funding")["rows"]) ==
+          100 * sum(int(entry["amount"]) for entry in income), "the sum is not that of the samples")
+    check(all(row["amount"] is None for row in society.nodes["fr"].json("funding")["rows"]),
+          "France sees amounts")
+    screen.line("chapters see the sources, and no amount")
+
+
+def health(screen, society):
+    screen.heading("which chapter is at risk")
+    lu = society.nodes["lu"]
+    run_shown(screen, society.hq, "health", first=5)
+    run_shown(screen, lu, "health", "lu")
+    own = lu.json("health", "lu")[0]
+    check(own["state"] == "at-risk" and "treasurer" in own["rules"][1]["remedy"], str(own))
+    check(lu.json("health") == society.hq.json("health"), "Luxembourg and HQ judge differently")
+    screen.line("Luxembourg lacks a treasurer, and sees what HQ sees")
+
+
+def play(screen, society):
+    samples = enter(screen, society)
+    who_leaves(screen, society, samples["offices"]["hq"])
+    funding(screen, society, samples["income"])
+    health(screen, society)
