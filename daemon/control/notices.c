@@ -12,7 +12,7 @@
 #define TEXT_SIZE (3 * SEAT_TEXT_MAX + 256)
 #define TOLD_MAX 20 /* of one kind */
 #define UNANSWERED_TOLD_S (7 * 86400)
-#define NOWHERE_TOLD_S 10
+#define NOWHERE_TOLD_S (MOVE_HEARD_MS / 1000)
 #define TRANSFERS "chapterctl members transfers"
 
 static void add(struct listing *notices, const char *text, const char *remedy)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* move.c - the next step of a move. */
+/* move.c - the next step of a move (R24.6 to R24.8). */
 #include "daemon/core/move.h"
 #include "proto/bug.h"
 
@@ -54,6 +54,8 @@ static enum move_step after_release(const struct move_sight *sight)
 
 enum move_step move_next_at_old(const struct move_sight *sight)
 {
+    if (sight->damaged)
+        return STEP_WAIT;
     switch (sight->old.state) {
     case MOVE_OFFERED:
         return after_offer(sight);
@@ -76,6 +78,8 @@ enum move_step move_next_at_new(const struct move_sight *sight)
     const enum move_state old = sight->old.state;
     const bool taken = sight->new.state == MOVE_TAKEN;
 
+    if (sight->damaged)
+        return STEP_WAIT;
     if (taken && sight->key_fits &&
         (old == MOVE_RELEASED || (old == MOVE_OFFERED && BUG(MOVER_ACTIVE_EARLY))))
         return STEP_TAKE_IN;

@@ -41,6 +41,7 @@ struct move_sight {
     bool other_current;        /* the other chapter's feed */
     bool other_revoked;        /* and all of its feed is here */
     uint64_t other_seq;        /* up to which that feed is here */
+    bool damaged;              /* a row could not be read: what seems absent may be there */
     bool day_is_near;          /* members are being counted */
     uint64_t now_ms;           /* since 1970 */
 };

@@ -291,6 +291,12 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
     if (!history_read(slice_of(removal->entry, removal->size), &entry) ||
         history_fields(entry.before, &writer) != OK)
         return STORE_DAMAGED;
+    if (slice_is_text(entry.who, HISTORY_BY_MOVE)) {
+        out_result->status = REFUSED;
+        out_result->error = "that member has moved to another chapter, and would be counted "
+                            "twice: ask it for a transfer back";
+        return OK;
+    }
     op.fields = mp_writer_bytes(&writer);
     return write_apply(node, &op, who, out_result);
 }

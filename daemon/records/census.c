@@ -76,8 +76,8 @@ uint64_t census_members(struct node *node, const struct node_feed *feed,
     struct store_txn *txn = number == 0 ? NULL : turn_read(node);
     uint64_t by_status[MEMBER_STATUS_COUNT] = { 0 };
 
-    if (txn != NULL && turn_check(node, census_flush(node)) == OK)
-        (void)turn_check(node,
-                         store_census_scan(txn, number, &dimension, 1, add_up, by_status));
+    if (txn == NULL || turn_check(node, census_flush(node)) != OK ||
+        store_census_scan(txn, number, &dimension, 1, add_up, by_status) != OK)
+        return 0;
     return by_status[status];
 }

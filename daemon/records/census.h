@@ -29,7 +29,8 @@ enum status census_add(struct node *node, uint32_t number,
 /* Puts what was gathered. */
 enum status census_flush(struct node *node) MUST_CHECK;
 void census_drop(struct node *node);
-/* The feed's members of that status; MEMBER_NONE: of any.  A failure fails the turn. */
+/* The feed's members of that status; MEMBER_NONE: of any.  0 where its counters are damaged:
+ * `status` is to answer all the same. */
 uint64_t census_members(struct node *node, const struct node_feed *feed,
                         enum member_status status);
 

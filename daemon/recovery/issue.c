@@ -103,7 +103,10 @@ static enum status drop_private(struct node *node, const struct change *row)
                            &held);
     if (status != OK && status != NOT_FOUND)
         return status;
+    /* A move that is over, and forgotten, had the member's fields there. */
     if (erased != ERASED_HERE &&
+        !(status == NOT_FOUND && row->type == RECORD_MOVE &&
+          row->seq <= own->stored.tier[TIER_FEDERATION].horizon) &&
         (status == NOT_FOUND || !value_is_removal(held.value[TIER_FEDERATION])))
         return OK;
     return store_put_private(&node->turn->txn, row->id, SLICE_NONE);

@@ -6,6 +6,7 @@
 #include "daemon/seats/moves.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
 #include "daemon/own/write.h"
 #include "daemon/seats/sight.h"
 #include "daemon/trust/roster.h"
@@ -19,7 +20,6 @@
 #define LOOK_SPACING_MS 50    /* however fast feeds advance */
 #define LOOK_INTERVAL_MS 2000 /* clocks and beats matter, too */
 #define STEPS_PER_TURN 64
-#define WHO "transfer" /* for the history */
 
 static enum status refuse(struct write_result *result, const char *error)
 {
@@ -35,7 +35,7 @@ static enum status write_member(struct node *node, struct write_op op,
     op.type = RECORD_MEMBER;
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
-    status = write_apply(node, &op, WHO, result);
+    status = write_apply(node, &op, HISTORY_BY_MOVE, result);
     return status == OK && result->status != OK ? REFUSED : status;
 }
 

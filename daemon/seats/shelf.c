@@ -14,39 +14,47 @@ static uint32_t number_of(const struct node *node, uint32_t feed, enum tier tier
     return feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[tier].number;
 }
 
-static bool is_found(struct node *node, enum status status)
-{
-    return status != NOT_FOUND && turn_check(node, status) == OK;
-}
-
-static bool get_tier(struct node *node, uint32_t feed, enum tier tier, struct change *record)
+static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
+                             struct change *record)
 {
     const uint32_t number = number_of(node, feed, tier);
-    struct store_txn *txn = number == 0 ? NULL : turn_read(node);
     struct store_row row;
+    enum status status;
 
-    if (txn == NULL || !is_found(node, store_get_row(txn, number, record->id, &row)) ||
-        row.type != record->type || !(row.tiers & (1u << tier)) ||
+    if (number == 0)
+        return NOT_FOUND;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if ((status = store_get_row(&node->turn->txn, number, record->id, &row)) != OK)
+        return status;
+    if (row.type != record->type || !(row.tiers & (1u << tier)) ||
         value_is_removal(row.value[tier]))
-        return false;
+        return NOT_FOUND;
     record->tiers |= 1u << tier;
     record->value[tier] = row.value[tier];
     if (tier == TIER_FEDERATION)
         record->seq = row.seq[tier];
-    return true;
+    return OK;
+}
+
+enum status shelf_read(struct node *node, uint32_t feed, enum record_type type,
+                       const uint8_t id[ID_SIZE], struct change *out_record)
+{
+    struct change record = { .type = type };
+    enum status status;
+
+    memcpy(record.id, id, ID_SIZE);
+    if ((status = read_tier(node, feed, TIER_FEDERATION, &record)) != OK ||
+        ((status = read_tier(node, feed, TIER_HQ, &record)) != OK && status != NOT_FOUND))
+        return status;
+    *out_record = record;
+    return OK;
 }
 
 bool shelf_get(struct node *node, uint32_t feed, enum record_type type,
                const uint8_t id[ID_SIZE], struct change *out_record)
 {
-    struct change record = { .type = type };
-
-    memcpy(record.id, id, ID_SIZE);
-    if (!get_tier(node, feed, TIER_FEDERATION, &record))
-        return false;
-    (void)get_tier(node, feed, TIER_HQ, &record);
-    *out_record = record;
-    return true;
+    return shelf_read(node, feed, type, id, out_record) == OK;
 }
 
 struct shelf shelf_of(struct node *node, uint32_t feed, enum record_type type)
@@ -66,7 +74,7 @@ bool shelf_next(struct shelf *shelf, struct change *out_record)
     uint8_t id[ID_SIZE];
 
     while (txn != NULL && !node->turn->failed && shelf->count < SHELF_RECORDS_MAX &&
-           is_found(node, store_next_id(txn, number, shelf->after, id)) &&
+           store_next_id(txn, number, shelf->after, id) == OK &&
            memcmp(id, shelf->after, SHELF_PREFIX_SIZE) == 0) {
         memcpy(shelf->after, id, ID_SIZE);
         if (shelf_get(node, shelf->feed, shelf->type, id, out_record)) {

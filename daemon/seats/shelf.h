@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* shelf.h - the records of one type in one feed (proto/shelf.h): read, and in the own feed
- * written.  A failure of the store fails the turn, and nothing more is found. */
+ * written.  A damaged row is passed over, and fails no turn: turns must go on to mend it. */
 #ifndef CHAPTERD_SEATS_SHELF_H
 #define CHAPTERD_SEATS_SHELF_H
 
@@ -22,7 +22,10 @@ struct shelf shelf_of(struct node *node, uint32_t feed, enum record_type type);
 /* In the order of ids, without removals.  The value of tier hq is SLICE_NONE where it is not
  * held.  Values are valid until the turn writes. */
 bool shelf_next(struct shelf *shelf, struct change *out_record);
-/* One record, of any type: members, too. */
+/* One record, of any type: members, too.  NOT_FOUND. */
+enum status shelf_read(struct node *node, uint32_t feed, enum record_type type,
+                       const uint8_t id[ID_SIZE], struct change *out_record) MUST_CHECK;
+/* The same, where one that cannot be read is as good as none. */
 bool shelf_get(struct node *node, uint32_t feed, enum record_type type,
                const uint8_t id[ID_SIZE], struct change *out_record);
 

@@ -13,13 +13,23 @@ bool sight_is_incoming(const struct node *node, const struct move_sight *sight)
     return strcmp(sight->old.to, node->self->code) == 0;
 }
 
-/* Where there is none, out has its id and the two codes all the same. */
-static void get_record(struct node *node, const struct move *move, const char *origin,
-                       struct move *out)
+static bool has(struct node *node, const char *origin, enum record_type type,
+                const uint8_t id[ID_SIZE], struct move_sight *sight, struct change *out_record)
 {
+    const enum status status = shelf_read(node, feeds_find(node, origin), type, id, out_record);
+
+    sight->damaged |= status != OK && status != NOT_FOUND;
+    return status == OK;
+}
+
+/* Where there is none, the sight has its id and the two codes all the same. */
+static void get_record(struct node *node, const struct move *move, const char *origin,
+                       struct move_sight *sight)
+{
+    struct move *out = strcmp(origin, move->from) == 0 ? &sight->old : &sight->new;
     struct change record;
 
-    if (shelf_get(node, feeds_find(node, origin), RECORD_MOVE, move->id, &record) &&
+    if (has(node, origin, RECORD_MOVE, move->id, sight, &record) &&
         move_read(&record, origin, out) && strcmp(out->from, move->from) == 0 &&
         strcmp(out->to, move->to) == 0)
         return;
@@ -27,13 +37,6 @@ static void get_record(struct node *node, const struct move *move, const char *o
     memcpy(out->id, move->id, ID_SIZE);
     memcpy(out->from, move->from, CODE_SIZE);
     memcpy(out->to, move->to, CODE_SIZE);
-}
-
-static bool has_member(struct node *node, const char *origin, const uint8_t id[ID_SIZE])
-{
-    struct change record;
-
-    return shelf_get(node, feeds_find(node, origin), RECORD_MEMBER, id, &record);
 }
 
 static void look_at_other(struct node *node, const char *code, struct move_sight *sight)
@@ -56,12 +59,13 @@ void sight_take(struct node *node, const struct move *move, struct move_sight *o
     const struct roster_node *place = roster_find(node, move->to);
     struct move_sight sight = { .now_ms = (uint64_t)clock_wall_ms() };
     uint8_t member[ID_SIZE];
+    struct change record;
 
-    get_record(node, move, move->from, &sight.old);
-    get_record(node, move, move->to, &sight.new);
+    get_record(node, move, move->from, &sight);
+    get_record(node, move, move->to, &sight);
     move_new_member(move, member);
-    sight.is_at_old = has_member(node, move->from, sight.old.member);
-    sight.is_at_new = has_member(node, move->to, member);
+    sight.is_at_old = has(node, move->from, RECORD_MEMBER, sight.old.member, &sight, &record);
+    sight.is_at_new = has(node, move->to, RECORD_MEMBER, member, &sight, &record);
     sight.key_fits =
         place != NULL && memcmp(place->entry.curve_key, sight.old.key, KEY_SIZE) == 0;
     look_at_other(node, sight_is_incoming(node, &sight) ? move->from : move->to, &sight);
@@ -125,13 +129,13 @@ bool sight_of_member(struct node *node, const uint8_t member[ID_SIZE],
     return false;
 }
 
-static struct slice private_of(struct node *node, const uint8_t id[ID_SIZE])
+static bool get_private(struct node *node, const uint8_t id[ID_SIZE], struct slice *out_map)
 {
     struct store_txn *txn = turn_read(node);
-    struct slice map;
-    const enum status status = txn == NULL ? NOT_FOUND : store_get_private(txn, id, &map);
+    const enum status status =
+        txn == NULL ? node->turn->error : store_get_private(txn, id, out_map);
 
-    return status != NOT_FOUND && turn_check(node, status) == OK ? map : SLICE_NONE;
+    return status == OK || status == NOT_FOUND;
 }
 
 bool sight_fields(struct node *node, const struct move_sight *sight,
@@ -149,9 +153,10 @@ bool sight_fields(struct node *node, const struct move_sight *sight,
     here = shelf_get(node, node->feeds->own, RECORD_MEMBER, move->member, &member);
     values[TIER_FEDERATION] = member.value[TIER_FEDERATION];
     values[TIER_HQ] = member.value[TIER_HQ];
-    values[TIER_CHAPTER] = private_of(node, here ? move->member : move->id);
+    values[TIER_CHAPTER] = SLICE_NONE;
     mp_writer_init(&writer, buffer, MOVE_FIELDS_MAX);
-    if ((!here && values[TIER_CHAPTER].size == 0) || history_fields(values, &writer) != OK)
+    if (!get_private(node, here ? move->member : move->id, &values[TIER_CHAPTER]) ||
+        (!here && values[TIER_CHAPTER].size == 0) || history_fields(values, &writer) != OK)
         return false;
     *out_fields = mp_writer_bytes(&writer);
     return true;

@@ -75,6 +75,7 @@ def test_there_and_back_through_former_nodes():
         answer(lu, "accept", transfer)
         moved = ends_at(lu, fr)
         check(moved["phone"] == "123" and "external_id" not in moved, moved)
+        refused(fr, 1, "has moved", "members restore " + member)
         offer(lu, fr, moved["id"])
         answer(fr, "accept", moved["id"])
         member = ends_at(fr, lu)["id"]
@@ -192,6 +193,43 @@ def test_back_from_a_chapter_that_became_full():
         check(ends_at(fr, lu)["external_id"] == "17", "back with everything")
 
 
+def test_nowhere_and_twice_are_said():
+    """Without links, files carry each step, so that it can stop after any."""
+    def carry(source, target):
+        path = os.path.join(f.dir, "feeds")
+        source.ctl("feeds", "export", path)
+        target.ctl("feeds", "import", path)
+        os.remove(path)
+
+    def alarm(node, words):
+        wait_until(lambda: any(words in x["text"] for x in node.ask("status")["alarms"]), HEARD,
+                   "%s says: %s" % (node.code, words), 0.2)
+
+    with Federation() as f:
+        fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
+        f.agree()
+        member = fr.add(**FIELDS)["id"]
+        transfer = offer(fr, lu, member)
+        f.all_current()
+        f.hq.kill()
+        answer(lu, "accept", transfer)
+        while states(fr) != ["released"]:
+            for source, target in ((lu, fr), (fr, lu)):
+                before = target.feeds()[target.code]
+                carry(source, target)
+                wait_until(lambda: target.feeds()[target.code] != before, HEARD, "the next step")
+        check(own(lu) and not own(fr), "arrived, and fr has not heard of it")
+        alarm(fr, "in neither")
+        check(answer(fr)[0]["name"] == FIELDS["name"], "who it is")
+        refused(fr, 1, "--confirm", "members transfers withdraw " + transfer)
+        answer(fr, "withdraw", transfer, "--confirm")
+        f.hq.start()
+        alarm(fr, "in both")
+        alarm(lu, "in both")
+        lu.ctl("members", "remove", answer(lu)[0]["member"])
+        check(ends_at(fr, lu)["id"] == member, "back under the old id")
+
+
 main(test_there_and_back_through_former_nodes, test_each_order_of_being_away,
      test_nobody_is_let_go_to_who_has_just_left, test_refused_withdrawn_erased,
-     test_back_from_a_chapter_that_became_full)
+     test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said)

@@ -111,7 +111,8 @@ enum {
     LATE = 64,
     UNANSWERED = 128,
     BEHIND = 256,
-    WEEKS = 512
+    WEEKS = 512,
+    DAMAGED = 1024
 };
 
 static struct move_sight sight_of(enum move_state old, enum move_state new, unsigned how)
@@ -125,6 +126,7 @@ static struct move_sight sight_of(enum move_state old, enum move_state new, unsi
         .other_current = !(how & STALE),
         .other_revoked = how &REVOKED,
         .other_seq = how &BEHIND ? 3 : 9,
+        .damaged = how &DAMAGED,
         .day_is_near = how &MIDNIGHT,
         .now_ms =
             how &WEEKS ? MOVE_REFUSAL_SHOWN_S * 1000 : 1000 + MOVE_HEARD_MS + !!(how & LATE),
@@ -150,6 +152,7 @@ static void test_steps(void **state)
     } rows[] = {
         OLD(OFFERED, NONE, AT_OLD, WAIT),
         OLD(OFFERED, TAKEN, 0, END),
+        OLD(OFFERED, TAKEN, DAMAGED, WAIT),
         OLD(OFFERED, TAKEN, AT_OLD, RELEASE),
         OLD(OFFERED, TAKEN, AT_OLD | LATE, ASK),
         OLD(OFFERED, TAKEN, AT_OLD | UNANSWERED, WAIT),
@@ -179,6 +182,7 @@ static void test_steps(void **state)
         NEW(RELEASED, REFUSED, 0, WAIT),
         NEW(RELEASED, ARRIVED, 0, WAIT),
         NEW(NONE, TAKEN, BEHIND, WAIT),
+        NEW(NONE, TAKEN, DAMAGED, WAIT),
         NEW(NONE, ARRIVED, AT_NEW, END),
         NEW(WITHDRAWN, TAKEN, AT_OLD, END),
         NEW(WITHDRAWN, ARRIVED, AT_OLD | AT_NEW, WAIT),
