@@ -8,10 +8,13 @@
 #ifdef CHAPTERD_HAVE_SECCOMP
 
 #include <errno.h>
+#include <linux/capability.h>
 #include <sched.h>
 #include <seccomp.h>
 #include <stddef.h>
 #include <sys/socket.h>
+#include <sys/syscall.h>
+#include <unistd.h>
 
 static const char *const denied[] = {
     /* other programs, and what others do */
@@ -123,12 +126,28 @@ static bool deny_processes(scmp_filter_ctx filter)
                              SCMP_A0(SCMP_CMP_MASKED_EQ, CLONE_THREAD, 0)) == 0);
 }
 
+static void give_up_raw_packets(void)
+{
+    struct __user_cap_header_struct header = { .version = _LINUX_CAPABILITY_VERSION_3 };
+    struct __user_cap_data_struct rights[_LINUX_CAPABILITY_U32S_3] = { 0 };
+
+    if (syscall(SYS_capget, &header, rights) != 0)
+        return;
+    rights[CAP_TO_INDEX(CAP_NET_RAW)].effective &= ~(uint32_t)CAP_TO_MASK(CAP_NET_RAW);
+    rights[CAP_TO_INDEX(CAP_NET_RAW)].permitted &= ~(uint32_t)CAP_TO_MASK(CAP_NET_RAW);
+    (void)syscall(SYS_capset, &header, rights);
+}
+
 /* Families after AF_NETLINK: raw packets, virtual machines, the kernel's ciphers.  Where the C
- * library calls socketcall(), no filter sees the family: all sockets would be denied. */
+ * library calls socketcall(), no filter sees the family: all sockets would be denied.  There
+ * a daemon of root's at least gives up its right to raw packets. */
 static bool deny_sockets(scmp_filter_ctx filter)
 {
-    return seccomp_syscall_resolve_name("socketcall") >= 0 ||
-           seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(socket), 1,
+    if (seccomp_syscall_resolve_name("socketcall") >= 0) {
+        give_up_raw_packets();
+        return true;
+    }
+    return seccomp_rule_add(filter, SCMP_ACT_ERRNO(EPERM), SCMP_SYS(socket), 1,
                             SCMP_A0(SCMP_CMP_GT, AF_NETLINK, 0)) == 0;
 }
 

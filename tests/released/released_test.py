@@ -23,6 +23,7 @@ from federation import (MENDED, Federation, Node, check, fit_marker, main,  # no
 
 CLONE_NEWNET, CLONE_NEWUSER = 0x40000000, 0x10000000
 SIOCGIFFLAGS, SIOCSIFFLAGS, IFF_UP = 0x8913, 0x8914, 1
+WIDE = sys.maxsize > 2**32  # the stores are of a machine with 64-bit addresses
 FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
                  if name.startswith("store-"))
 
@@ -61,7 +62,8 @@ class Released(Federation):
             self.expected = json.load(file)
         for code in ("hq", "fr", "lu"):
             self.nodes[code] = Node(self, code)
-            fit_marker(self.nodes[code].dir)  # else these would be copies of the nodes that ran
+            if WIDE:
+                fit_marker(self.nodes[code].dir)  # else these would be copies of the nodes that ran
         self.hq = self.nodes["hq"]
 
 
@@ -130,6 +132,21 @@ def test_backup():
             same({i: fr.ask("members.get", id=i)["member"] for i in shown}, shown, "members of fr")
 
 
+def test_on_a_smaller_machine():
+    """LMDB's files do not go from 64 bits to 32.  The daemon says so, and a backup does go."""
+    for store_format in FORMATS:
+        with Released(store_format) as f:
+            fr = f.nodes["fr"]
+            code, _, err = f.daemon("run", "--dir", fr.dir, check=False)
+            check(code == 1 and "take a backup there" in err, err)
+            os.rename(fr.dir, fr.dir + "-before")
+            f.daemon("restore", os.path.join(f.dir, "fr.backup"), "--dir", fr.dir)
+            fr.start()
+            shown = f.expected["fr"]["shown"]
+            same({i: fr.ask("members.get", id=i)["member"] for i in shown}, shown, "members of fr")
+            f.verify_all()
+
+
 def test_each_format_is_here():
     """Who raises the store's format brings a store of it."""
     out = subprocess.run([os.path.join(os.environ["CHAPTERD_BIN"], "chapterd"), "version"],
@@ -143,4 +160,4 @@ if __name__ == "__main__":
     if not own_network():
         print("skipped: this system lets nobody make a network of their own")
         sys.exit(77)
-    main(test_each_format_is_here, test_goes_on, test_backup)
+    main(test_each_format_is_here, *([test_goes_on, test_backup] if WIDE else [test_on_a_smaller_machine]))
