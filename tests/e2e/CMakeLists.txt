@@ -63,3 +63,8 @@ set_tests_properties(e2e_seats_test e2e_transfers_test PROPERTIES RUN_SERIAL FAL
 # It links what was built here, with the sanitizers that are in it.
 set_property(TEST e2e_outside_test APPEND PROPERTY ENVIRONMENT
     "CHAPTERD_BUILD=${PROJECT_BINARY_DIR}" "CFLAGS=${CMAKE_C_FLAGS}" "CC=${CMAKE_C_COMPILER}")
+
+# Those that wait longest begin first, so that none is left to wait alone at the end.
+foreach(name explain idle terminal tiers unreachable)
+    set_tests_properties(e2e_${name}_test PROPERTIES COST 100)
+endforeach()
