@@ -94,7 +94,7 @@ class Machine:
                            HOME=self.dir)
         for name in ("CHAPTERD_SOCKET", "XDG_STATE_HOME"):
             environment.pop(name, None)
-        return subprocess.Popen(["nsenter", "-t", self.pid, "-m", "-p", program, *args],
+        return subprocess.Popen(["nsenter", "-t", self.pid, "-m", "-p", "-r", "-w", program, *args],
                                 stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                                 stderr=subprocess.PIPE, text=True, env=environment)
 
