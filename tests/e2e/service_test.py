@@ -184,6 +184,7 @@ def test_root_leaves_no_files_of_its_own():
             out = hq.run("chapterd", "restore", backup, *place)[0]
             check("systemctl enable --now chapterd" in out, out)
             check(owners(node) == {USER}, "files of root's after restore")
+            check(os.stat(node).st_mode & 0o777 == 0o710, "mode of the directory")
 
         hq.run("sh", "-c", "chapterd run >>%s 2>&1 & echo $! >%s" % (hq.path("log"), hq.path("pid")))
         hq.run("sh", "-c", "until chapterctl members list | grep Durand; do sleep 0.1; done")

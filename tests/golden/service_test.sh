@@ -40,8 +40,8 @@ mode=0$(stat -c %a "$made/hq")
 rm -rf "$made"
 same "StateDirectoryMode" "$(value StateDirectoryMode)" "$mode"
 same "RuntimeDirectoryMode" "$(value RuntimeDirectoryMode)" "$mode"
-if ! grep -qF -- "m ${mode#0} $directory" "$here/../../daemon/chapterd.8"; then
-    echo "chapterd.8 does not make $directory with mode $mode"
+if ! grep -qF -- "d $directory $mode " "$here/../../daemon/package/chapterd.tmpfiles"; then
+    echo "chapterd.tmpfiles does not make $directory with mode $mode"
     bad=1
 fi
 for word in '@[A-Z]' '^StandardOutput'; do
