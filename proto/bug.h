@@ -83,6 +83,15 @@
     X(MOVER_FORGOTTEN, "a move ends before the member has arrived")                            \
     X(ENDED_TAKEN, "heads beyond the end of a feed are taken")                                 \
     X(REVOKED_KEPT, "who stands beyond a revocation stays there")                              \
+    X(CHANGED_BEFORE_COUNT, "members change after midnight, before they are counted")          \
+    X(COUNTED_BEFORE_LAPSES, "a day is counted before its lapses")                             \
+    X(SIGNED_WITHOUT_HQ, "a tally is signed without hearing HQ")                               \
+    X(BEAT_BEFORE_OPENING, "HQ sends beats while a day is due")                                \
+    X(EARLY_FIGURES_KEPT, "figures are kept though HQ has not opened their day")               \
+    X(LATER_TALLY_COUNTS, "a later tally replaces the first")                                  \
+    X(LATER_ROWS_COMPARED, "a tally is compared with rows that came after it")                 \
+    X(COMPARED_BEYOND_HORIZON, "a tally is compared though removals since are forgotten")      \
+    X(FORMER_KEYS_TALLY_PUT, "an offered tally of a former key is put again")                  \
     X(REVOKED_ADMITTED, "who was shut out is admitted")                                        \
     X(MOVE_NOT_TOLD, "a new address is kept to oneself")
 

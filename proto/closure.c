@@ -5,7 +5,6 @@
 #include <sodium.h>
 #include <string.h>
 
-#define TAG_SIZE 16
 #define CLOSURE_VERSION 1
 static const uint8_t closure_tag[TAG_SIZE] = "chapterd clos 1";
 

@@ -5,84 +5,9 @@
 #include <sodium.h>
 #include <string.h>
 
-#define TAG_SIZE 16
 static const uint8_t head_tag[TAG_SIZE] = "chapterd head 1";
 static const uint8_t beat_tag[TAG_SIZE] = "chapterd beat 1";
-static const uint8_t envelope_version = 1;
-
-struct envelope {
-    struct slice body;
-    uint8_t signature[SIGNATURE_SIZE];
-};
-
-static void signed_material(const uint8_t tag[TAG_SIZE], struct slice body,
-                            uint8_t out[TAG_SIZE + 1 + SIGNED_HEAD_SIZE_MAX])
-{
-    memcpy(out, tag, TAG_SIZE);
-    out[TAG_SIZE] = envelope_version;
-    memcpy(out + TAG_SIZE + 1, body.data, body.size);
-}
-
-static size_t envelope_write(const uint8_t tag[TAG_SIZE], struct slice body,
-                             const struct sign_key *key, uint8_t *out, size_t out_size)
-{
-    uint8_t material[TAG_SIZE + 1 + SIGNED_HEAD_SIZE_MAX];
-    uint8_t signature[SIGNATURE_SIZE];
-    struct mp_writer writer;
-
-    signed_material(tag, body, material);
-    crypto_sign_detached(signature, NULL, material, TAG_SIZE + 1 + body.size, key->secret);
-    mp_writer_init(&writer, out, out_size);
-    mp_write_array(&writer, 3);
-    mp_write_uint(&writer, envelope_version);
-    mp_write_bin(&writer, body.data, body.size);
-    mp_write_bin(&writer, signature, sizeof signature);
-    ASSERT(writer.status == OK);
-    return writer.size;
-}
-
-static enum status envelope_read(struct slice bytes, size_t size_max, struct envelope *out)
-{
-    struct mp_reader reader;
-
-    if (bytes.size > size_max)
-        return INVALID;
-    mp_reader_init(&reader, bytes);
-    mp_read_array_exact(&reader, 3);
-    if (mp_read_uint(&reader, UINT64_MAX) != envelope_version)
-        mp_fail(&reader, INVALID);
-    out->body = mp_read_bin(&reader, size_max);
-    mp_read_bin_exact(&reader, out->signature, SIGNATURE_SIZE);
-    return mp_reader_finish(&reader) == OK ? OK : INVALID;
-}
-
-static enum status envelope_verify(const uint8_t tag[TAG_SIZE], struct slice bytes,
-                                   size_t size_max, const uint8_t key[KEY_SIZE])
-{
-    uint8_t material[TAG_SIZE + 1 + SIGNED_HEAD_SIZE_MAX];
-    struct envelope envelope;
-    const enum status status = envelope_read(bytes, size_max, &envelope);
-
-    if (status != OK)
-        return status;
-    signed_material(tag, envelope.body, material);
-    if (crypto_sign_verify_detached(envelope.signature, material,
-                                    TAG_SIZE + 1 + envelope.body.size, key) != 0)
-        return REFUSED;
-    return OK;
-}
-
-static void read_code(struct mp_reader *reader, char out[CODE_SIZE])
-{
-    struct slice code;
-
-    memset(out, 0, CODE_SIZE);
-    code = mp_read_str(reader, CODE_SIZE - 1);
-    if (reader->status == OK && !code_valid(code))
-        mp_fail(reader, INVALID);
-    if (reader->status == OK)
-        memcpy(out, code.data, code.size);
-}
+static const uint8_t envelope_version = ENVELOPE_VERSION;
 
 /* --- heads -------------------------------------------------------------------------------- */
 
@@ -145,7 +70,7 @@ enum status head_read(struct slice bytes, struct head *out_head)
     mp_reader_init(&reader, envelope.body);
     mp_read_array_exact(&reader, 14);
     mp_read_bin_exact(&reader, head.federation, HASH_SIZE);
-    read_code(&reader, head.origin);
+    envelope_read_code(&reader, head.origin);
     head.epoch = mp_read_uint(&reader, EPOCH_MAX);
     head.instance = mp_read_uint(&reader, UINT64_MAX);
     head.seq = mp_read_uint(&reader, SEQ_MAX);
@@ -234,7 +159,7 @@ enum status beat_read(struct slice bytes, struct beat *out_beat)
     mp_reader_init(&reader, envelope.body);
     mp_read_array_exact(&reader, 9);
     mp_read_bin_exact(&reader, beat.federation, HASH_SIZE);
-    read_code(&reader, beat.origin);
+    envelope_read_code(&reader, beat.origin);
     beat.epoch = mp_read_uint(&reader, EPOCH_MAX);
     beat.seq = mp_read_uint(&reader, SEQ_MAX);
     mp_read_bin_exact(&reader, beat.head_hash, HASH_SIZE);

@@ -9,6 +9,7 @@
 #define CHAPTERD_PROTO_HEAD_H
 
 #include "chapterd/limits.h"
+#include "proto/envelope.h"
 #include "proto/mp.h"
 #include "proto/record.h"
 
@@ -54,11 +55,6 @@ struct beat {
 struct signed_beat {
     uint16_t size;
     uint8_t bytes[SIGNED_BEAT_SIZE_MAX];
-};
-
-struct sign_key {
-    uint8_t secret[64]; /* libsodium's form: seed || public */
-    uint8_t public_key[KEY_SIZE];
 };
 
 /* Signs; fills head->hash.  NO other field is derived. */

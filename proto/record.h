@@ -15,6 +15,8 @@ enum record_type {
     RECORD_OFFICE = 2,
     RECORD_INCOME = 3,
     RECORD_CHAPTER = 4,
+    RECORD_TALLY = 5,
+    RECORD_DAY = 6,
     RECORD_MOVE = 7,
     RECORD_RULES = 8
 };

@@ -10,7 +10,7 @@
 
 static const uint8_t lead[MATERIAL_LEAD] = "chapterd key 1\0\0\x01";
 
-struct envelope {
+struct double_envelope {
     struct slice body;
     uint8_t signature[SIGNATURE_SIZE];
     uint8_t proof[SIGNATURE_SIZE];
@@ -60,7 +60,7 @@ void succession_sign(struct succession *succession, const struct sign_key *by,
     }
 }
 
-static enum status envelope_read(struct slice bytes, struct envelope *out)
+static enum status double_envelope_read(struct slice bytes, struct double_envelope *out)
 {
     struct mp_reader reader;
 
@@ -88,11 +88,11 @@ static bool is_signed(struct slice body, const uint8_t signature[SIGNATURE_SIZE]
 enum status succession_read(struct slice bytes, struct succession *out)
 {
     struct succession succession;
-    struct envelope envelope;
+    struct double_envelope envelope;
     struct mp_reader reader;
     struct slice code;
 
-    if (envelope_read(bytes, &envelope) != OK)
+    if (double_envelope_read(bytes, &envelope) != OK)
         return INVALID;
     memset(&succession, 0, sizeof succession);
     mp_reader_init(&reader, envelope.body);
@@ -113,9 +113,9 @@ enum status succession_read(struct slice bytes, struct succession *out)
 
 enum status succession_verify(struct slice bytes, const uint8_t key[KEY_SIZE])
 {
-    struct envelope envelope;
+    struct double_envelope envelope;
 
-    if (envelope_read(bytes, &envelope) != OK)
+    if (double_envelope_read(bytes, &envelope) != OK)
         return INVALID;
     return is_signed(envelope.body, envelope.signature, key) ? OK : REFUSED;
 }

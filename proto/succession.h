@@ -11,6 +11,7 @@
 #include "proto/head.h"
 
 #define SUCCESSION_SIZE_MAX 320
+#define SUCCESSIONS_MAX 32 /* of HQ's chain */
 
 struct succession {
     uint8_t federation[HASH_SIZE];

@@ -48,6 +48,8 @@ struct wire_list {
  * of them are the sender's software. */
 #define WIRE_ONE_PORT 1u /* the sender cannot subscribe to the receiver */
 #define WIRE_TRIES 2u    /* it knows trial, and answers */
+#define WIRE_DAYS 16u    /* it knows days */
+#define WIRE_VOUCHES 32u /* HQ: each of its beats says that no day is due */
 struct wire_hello {
     uint64_t version;
     uint32_t capabilities;

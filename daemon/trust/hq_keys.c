@@ -36,6 +36,14 @@ const uint8_t *hq_keys_newest(const struct node *node)
                                : hq_keys->read[hq_keys->count - 1].sign_key;
 }
 
+bool hq_keys_have(const struct node *node, const uint8_t key[KEY_SIZE])
+{
+    for (size_t i = 0; i < node->hq_keys->count; i++)
+        if (memcmp(node->hq_keys->read[i].sign_key, key, KEY_SIZE) == 0)
+            return true;
+    return memcmp(node->self->genesis.sign_key, key, KEY_SIZE) == 0;
+}
+
 /* R4.12, R4.13: where in the chain the succession takes its place, false if nowhere.  One that
  * the recovery key signed takes the place of a thief's. */
 static bool place_of(const struct node *node, struct slice bytes,

@@ -8,8 +8,6 @@
 struct link;
 struct node;
 
-#define SUCCESSIONS_MAX 32
-
 struct hq_keys {
     struct signed_succession chain[SUCCESSIONS_MAX];
     struct succession read[SUCCESSIONS_MAX];
@@ -25,6 +23,8 @@ const uint8_t *hq_keys_at(const struct node *node, uint64_t epoch, uint64_t seq)
 void hq_keys_greet(struct node *node, const struct link *link);
 struct slice hq_keys_bytes(const struct signed_succession *succession);
 const uint8_t *hq_keys_newest(const struct node *node);
+/* Is or was it HQ's? */
+bool hq_keys_have(const struct node *node, const uint8_t key[KEY_SIZE]);
 enum status hq_keys_store(struct node *node) MUST_CHECK;
 bool hq_keys_know(const struct hq_keys *hq_keys, struct slice bytes);
 /* Takes a succession into the chain, in memory; false if it has no place there. */

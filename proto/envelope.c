@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* envelope.c - signing a body, and verifying it as it came. */
+#include "proto/envelope.h"
+#include "proto/record.h"
+
+#include <sodium.h>
+#include <string.h>
+
+static void signed_material(const uint8_t tag[TAG_SIZE], struct slice body,
+                            uint8_t out[TAG_SIZE + 1 + ENVELOPE_SIZE_MAX])
+{
+    memcpy(out, tag, TAG_SIZE);
+    out[TAG_SIZE] = ENVELOPE_VERSION;
+    memcpy(out + TAG_SIZE + 1, body.data, body.size);
+}
+
+size_t envelope_write(const uint8_t tag[TAG_SIZE], struct slice body,
+                      const struct sign_key *key, uint8_t *out, size_t out_size)
+{
+    uint8_t material[TAG_SIZE + 1 + ENVELOPE_SIZE_MAX];
+    uint8_t signature[SIGNATURE_SIZE] = { 0 };
+    struct mp_writer writer;
+
+    signed_material(tag, body, material);
+    if (key != NULL)
+        crypto_sign_detached(signature, NULL, material, TAG_SIZE + 1 + body.size, key->secret);
+    mp_writer_init(&writer, out, out_size);
+    mp_write_array(&writer, 3);
+    mp_write_uint(&writer, ENVELOPE_VERSION);
+    mp_write_bin(&writer, body.data, body.size);
+    mp_write_bin(&writer, signature, sizeof signature);
+    ASSERT(writer.status == OK);
+    return writer.size;
+}
+
+enum status envelope_read(struct slice bytes, size_t size_max, struct envelope *out)
+{
+    struct mp_reader reader;
+
+    if (bytes.size > size_max)
+        return INVALID;
+    mp_reader_init(&reader, bytes);
+    mp_read_array_exact(&reader, 3);
+    if (mp_read_uint(&reader, UINT64_MAX) != ENVELOPE_VERSION)
+        mp_fail(&reader, INVALID);
+    out->body = mp_read_bin(&reader, size_max);
+    mp_read_bin_exact(&reader, out->signature, SIGNATURE_SIZE);
+    return mp_reader_finish(&reader) == OK ? OK : INVALID;
+}
+
+enum status envelope_verify(const uint8_t tag[TAG_SIZE], struct slice bytes, size_t size_max,
+                            const uint8_t key[KEY_SIZE])
+{
+    uint8_t material[TAG_SIZE + 1 + ENVELOPE_SIZE_MAX];
+    struct envelope envelope;
+    const enum status status = envelope_read(bytes, size_max, &envelope);
+
+    if (status != OK)
+        return status;
+    signed_material(tag, envelope.body, material);
+    if (crypto_sign_verify_detached(envelope.signature, material,
+                                    TAG_SIZE + 1 + envelope.body.size, key) != 0)
+        return REFUSED;
+    return OK;
+}
+
+void envelope_read_code(struct mp_reader *reader, char out[CODE_SIZE])
+{
+    struct slice code;
+
+    memset(out, 0, CODE_SIZE);
+    code = mp_read_str(reader, CODE_SIZE - 1);
+    if (reader->status == OK && !code_valid(code))
+        mp_fail(reader, INVALID);
+    if (reader->status == OK)
+        memcpy(out, code.data, code.size);
+}
