@@ -3,13 +3,13 @@ add_subdirectory(core)
 add_subdirectory(io)
 
 # The rooms, top to bottom: each calls those below it.
-set(rooms control erasure seats recovery hq own sync records trust turn)
+set(rooms control erasure seats recovery hq days own sync records trust turn)
 list(TRANSFORM rooms APPEND /*.c OUTPUT_VARIABLE patterns)
 
 # `node` calls transport.h but links no transport: the final program chooses one.
 file(GLOB sources CONFIGURE_DEPENDS *.c ${patterns})
 add_library(node STATIC ${sources})
-target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING)
+target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING m)
 
 # What `chapterd WORD` does, apart from main, so that tests can link it.
 file(GLOB sources CONFIGURE_DEPENDS program/*.c)

@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* load.c - taking everything from the store: at a start, and after a turn that failed. */
 #include "daemon/load.h"
+#include "daemon/days/days.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/kept.h"
+#include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/recovery/epoch.h"
@@ -128,9 +131,12 @@ enum status load_node(struct node *node)
     if ((status = keys_load(node, &txn)) != OK || (status = closure_load(node, &txn)) != OK ||
         (status = epoch_load(node, &txn)) != OK || (status = kept_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
+        (status = calendar_load(node, &txn)) != OK ||
+        (status = midnight_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;
     offers_forget(node);
+    days_forget(node);
     store_abort(&txn);
     if (node->self->is_hq && (status = enrol_load(node)) != OK)
         return status;

@@ -3,6 +3,7 @@
 #include "daemon/node.h"
 #include "daemon/control/finder.h"
 #include "daemon/control/requests.h"
+#include "daemon/days/days.h"
 #include "daemon/erasure/cleared.h"
 #include "daemon/erasure/daily.h"
 #include "daemon/erasure/erase.h"
@@ -20,9 +21,11 @@
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/write.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/kept.h"
+#include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/sweep.h"
@@ -253,9 +256,10 @@ static void set_limits(struct node_config *config)
 #define OWNED(X)                                                                               \
     X(self) X(turn) X(feeds) X(links) X(agenda) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
-    X(census) X(persons) X(removals) X(erased) X(kept)                                         \
+    X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
     X(beats) X(vector) X(delivery) X(story) X(walks) X(allowance) X(trial)                     \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
+    X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
     X(recovery) X(offers)                                                                      \
     X(moves)                                                                                   \
@@ -496,6 +500,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, requests_next_ms(node));
     due = earliest(due, jobs_next_ms(node));
     due = earliest(due, daily_next_ms(node));
+    due = earliest(due, days_next_ms(node));
     due = earliest(due, sweep_next_ms(node));
     due = earliest(due, verify_next_ms(node));
     due = earliest(due, horizon_next_ms(node));
@@ -532,6 +537,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             agenda_beat(node, 0);
     }
     node->turn->number++;
+    midnight_begin_turn(node);
     drain(node);
     if (!node->turn->failed) {
         epoch_turn(node);
@@ -553,6 +559,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             moves_turn(node);
             erase_plan(node);
             retier_plan(node);
+            node->turn->more |= days_turn(node);
             horizon_turn(node);
             daily_turn(node);
             sweep_turn(node);

@@ -15,6 +15,8 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/lapse.h"
 #include "daemon/own/tiers.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
 #include "daemon/records/removals.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/issue.h"
@@ -312,6 +314,29 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
                   (unsigned long long)node->removals->refused, REMOVALS_PERCENT_MAX);
 }
 
+static void about_days(struct node *node, struct alarms *alarms)
+{
+    const char *doubt = node->self->is_hq ? midnight_doubt(node) : NULL;
+    const int32_t today = midnight_today();
+    int32_t date = midnight_coming(node);
+    char remedy[CONTROL_TEXT_SIZE];
+    char text[DATE_TEXT_SIZE];
+
+    if (doubt != NULL && date != 0 && date <= today) {
+        while (calendar_next(node->calendar, date) <= today)
+            date = calendar_next(node->calendar, date);
+        (void)snprintf(remedy, sizeof remedy,
+                       "chapterctl days open %s   if that day has begun; else set the clock",
+                       date_format(date, text));
+        alarm_add(alarms, remedy, "HQ does not open %s by itself: %s", text, doubt);
+    }
+    if (node->midnight->no_room)
+        alarm_add(alarms,
+                  "at HQ: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE",
+                  "the feed of %s is as large as HQ allows: its tally of a day waits",
+                  node->self->code);
+}
+
 static void about_compaction(const struct node *node, struct alarms *alarms)
 {
     if (node->compaction->compactions != 0 && node->compaction->status != OK)
@@ -510,6 +535,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_recovered(request, &alarms);
     about_followed(node, &alarms);
     about_surplus(request->node, &alarms);
+    about_days(request->node, &alarms);
     alarms.count += notices_write_alarms(request->node, &alarms.list);
     about_store(node, &alarms);
     about_compaction(node, &alarms);

@@ -14,7 +14,19 @@
     X("status", control_status, TAKES(chapter), 0, SHOWS)                                      \
     X("doctor", control_doctor, 0, 0, SHOWS)                                                   \
     X("explain", control_explain, TAKES(chapter), TAKES(chapter), SHOWS)                       \
-    X("counts", control_counts, TAKES(by), 0, SHOWS)                                           \
+    X("counts", control_counts, TAKES(by) | TAKES(date), 0, SHOWS)                             \
+    X("trend", control_trend, TAKES(by), 0, SHOWS)                                             \
+    X("days.list", control_days_list, 0, 0, SHOWS)                                             \
+    X("days.show", control_days_show, TAKES(date) | TAKES(deep), TAKES(date), SHOWS)           \
+    X("days.declare", control_days_declare,                                                    \
+      TAKES(currency) | TAKES(date) | TAKES(purpose) | TAKES(rates), TAKES(date), WRITES)      \
+    X("days.open", control_days_open, TAKES(date), TAKES(date), ACTS)                          \
+    X("days.close", control_days_close, TAKES(date) | TAKES(without), TAKES(date), WRITES)     \
+    X("days.certificate", control_days_certificate, TAKES(date), TAKES(date), SHOWS)           \
+    X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
+    X("roll.list", control_roll_list, TAKES(cursor) | TAKES(date), TAKES(date), READS)         \
+    X("roll.prove", control_roll_prove, TAKES(date) | TAKES(id), TAKES(date) | TAKES(id),      \
+      READS)                                                                                   \
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
           TAKES(limit) | TAKES(cursor) | TAKES(private),                                       \

@@ -2,6 +2,7 @@
 /* counts.c - how many members there are, by what: from the counters of the census, at
  * a cost of the number of groups. */
 #include "daemon/control/commands.h"
+#include "daemon/control/past.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/census.h"
@@ -23,14 +24,14 @@
 #define VALUE_SLOTS_MIN 256 /* a power of two; countries alone do not fill half of it */
 
 /* Members of one group, by kind. */
-struct tally {
+struct kinds {
     uint64_t kind[KIND_COUNT];
 };
 
 struct row {
     char key[CODE_SIZE];
     const char *name;
-    struct tally tally;
+    struct kinds kinds;
 };
 
 struct rows {
@@ -44,31 +45,31 @@ enum grouping { BY_NOTHING, BY_CHAPTER, BY_COUNTRY, BY_KIND, BY_STATUS, BY_MONTH
 static const char *const grouping_names[] = { NULL,   "chapter", "country",
                                               "kind", "status",  "month" };
 
-static uint64_t tally_sum(const struct tally *tally)
+static uint64_t sum_of(const struct kinds *kinds)
 {
     uint64_t sum = 0;
 
     for (int kind = 0; kind < KIND_COUNT; kind++)
-        sum += tally->kind[kind];
+        sum += kinds->kind[kind];
     return sum;
 }
 
 /* --- the census --------------------------------------------------------------------------- */
 
 /* Active members of one value: of a country or a month, as it stands in a census key. */
-struct value_tally {
+struct value_kinds {
     bool used;
     uint16_t value;
-    struct tally tally;
+    struct kinds kinds;
 };
 
 /* A dimension of one number: active members by value, and by status whatever the value. */
 struct dimension {
     bool by_value;              /* wanted */
-    struct value_tally *values; /* open addressing */
+    struct value_kinds *values; /* open addressing */
     size_t slots;
     size_t used;
-    struct tally by_status[MEMBER_STATUS_COUNT];
+    struct kinds by_status[MEMBER_STATUS_COUNT];
 };
 
 static void dimension_done(struct dimension *dimension)
@@ -76,7 +77,7 @@ static void dimension_done(struct dimension *dimension)
     free(dimension->values);
 }
 
-static struct value_tally *find_value(const struct dimension *dimension, uint16_t value)
+static struct value_kinds *find_value(const struct dimension *dimension, uint16_t value)
 {
     size_t i = value * 40503u & (dimension->slots - 1);
 
@@ -104,7 +105,7 @@ static enum status grow_values(struct dimension *dimension)
 static enum status count_value(struct dimension *dimension, uint16_t value,
                                enum member_kind kind, uint64_t count)
 {
-    struct value_tally *found;
+    struct value_kinds *found;
     enum status status;
 
     if (2 * dimension->used >= dimension->slots && (status = grow_values(dimension)) != OK)
@@ -114,7 +115,7 @@ static enum status count_value(struct dimension *dimension, uint16_t value,
         dimension->used++;
     found->used = true;
     found->value = value;
-    found->tally.kind[kind] += count;
+    found->kinds.kind[kind] += count;
     return OK;
 }
 
@@ -146,11 +147,11 @@ static enum status scan(struct request *request, uint32_t number, uint8_t letter
 
 /* Groups without members have no row. */
 static enum status add_row(struct rows *rows, const char *key, const char *name,
-                           const struct tally *tally)
+                           const struct kinds *kinds)
 {
     struct row *row;
 
-    if (tally_sum(tally) == 0)
+    if (sum_of(kinds) == 0)
         return OK;
     if (rows->count == rows->capacity) {
         const size_t capacity = rows->capacity == 0 ? 64 : 2 * rows->capacity;
@@ -165,7 +166,7 @@ static enum status add_row(struct rows *rows, const char *key, const char *name,
     memset(row, 0, sizeof *row);
     (void)snprintf(row->key, sizeof row->key, "%s", key);
     row->name = name;
-    row->tally = *tally;
+    row->kinds = *kinds;
     return OK;
 }
 
@@ -174,7 +175,9 @@ static void rows_done(struct rows *rows)
     free(rows->list);
 }
 
-static enum status rows_by_chapter(struct request *request, struct rows *rows)
+/* past: by feed, in place of the census; or NULL. */
+static enum status rows_by_chapter(struct request *request, const struct kinds *past,
+                                   struct rows *rows)
 {
     const struct node *node = request->node;
     enum status status = OK;
@@ -184,9 +187,10 @@ static enum status rows_by_chapter(struct request *request, struct rows *rows)
         const uint32_t number = node->feeds->list[i]->stored.tier[TIER_FEDERATION].number;
         struct dimension dimension = { 0 };
 
-        if (number == 0)
-            continue;
-        status = scan(request, number, CENSUS_COUNTRY, &dimension);
+        if (past != NULL)
+            dimension.by_status[MEMBER_ACTIVE] = past[i];
+        else if (number != 0)
+            status = scan(request, number, CENSUS_COUNTRY, &dimension);
         if (status == OK)
             status = add_row(rows, origin, roster_name_of(node, origin),
                              &dimension.by_status[MEMBER_ACTIVE]);
@@ -200,7 +204,7 @@ static enum status rows_by_value(const struct dimension *dimension, bool month,
     enum status status = OK;
 
     for (size_t i = 0; i < dimension->slots && status == OK; i++) {
-        const struct value_tally *found = &dimension->values[i];
+        const struct value_kinds *found = &dimension->values[i];
         const unsigned value = found->value;
         const char country[3] = { (char)(value >> 8), (char)(value & 0xff), '\0' };
         const char *name = NULL;
@@ -214,7 +218,7 @@ static enum status rows_by_value(const struct dimension *dimension, bool month,
             (void)snprintf(key, sizeof key, "%s", country);
         if (!month)
             name = country_name(country);
-        status = add_row(rows, key, name, &found->tally);
+        status = add_row(rows, key, name, &found->kinds);
     }
     return status;
 }
@@ -225,11 +229,11 @@ static enum status rows_by_kind(const struct dimension *dimension, struct rows *
 
     for (int kind = 0; kind < KIND_COUNT && status == OK; kind++) {
         const char *name = member_kind_name((enum member_kind)kind);
-        struct tally tally = { 0 };
+        struct kinds kinds = { 0 };
 
-        tally.kind[kind] = dimension->by_status[MEMBER_ACTIVE].kind[kind];
+        kinds.kind[kind] = dimension->by_status[MEMBER_ACTIVE].kind[kind];
         if (name != NULL)
-            status = add_row(rows, name, name, &tally);
+            status = add_row(rows, name, name, &kinds);
     }
     return status;
 }
@@ -252,8 +256,8 @@ static int compare_rows(const void *a, const void *b)
 {
     const struct row *left = a;
     const struct row *right = b;
-    const uint64_t left_sum = tally_sum(&left->tally);
-    const uint64_t right_sum = tally_sum(&right->tally);
+    const uint64_t left_sum = sum_of(&left->kinds);
+    const uint64_t right_sum = sum_of(&right->kinds);
 
     if (left_sum != right_sum)
         return left_sum > right_sum ? -1 : 1;
@@ -271,6 +275,10 @@ struct counts {
     uint64_t persons;
     uint64_t chapters_total;
     uint64_t chapters_current;
+    uint64_t revoked; /* memberships of such chapters */
+    uint64_t as_of;
+    const char *source;
+    struct kinds by_feed[ORIGINS_MAX]; /* of a date */
 };
 
 static void counts_done(struct counts *counts)
@@ -303,12 +311,19 @@ static enum status gather(struct request *request, struct counts *counts)
     struct node *node = request->node;
     enum status status;
 
-    counts->whole.by_value = true;
     if ((status = scan(request, 0, CENSUS_COUNTRY, &counts->whole)) != OK)
         return status;
-    for (size_t i = 0; i < counts->whole.slots; i++)
-        counts->countries += counts->whole.values[i].value != 0 &&
-                             counts->whole.values[i].tally.kind[KIND_INDIVIDUAL] != 0;
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const uint32_t number = node->feeds->list[i]->stored.tier[TIER_FEDERATION].number;
+        struct dimension feed = { 0 };
+
+        if (number != 0 && node->feeds->list[i]->replica.revoked &&
+            (status = scan(request, number, CENSUS_COUNTRY, &feed)) != OK)
+            return status;
+        counts->revoked += sum_of(&feed.by_status[MEMBER_ACTIVE]);
+    }
+    counts->as_of = clock_wall_s();
+    counts->source = "now";
     counts->persons_known = node->self->is_hq && !node->persons->due;
     if (counts->persons_known &&
         (status = store_person_count(&node->turn->txn, &counts->persons)) != OK)
@@ -317,16 +332,52 @@ static enum status gather(struct request *request, struct counts *counts)
     return OK;
 }
 
+static enum status visit_past(void *context, uint32_t feed, const struct member_facts *facts,
+                              uint64_t count)
+{
+    struct counts *counts = context;
+
+    counts->whole.by_status[facts->status].kind[facts->kind] += count;
+    if (facts->status != MEMBER_ACTIVE)
+        return OK;
+    counts->by_feed[feed].kind[facts->kind] += count;
+    return count_value(&counts->whole, (uint16_t)(facts->country[0] << 8 | facts->country[1]),
+                       facts->kind, count);
+}
+
+static enum status gather_past(struct request *request, struct counts *counts)
+{
+    struct past past;
+    enum status status;
+
+    if (counts->by == BY_MONTH)
+        return request_error(request, USAGE, "count by chapter, country, kind or status",
+                             "a day's figures have no months of joining");
+    if ((status = past_walk(request, visit_past, counts, &past)) != OK)
+        return status;
+    counts->as_of = past.as_of;
+    counts->source = past.estimated ? "joined" : "tallies";
+    counts->chapters_current = past.chapters_signed;
+    counts->chapters_total = past.chapters;
+    if (past.estimated)
+        count_chapters(request->node, counts);
+    return OK;
+}
+
 static enum status gather_rows(struct request *request, struct counts *counts)
 {
     CLEANUP(dimension_done) struct dimension months = { .by_value = true };
     enum status status = OK;
 
+    for (size_t i = 0; i < counts->whole.slots; i++)
+        counts->countries += counts->whole.values[i].value != 0 &&
+                             counts->whole.values[i].kinds.kind[KIND_INDIVIDUAL] != 0;
     switch (counts->by) {
     case BY_NOTHING:
         break;
     case BY_CHAPTER:
-        status = rows_by_chapter(request, &counts->rows);
+        status = rows_by_chapter(
+            request, ARGUMENT(request, date)->given ? counts->by_feed : NULL, &counts->rows);
         break;
     case BY_COUNTRY:
         status = rows_by_value(&counts->whole, false, &counts->rows);
@@ -351,26 +402,26 @@ static enum status gather_rows(struct request *request, struct counts *counts)
 static void write_row(struct mp_writer *writer, const struct row *row)
 {
     mp_write_map(writer, 6);
-    mp_write_key_uint(writer, "affiliates", row->tally.kind[KIND_AFFILIATE]);
-    mp_write_key_uint(writer, "individuals", row->tally.kind[KIND_INDIVIDUAL]);
+    mp_write_key_uint(writer, "affiliates", row->kinds.kind[KIND_AFFILIATE]);
+    mp_write_key_uint(writer, "individuals", row->kinds.kind[KIND_INDIVIDUAL]);
     mp_write_key_text(writer, "key", row->key);
-    mp_write_key_uint(writer, "memberships", tally_sum(&row->tally));
+    mp_write_key_uint(writer, "memberships", sum_of(&row->kinds));
     mp_write_text(writer, "name");
     if (row->name != NULL)
         mp_write_text(writer, row->name);
     else
         mp_write_nil(writer);
-    mp_write_key_uint(writer, "organizations", row->tally.kind[KIND_ORGANIZATION]);
+    mp_write_key_uint(writer, "organizations", row->kinds.kind[KIND_ORGANIZATION]);
 }
 
 static void write_counts(struct mp_writer *writer, const struct counts *counts)
 {
-    const struct tally *active = &counts->whole.by_status[MEMBER_ACTIVE];
+    const struct kinds *active = &counts->whole.by_status[MEMBER_ACTIVE];
 
-    mp_write_map(writer, 11);
+    mp_write_map(writer, 13);
     mp_write_key_uint(writer, "affiliates", active->kind[KIND_AFFILIATE]);
     mp_write_text(writer, "as_of");
-    value_write_time(writer, clock_wall_s());
+    value_write_time(writer, counts->as_of);
     mp_write_text(writer, "by");
     if (counts->by == BY_NOTHING)
         mp_write_nil(writer);
@@ -380,17 +431,19 @@ static void write_counts(struct mp_writer *writer, const struct counts *counts)
     mp_write_key_uint(writer, "chapters_total", counts->chapters_total);
     mp_write_key_uint(writer, "countries", counts->countries);
     mp_write_key_uint(writer, "individuals", active->kind[KIND_INDIVIDUAL]);
-    mp_write_key_uint(writer, "memberships", tally_sum(active));
+    mp_write_key_uint(writer, "memberships", sum_of(active));
     mp_write_key_uint(writer, "organizations", active->kind[KIND_ORGANIZATION]);
     mp_write_text(writer, "persons");
     if (counts->persons_known)
         mp_write_uint(writer, counts->persons);
     else
         mp_write_nil(writer);
+    mp_write_key_uint(writer, "revoked", counts->revoked);
     mp_write_text(writer, "rows");
     mp_write_array(writer, counts->rows.count);
     for (size_t i = 0; i < counts->rows.count; i++)
         write_row(writer, &counts->rows.list[i]);
+    mp_write_key_text(writer, "source", counts->source);
 }
 
 static enum status read_grouping(struct request *request, enum grouping *out_by)
@@ -412,7 +465,7 @@ static enum status read_grouping(struct request *request, enum grouping *out_by)
 
 enum status control_counts(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(counts_done) struct counts counts = { 0 };
+    CLEANUP(counts_done) struct counts counts = { .whole.by_value = true };
     struct node *node = request->node;
     struct store_txn *txn;
     enum status status;
@@ -429,8 +482,9 @@ enum status control_counts(struct request *request, struct mp_writer *writer)
     /* What this turn has applied is not in the counters yet. */
     if (txn->writing && turn_check(node, census_flush(node)) != OK)
         return node->turn->error;
-    if ((status = gather(request, &counts)) != OK ||
-        (status = gather_rows(request, &counts)) != OK)
+    status = ARGUMENT(request, date)->given ? gather_past(request, &counts)
+                                            : gather(request, &counts);
+    if (status != OK || (status = gather_rows(request, &counts)) != OK)
         return status;
     write_counts(writer, &counts);
     return OK;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notices.c - terms that end, and moves that wait or went wrong. */
+/* notices.c - terms and memberships that end, and moves that wait or went wrong. */
 #include "daemon/control/notices.h"
 #include "daemon/control/listing.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/lapse.h"
 #include "daemon/seats/offices.h"
 #include "daemon/seats/sight.h"
 #include "daemon/turn/feeds.h"
@@ -81,6 +82,22 @@ static void about_moves(const char *what, size_t count, struct listing *notices)
         add(notices, text, TRANSFERS);
 }
 
+static void about_lapses(const struct lapse *lapse, struct listing *notices)
+{
+    char date[DATE_TEXT_SIZE];
+    char text[TEXT_SIZE];
+
+    if (lapse->foreseen == 0)
+        return;
+    (void)snprintf(text, sizeof text,
+                   "%llu members expire before %s, a day that counts: more than %d %% at once "
+                   "are not lapsed without your word, and would count as active",
+                   (unsigned long long)lapse->foreseen, date_format(lapse->foreseen_date, date),
+                   LAPSE_PERCENT_MAX);
+    add(notices, text,
+        "renew those who have paid, then: chapterctl members lapse   (looks again)");
+}
+
 enum status notices_write(struct node *node, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing notices = { 0 };
@@ -96,6 +113,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     about_moves(
         "transfers without an answer for a week (a node of an older version gives none)",
         counts.unanswered, &notices);
+    about_lapses(node->lapse, &notices);
     status = about_terms(node, &notices);
     listing_write(writer, "notices", &notices);
     return status;

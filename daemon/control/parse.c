@@ -30,6 +30,7 @@ static const char *const form_names[] = {
     [FORM_BOOL] = "true or false",
     [FORM_ID] = "a UUID",
     [FORM_TIME] = "a time like 2026-01-31 or 2026-01-31T12:00:00Z",
+    [FORM_DATE] = "a date like 2027-07-01, from 1970 on",
     [FORM_MAP] = "a map",
     [FORM_LIST] = "a list",
 };
@@ -67,6 +68,7 @@ static bool read_argument(enum argument_form form, struct slice raw, struct argu
 {
     struct mp_reader reader;
     struct slice text;
+    int32_t date;
 
     mp_reader_init(&reader, raw);
     switch (form) {
@@ -85,6 +87,11 @@ static bool read_argument(enum argument_form form, struct slice raw, struct argu
     case FORM_TIME:
         return read_uint(raw, &out->number) ||
                (read_text(raw, &text) && value_read_time(text, &out->number));
+    case FORM_DATE:
+        if (!read_text(raw, &text) || !date_parse(text, &date) || date < 0)
+            return false;
+        out->number = (uint64_t)date;
+        return true;
     case FORM_MAP:
         out->text = raw;
         return mp_peek(&reader) == MP_MAP;

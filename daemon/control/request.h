@@ -25,6 +25,7 @@ enum argument_form {
     FORM_BOOL,
     FORM_ID,   /* UUID */
     FORM_TIME, /* seconds since 1970, an ISO date, or RFC 3339 in UTC */
+    FORM_DATE, /* an ISO date, as days since 1970 */
     FORM_MAP,
     FORM_LIST
 };
@@ -44,8 +45,10 @@ enum argument_form {
     X(chapter, FORM_CODE)                                                                      \
     X(confirm, FORM_BOOL)                                                                      \
     X(country, FORM_TEXT)                                                                      \
+    X(currency, FORM_TEXT)                                                                     \
     X(cursor, FORM_TEXT)                                                                       \
     X(days, FORM_UINT)                                                                         \
+    X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
     X(ends, FORM_TEXT)                                                                         \
     X(expiring, FORM_UINT)                                                                     \
@@ -68,6 +71,8 @@ enum argument_form {
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \
     X(read_only, FORM_BOOL)                                                                    \
+    X(purpose, FORM_TEXT)                                                                      \
+    X(rates, FORM_MAP)                                                                         \
     X(records_max, FORM_UINT)                                                                  \
     X(recovery, FORM_TEXT)                                                                     \
     X(search, FORM_TEXT)                                                                       \
@@ -79,7 +84,8 @@ enum argument_form {
     X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \
     X(wait_ms, FORM_UINT)                                                                      \
-    X(who, FORM_TEXT)
+    X(who, FORM_TEXT)                                                                          \
+    X(without, FORM_LIST)
 
 #define ARGUMENT_ENUM(name, form) ARGUMENT_##name,
 enum argument_index { ARGUMENT_TABLE(ARGUMENT_ENUM) ARGUMENT_COUNT };
@@ -91,7 +97,7 @@ _Static_assert(ARGUMENT_COUNT <= 64, "each argument has a bit");
 struct argument {
     bool given;
     bool flag;         /* FORM_BOOL */
-    uint64_t number;   /* FORM_UINT, FORM_TIME */
+    uint64_t number;   /* FORM_UINT, FORM_TIME, FORM_DATE */
     struct slice text; /* FORM_TEXT; the raw value of FORM_MAP and FORM_LIST */
     char code[CODE_SIZE];
     uint8_t id[ID_SIZE];

@@ -6,7 +6,9 @@
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
 #include "daemon/own/authors.h"
+#include "daemon/records/midnight.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/full.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
@@ -299,6 +301,22 @@ static bool must_queue(struct request *request)
     return true;
 }
 
+/* R23.6: a day that has begun is counted first. */
+static enum status await_count(struct request *request)
+{
+    struct node *node = request->node;
+
+    if (!midnight_holds(node))
+        return OK;
+    if (node->turn->full_since_ms != 0 &&
+        turn_now(node) >= request->arrived_ms + 2 * (int64_t)FULL_PAUSE_MS) {
+        say_why(request, NO_SPACE);
+        return NO_SPACE;
+    }
+    request->due_ms = turn_now(node) + MIDNIGHT_RETRY_MS;
+    return AGAIN;
+}
+
 enum status requests_may_write(struct request *request)
 {
     struct node *node = request->node;
@@ -310,7 +328,7 @@ enum status requests_may_write(struct request *request)
         return AGAIN;
     status = signing_ready(node, &error, &remedy);
     if (status == OK)
-        return OK;
+        return await_count(request);
     /* A start is waited for; HQ's roster may be long in coming. */
     if (status != AGAIN || turn_now(node) >= node->self->started_ms + SIGN_WAIT_MS)
         return request_error(request, REFUSED, remedy, "%s", error);

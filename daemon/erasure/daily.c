@@ -7,6 +7,7 @@
 #include "daemon/own/horizon.h"
 #include "daemon/own/lapse.h"
 #include "daemon/own/reviews.h"
+#include "daemon/records/midnight.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
@@ -74,8 +75,12 @@ void daily_turn(struct node *node)
     if (now < node->daily->at_ms)
         return;
     node->daily->at_ms = now + DAILY_RETRY_MS;
-    if (!lapse_today(&today) || signing_ready(node, &error, &remedy) != OK)
+    if ((today = midnight_today()) == 0 || signing_ready(node, &error, &remedy) != OK)
         return;
+    if (midnight_holds_lapses(node, midnight_lapse_date(node, today))) {
+        node->daily->at_ms = now + MIDNIGHT_RETRY_MS;
+        return;
+    }
     if (!done_today(node, today) && !jobs_have(node, &job_lapse)) {
         if ((node->self->is_hq && invitation_sweep(node) != OK) ||
             horizon_mark_day(node, today) != OK || imports_forget_old(node) != OK ||

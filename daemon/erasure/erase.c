@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* erase.c - erasing a member: removal, history, and what must not come back unnoticed. */
 #include "daemon/erasure/erase.h"
+#include "daemon/days/rolls.h"
 #include "daemon/erasure/cleared.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
@@ -106,6 +107,8 @@ static bool purge_slice(struct node *node, struct job *job)
                                  node, &next);
     if (status == OK && next == 0)
         status = reviews_forget_erased(node);
+    if (status == OK && next == 0)
+        status = rolls_forget_erased(node);
     if (status == OK)
         status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, next);
     if (turn_check(node, status) != OK || node->turn->failed)

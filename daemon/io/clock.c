@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* clock.c - the two clocks of the system. */
+/* clock.c - the clocks of the system. */
 #include "daemon/io/clock.h"
 
 #include <time.h>
@@ -15,6 +15,11 @@ static int64_t now_ms(clockid_t clock)
 int64_t clock_monotonic_ms(void)
 {
     return now_ms(CLOCK_MONOTONIC);
+}
+
+int64_t clock_boot_ms(void)
+{
+    return now_ms(CLOCK_BOOTTIME);
 }
 
 int64_t clock_wall_ms(void)

@@ -2,9 +2,9 @@
 /* lapse.c - own active members whose expires has passed become lapsed: counted first, and
  * written only if they are few enough or the operator said so. */
 #include "daemon/own/lapse.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
+#include "daemon/records/midnight.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -12,12 +12,11 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/turn.h"
+#include "proto/day.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define DAY_MS 86400000
-#define DAYS_UNTIL_2024 19723 /* from 1970; a clock that shows less was never set */
 #define LAPSES_PER_SLICE 1024
 
 enum lapse_phase { LAPSE_COUNTING, LAPSE_WRITING };
@@ -25,10 +24,14 @@ enum lapse_phase { LAPSE_COUNTING, LAPSE_WRITING };
 struct lapse_job {
     struct job job;
     bool confirmed;
+    bool of_day;
+    const char *who;
     enum lapse_phase phase;
     int32_t today;
-    uint64_t reached; /* seq of the own feed; up to `last` */
-    uint64_t last;    /* where the feed stood: who is lapsed gets a seq above it */
+    int32_t ahead;      /* today or later, */
+    uint64_t due_ahead; /* and how many more are due then */
+    uint64_t reached;   /* seq of the own feed; up to `last` */
+    uint64_t last;      /* where the feed stood: who is lapsed gets a seq above it */
     uint64_t active;
     uint64_t kept_reached; /* as they were before the slice, should its turn be dropped */
     uint64_t kept_lapsed;
@@ -37,16 +40,6 @@ struct lapse_job {
     lapse_done *done;
     void *context;
 };
-
-bool lapse_today(int32_t *out_days)
-{
-    const int64_t days = clock_wall_ms() / DAY_MS;
-
-    if (days < DAYS_UNTIL_2024 || days > INT32_MAX)
-        return false;
-    *out_days = (int32_t)days;
-    return true;
-}
 
 /* The chapter may keep the field in any tier. */
 static bool expires_of(struct store_txn *txn, const struct change *change,
@@ -112,18 +105,24 @@ static enum status scan(struct node *node, struct lapse_job *job, uint8_t (*out_
             if (out_ids != NULL)
                 memcpy(out_ids[due], change.id, ID_SIZE);
             due++;
+        } else if (out_ids == NULL && active && job->ahead > job->today) {
+            job->due_ahead += is_due(txn, &change, job->ahead, &active);
         }
-        job->active += active;
+        job->active += active && out_ids == NULL;
     }
     *out_due = due;
     return status == NOT_FOUND ? OK : status;
 }
 
 /* Few enough to be done without asking? */
+static bool are_few(const struct lapse_job *job, uint64_t due)
+{
+    return due <= LAPSE_ALWAYS_ALLOWED || due * 100 <= job->active * LAPSE_PERCENT_MAX;
+}
+
 static bool may_lapse(const struct lapse_job *job)
 {
-    return job->confirmed || job->result.due <= LAPSE_ALWAYS_ALLOWED ||
-           job->result.due * 100 <= job->active * LAPSE_PERCENT_MAX;
+    return job->confirmed || are_few(job, job->result.due + (job->of_day ? job->due_ahead : 0));
 }
 
 static bool count_slice(struct node *node, struct lapse_job *job)
@@ -159,7 +158,7 @@ static enum status lapse_one(struct node *node, struct lapse_job *job,
     enum status status;
 
     memcpy(op.id, id, ID_SIZE);
-    if ((status = write_apply(node, &op, "daily job", &result)) != OK)
+    if ((status = write_apply(node, &op, job->who, &result)) != OK)
         return status;
     if (result.status == OK)
         job->result.lapsed++;
@@ -195,7 +194,7 @@ static bool write_slice(struct node *node, struct lapse_job *job)
             return false;
     if (more)
         return false;
-    if (turn_write(node) != NULL)
+    if (!job->of_day && turn_write(node) != NULL)
         (void)turn_check(
             node, store_put_meta_uint(&node->turn->txn, META_LAPSE_DAY, (uint64_t)job->today));
     return true;
@@ -218,6 +217,7 @@ static void lapse_undo(struct node *node, struct job *base)
     job->asks = false;
     if (job->phase == LAPSE_COUNTING) {
         job->result.due = 0;
+        job->due_ahead = 0;
         job->active = 0;
     }
 }
@@ -226,13 +226,16 @@ static void lapse_end(struct node *node, struct job *base)
 {
     struct lapse_job *job = (struct lapse_job *)base;
 
-    if (job->asks && node->lapse->asked != job->result.due)
+    job->result.waiting = job->asks ? job->result.due : 0;
+    if (job->result.waiting != 0 && node->lapse->asked != job->result.due)
         log_event(LOG_WARNING,
                   "event=lapse_asks due=%llu active=%llu remedy=\"chapterctl members lapse"
                   " --confirm\"",
                   (unsigned long long)job->result.due, (unsigned long long)job->active);
-    if (job->result.status == OK)
-        node->lapse->asked = job->asks ? job->result.due : 0;
+    if (job->result.status == OK && (!job->of_day || job->result.waiting != 0))
+        node->lapse->asked = job->result.waiting;
+    node->lapse->foreseen = job->of_day || are_few(job, job->due_ahead) ? 0 : job->due_ahead;
+    node->lapse->foreseen_date = job->ahead;
     if (job->result.lapsed != 0)
         log_event(LOG_NOTICE, "event=lapsed members=%llu",
                   (unsigned long long)job->result.lapsed);
@@ -249,23 +252,42 @@ const struct job_kind job_lapse = {
     .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = lapse_release
 };
 
-enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)
+static enum status add_job(struct node *node, const struct lapse_job *model)
 {
-    struct lapse_job *job;
-    int32_t today;
+    struct lapse_job *job = malloc(sizeof *job);
     enum status status;
 
-    if (!lapse_today(&today))
-        return REFUSED;
-    if ((job = calloc(1, sizeof *job)) == NULL)
+    if (job == NULL)
         return NO_MEMORY;
+    *job = *model;
     job->job.kind = &job_lapse;
-    job->confirmed = confirmed;
-    job->today = today;
     job->last = feeds_own_mark(node)->seq;
-    job->done = done;
-    job->context = context;
     if ((status = jobs_add(node, &job->job)) != OK)
         free(job);
     return status;
+}
+
+enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)
+{
+    const int32_t today = midnight_lapse_date(node, midnight_today());
+    const int32_t coming = midnight_coming(node);
+
+    if (today == 0)
+        return REFUSED;
+    return add_job(
+        node, &(struct lapse_job){
+                  .confirmed = confirmed,
+                  .who = "daily job",
+                  .today = today,
+                  .ahead = coming > today && coming <= today + DAY_NOTICE_DAYS ? coming : today,
+                  .done = done,
+                  .context = context });
+}
+
+enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, const char *who,
+                            lapse_done *done)
+{
+    return add_job(
+        node, &(struct lapse_job){
+                  .of_day = true, .who = who, .today = date, .ahead = ahead, .done = done });
 }

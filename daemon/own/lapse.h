@@ -12,12 +12,16 @@ struct node;
 
 struct lapse {
     uint64_t asked; /* members that the daily job did not lapse without asking; 0: none */
+    /* So many will have expired by a day that is less than a week ahead, that it will ask. */
+    uint64_t foreseen;
+    int32_t foreseen_date;
 };
 
 struct lapse_result {
     enum status status; /* not OK: it stopped half-way, and may be asked again */
     uint64_t due;
     uint64_t lapsed;
+    uint64_t waiting; /* for the operator's word */
 };
 
 typedef void lapse_done(struct node *node, void *context, const struct lapse_result *result);
@@ -29,7 +33,9 @@ extern const struct job_kind job_lapse;
  * clock is wrong. */
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done,
                         void *context) MUST_CHECK;
-/* Days since 1970, UTC; false if the clock is certainly wrong. */
-bool lapse_today(int32_t *out_days);
+/* The same for a day's count: those who expired before date, if those who did before `ahead`
+ * are few enough.  who is for the history, and is kept. */
+enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, const char *who,
+                            lapse_done *done) MUST_CHECK;
 
 #endif

@@ -5,6 +5,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/persons.h"
@@ -18,6 +19,9 @@
 
 #include <sodium.h>
 #include <string.h>
+
+#define RESERVED_RECORDS 64
+#define RESERVED_BYTES (256 * 1024)
 
 static void digest_change(struct own_batch *batch, const char *origin,
                           const struct write_scratch *scratch, const struct change *change)
@@ -79,6 +83,7 @@ enum status write_put(struct node *node, struct change *change)
         removals_note(node, node->feeds->own,
                       value_is_removal(change->value[TIER_FEDERATION]) -
                           batch->scratch.removed);
+    calendar_note(node, node->feeds->own, change->type);
     batch->changes++;
     batch->bytes += change->value[0].size + change->value[1].size + 64;
     if (batch->changes >= TURN_WRITES_MAX || batch->bytes >= EVENT_FILL_SIZE)
@@ -128,8 +133,14 @@ bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
     return false;
 }
 
+/* R23.1: the rest is for tallies, offices and moves. */
+static uint64_t less_reserve(uint64_t limit, uint64_t reserve)
+{
+    return limit - (limit / 10 < reserve ? limit / 10 : reserve);
+}
+
 /* R13.7: all nodes would pause a feed that is larger than the roster allows. */
-static bool is_over_quota(const struct node *node)
+static bool is_over_quota(const struct node *node, bool new_member)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
     const struct write_scratch *scratch = &node->batch->scratch;
@@ -138,14 +149,16 @@ static bool is_over_quota(const struct node *node)
     if (place == NULL)
         return false;
     if (place->entry.records_max != 0 && (!scratch->exists || scratch->removed) &&
-        sums[TIER_FEDERATION].count >= place->entry.records_max)
+        sums[TIER_FEDERATION].count >=
+            less_reserve(place->entry.records_max, new_member ? RESERVED_RECORDS : 0))
         return true;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         const size_t size = fields_value(scratch, (enum tier)tier).size;
         const size_t grows = scratch->exists ? size : size + 64;
 
         if (place->entry.bytes_max != 0 && grows > scratch->old[tier].size &&
-            sums[tier].bytes + (grows - scratch->old[tier].size) > place->entry.bytes_max)
+            sums[tier].bytes + (grows - scratch->old[tier].size) >
+                less_reserve(place->entry.bytes_max, new_member ? RESERVED_BYTES : 0))
             return true;
     }
     return false;
@@ -279,7 +292,7 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     out_result->seq = scratch->old_seq;
     if (!any)
         return OK;
-    if (published && is_over_quota(node))
+    if (published && is_over_quota(node, !scratch->exists || scratch->removed))
         return result_error(
             out_result, TOO_LARGE,
             "the feed of this chapter is as large as HQ allows; let HQ raise it:"
@@ -351,7 +364,7 @@ enum status write_whole(struct node *node, struct change *change)
         return turn_check(node, status);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         node->batch->scratch.value_size[tier] = change->value[tier].size;
-    return is_over_quota(node) ? TOO_LARGE : turn_check(node, write_put(node, change));
+    return is_over_quota(node, false) ? TOO_LARGE : turn_check(node, write_put(node, change));
 }
 
 enum status write_again(struct node *node, const struct change *change, uint64_t *out_seq)

@@ -3,6 +3,7 @@
 #include "daemon/records/apply.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/kept.h"
@@ -313,6 +314,7 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
             return status;
     }
     node->turn->counters.changes_applied++;
+    calendar_note(node, index, change->type);
     if ((status = follow_removal(node, feed, news, change)) != OK)
         return status;
     if ((news & TIERS_FEDERATION) && (old->tiers & TIERS_FEDERATION) &&
@@ -555,5 +557,6 @@ enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32
         status = persons_mark(node, index, 1);
     node->agenda->sweep_more = true;
     node->turn->counters.snapshots_applied++;
+    calendar_note(node, index, RECORD_TALLY);
     return turn_check(node, status);
 }

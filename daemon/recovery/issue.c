@@ -16,6 +16,8 @@
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/day.h"
 
 #include <string.h>
 
@@ -164,6 +166,22 @@ static void judge_held(struct node *node, const struct change *row,
     out->verdict = epoch_surplus(&surplus);
 }
 
+/* R23.18: else a thief of a former key has a false day issued by its victim. */
+static bool is_by_another_key(const struct node *node, const struct change *row)
+{
+    const uint8_t *key = node->self->identity.sign.public_key;
+    const struct slice value = row->value[TIER_FEDERATION];
+    struct tally_record record;
+    struct day day;
+
+    if (row->type == RECORD_DAY)
+        return day_read(value, &day) != OK ||
+               (day.closed && day_result_verify(day.envelope, key) != OK);
+    return row->type == RECORD_TALLY && !BUG(FORMER_KEYS_TALLY_PUT) &&
+           (tally_record_read(value, &record) != OK ||
+            tally_verify(record.envelope, key) != OK);
+}
+
 static enum status judge_surplus(struct node *node, const struct change *row,
                                  const struct store_kept *state, struct outlook *out)
 {
@@ -179,6 +197,8 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     out->presumed = erased == ERASED_PRESUMED;
     out->with_hq = state->tiers & row->tiers & TIERS_HQ;
     out->verdict = SURPLUS_NONE;
+    if (is_by_another_key(node, row))
+        return OK;
     /* R21.24 a */
     if (out->erased && !value_is_removal(row->value[TIER_FEDERATION]))
         return OK;
@@ -186,7 +206,9 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     if (status != OK && status != NOT_FOUND)
         return status;
     out->held = status == OK;
-    if (!out->held && row->seq <= mine->horizon)
+    if (row->type == RECORD_TALLY) /* never removed, and never replaced */
+        out->verdict = out->held ? SURPLUS_NONE : SURPLUS_ISSUE;
+    else if (!out->held && row->seq <= mine->horizon)
         judge_gone(row, state, out);
     else
         judge_held(node, row, state, out);

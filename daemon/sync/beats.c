@@ -2,6 +2,7 @@
 /* beats.c - "this is still my newest head": an origin's own beats, and those of others. */
 #include "daemon/sync/beats.h"
 #include "daemon/core/freshness.h"
+#include "daemon/records/midnight.h"
 #include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/trust/roster.h"
@@ -59,6 +60,9 @@ void beats_send_own(struct node *node)
     node->agenda->last_beat_ms = now;
     if (mark->seq == 0 || !node->self->boot_counted || node->signing->recovering ||
         own->replica.feed.freeze != FREEZE_NONE)
+        return;
+    /* R23.5 */
+    if (midnight_is_due(node) && midnight_vouches(node) && !BUG(BEAT_BEFORE_OPENING))
         return;
     memcpy(beat.federation, node->self->federation, HASH_SIZE);
     memcpy(beat.origin, node->self->code, CODE_SIZE);
@@ -210,6 +214,17 @@ static void show_newer(struct node *node, const struct link *link, uint32_t inde
         beats_show(node, link, index);
 }
 
+/* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */
+static bool is_fresh_from_hq(const struct node *node, const struct link *link, uint32_t index,
+                             struct slice envelope)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+
+    return link->greeted && strcmp(feed->stored.origin, "hq") == 0 &&
+           strcmp(node->feeds->peers[link->peer]->code, "hq") == 0 &&
+           slice_equal(envelope, slice_of(feed->beat.bytes, feed->beat.size));
+}
+
 void beats_on_message(struct node *node, struct link *link, struct slice message)
 {
     struct wire_beat wire;
@@ -226,6 +241,8 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
     if (index == NO_PEER)
         return;
     show_newer(node, link, index, &beat);
+    if (is_fresh_from_hq(node, link, index, wire.beat))
+        midnight_note_beat(node, &beat);
     /* R14.5: whoever holds the other head sees the fork when I show mine. */
     if ((other = feed_beat_conflict(&node->feeds->list[index]->replica.feed, &beat)) != NULL)
         evidence_show_head(node, link, index, other);

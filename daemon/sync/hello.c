@@ -2,6 +2,7 @@
 /* hello.c - links, hellos and vectors: who has what? */
 #include "daemon/sync/hello.h"
 #include "chapterd/version.h"
+#include "daemon/records/midnight.h"
 #include "daemon/sync/allow.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/dial.h"
@@ -161,7 +162,7 @@ static void send_hello(struct node *node, struct link *link, bool reply)
 {
     struct mp_writer *writer = turn_writer(node);
     struct wire_hello hello = { .version = PROTOCOL_VERSION,
-                                .capabilities = WIRE_TRIES,
+                                .capabilities = WIRE_TRIES | WIRE_DAYS,
                                 .software = CHAPTERD_VERSION_NUMBER,
                                 .reply = reply };
     uint32_t order[ORIGINS_MAX];
@@ -171,6 +172,8 @@ static void send_hello(struct node *node, struct link *link, bool reply)
     memcpy(hello.code, node->self->code, CODE_SIZE);
     if (link->dialled && link->trouble[PORT_XPUB].kind != TROUBLE_NONE)
         hello.capabilities |= WIRE_ONE_PORT;
+    if (midnight_vouches(node))
+        hello.capabilities |= WIRE_VOUCHES;
     wire_write_hello_begin(writer, &hello, count);
     for (size_t i = 0; i < count; i++) {
         struct wire_hello_entry entry;
@@ -393,6 +396,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     note_ports(node, link, (hello.capabilities & WIRE_ONE_PORT) != 0);
     node->links->contacts[link->peer].software = hello.software;
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;
+    node->links->contacts[link->peer].knows_days = (hello.capabilities & WIRE_DAYS) != 0;
+    node->links->contacts[link->peer].vouches = (hello.capabilities & WIRE_VOUCHES) != 0;
     /* HQ's keys go before what they signed; and again with each later hello, since the first
      * may have been lost. */
     if (!*out_first || !link->dialled || !hello.reply)

@@ -17,8 +17,11 @@ struct agenda {
     int64_t beat_at_ms;  /* next own beat */
     int64_t last_beat_ms;
     int64_t vector_at_ms;
-    bool vector_known; /* the vector's hash is of the present state */
-    bool moves_known;  /* no feed has advanced since the moves were looked at */
+    bool vector_known;         /* the vector's hash is of the present state */
+    bool calendar_changed;     /* a tally or a day was put in HQ's feed */
+    bool tallies[ORIGINS_MAX]; /* by feed: it may have some that the ledger lacks */
+    bool tallies_due;          /* some feed may */
+    bool moves_known;          /* no feed has advanced since the moves were looked at */
     bool sweep_more;
     int64_t compact_at_ms; /* due then; 0: not */
     int64_t compact_not_before_ms;

@@ -49,10 +49,11 @@ enum links_reason {
 /* The last contact with a peer since the start; 0: never. */
 struct contact {
     enum links_reason reason;
-    int64_t changed_ms; /* its first link came up, or its last one went */
-    int64_t seen_ms;    /* it said something */
-    uint32_t software;  /* as its newest hello has it */
-    bool tries;         /* the same: it tries addresses for others */
+    int64_t changed_ms;       /* its first link came up, or its last one went */
+    int64_t seen_ms;          /* it said something */
+    uint32_t software;        /* as its newest hello has it */
+    bool tries;               /* the same: it tries addresses for others */
+    bool knows_days, vouches; /* the same: WIRE_DAYS, WIRE_VOUCHES */
 };
 
 struct links {

@@ -19,6 +19,12 @@
 #define META_AUTHOR "author."          /* and epoch and seq: own/authors.c */
 #define META_WEB_LINK "web_link."      /* and a name: control/web.c */
 #define META_WEB_ADDRESS "web_address" /* text: where the page was served last */
+#define META_DAYS_OWED "days_owed"     /* first date for which a tally may be owed */
+#define META_DAYS_SINCE "days_since"   /* date at which this node first knew days */
+#define META_DRAFT "draft."            /* and a date: days/draft.c */
+#define META_TALLY "tally."            /* and more: days/ledger.c */
+#define META_DAY "day."                /* the same */
+#define META_ROLL "roll."              /* and more: days/rolls.c */
 
 #define META_GENESIS "genesis"             /* bytes */
 #define META_CODE "code"                   /* text: this chapter */

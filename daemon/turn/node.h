@@ -7,9 +7,11 @@ struct agenda;
 struct allowance;
 struct announcement;
 struct beats;
+struct calendar;
 struct census;
 struct compaction;
 struct daily;
+struct days;
 struct delivery;
 struct chosen;
 struct enrolment;
@@ -24,6 +26,7 @@ struct jobs;
 struct kept;
 struct lapse;
 struct links;
+struct midnight;
 struct moves;
 struct offers;
 struct own_batch;
@@ -57,6 +60,8 @@ struct node {
     struct removals *removals;
     struct erased *erased;
     struct kept *kept;
+    struct calendar *calendar;
+    struct midnight *midnight;
     struct beats *beats;
     struct vector *vector;
     struct delivery *delivery;
@@ -70,6 +75,8 @@ struct node {
     struct horizon *horizon;
     struct rotation *rotation;
     struct lapse *lapse;
+
+    struct days *days;
     struct enrolment *enrolment;
     struct grants *grants;
     struct recovery *recovery;

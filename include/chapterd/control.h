@@ -42,8 +42,37 @@
     X("doctor", "{} -> {findings: [{check: "                                                   \
                 "clock|files|room|names|ports|outside|readers|versions, ok, text,"             \
                 " remedy}]}: what may stand in this node's way; each check has one or more")   \
-    X("counts", "{by?} -> the contract's counts, by chapter|country|kind|status|month; after " \
-                "very many changes persons is nil at HQ, too, until they are counted")         \
+    X("counts",                                                                                \
+      "{by?, date?} -> the contract's counts, by chapter|country|kind|status|month; after "    \
+      "very many changes persons is nil at HQ, too, until they are counted;"                   \
+      " source: now, or for a date tallies or joined, as of trend; revoked: memberships "      \
+      "among them of revoked chapters")                                                        \
+    X("trend", "{by?: chapter|country|kind} -> {by, doubling_months, doubling_since, points: " \
+               "[{date, memberships, individuals, organizations, affiliates, source: "         \
+               "tallies|joined, closed, missing}], series: [{key, name, memberships: [one "    \
+               "for each point], doubling_months}]}; joined: today's members by the month of " \
+               "joining, without those who left")                                              \
+    X("days.list", "{} -> {days: [{date, for, opened: time or nil, closed, closed_twice, "     \
+                   "currency, rates: {kind: amount}, missing: [code], memberships, "           \
+                   "individuals, organizations, affiliates}]}: ascending, with those to come") \
+    X("days.show",                                                                             \
+      "{date, deep?} -> one of those, and chapters: [{chapter, name, seq, memberships, "       \
+      "individuals, organizations, affiliates, countries, compared, changed_since, "           \
+      "removed_since (deep), counted_by: chapter|hq|nil, at, came, lapses_waiting, "           \
+      "signed_two, roll, problem}], why_missing: [{chapter, heard, problem: "                  \
+      "silent|older|forked|shut-out|late|different|malformed|wrong-key|too-large|replaced|"    \
+      "not-here}]")                                                                            \
+    X("days.declare", "{date, purpose?: dues|election|report, currency?, rates?: {kind: "      \
+                      "amount in the smallest unit}} -> as days.show (HQ)")                    \
+    X("days.open", "{date} -> as days.show: where HQ doubts its clock (HQ)")                   \
+    X("days.close", "{date, without?: [code]} -> as days.show: for good; without names "       \
+                    "exactly the missing (HQ)")                                                \
+    X("days.certificate", "{date} -> {certificate: the file in base64, sha256}")               \
+    X("dues", "{date, chapter?} -> {date, currency, total, rows: [{chapter, name, amount, "    \
+              "counted_by, items: [{kind, count, rate, amount}]}]}: of a closed day")          \
+    X("roll.list",                                                                             \
+      "{date, cursor?} -> {members: [{number, id?, kind?, name?, email?}], cursor?}")          \
+    X("roll.prove", "{date, id} -> {chapter, date, number, line}")                             \
     X("members.list",                                                                          \
       "{chapter?, country?, kind?, status?, search?, limit?, cursor?, private?}"               \
       " -> {members: [...], cursor?}")                                                         \

@@ -24,6 +24,11 @@ int64_t clock_monotonic_ms(void)
     return world.now_ms;
 }
 
+int64_t clock_boot_ms(void)
+{
+    return world.now_ms;
+}
+
 int64_t clock_wall_ms(void)
 {
     return 1790000000000 + world.now_ms + world.nodes[world.active].wall_offset_ms;

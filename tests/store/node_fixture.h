@@ -49,6 +49,11 @@ static struct node *fake_node; /* whose turn a test wants dropped */
 
 #include "tests/store/fake_transport.h" /* needs the above */
 
+int64_t clock_boot_ms(void)
+{
+    return monotonic_ms;
+}
+
 int64_t clock_wall_ms(void)
 {
     if (drop_after_wall > 0 && --drop_after_wall == 0)

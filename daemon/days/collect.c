@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* collect.c - from the feeds into the ledger.  Tallies are looked up by their ids, so it is the
+ * same whether they came in an event or a snapshot, before HQ's opening or after it. */
+#include "daemon/days/collect.h"
+#include "daemon/days/compare.h"
+#include "daemon/days/ledger.h"
+#include "daemon/io/clock.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/census.h"
+#include "daemon/records/midnight.h"
+#include "daemon/trust/hq_keys.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/agenda.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "proto/bug.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <string.h>
+
+/* A turn's work, in rows; a tally's signature costs as much as so many. */
+#define WORK_MAX (8 * (uint64_t)ROWS_PER_SLICE)
+#define WORK_OF_TALLY 256
+
+static bool key_is_good(const struct node *node, const char *origin,
+                        const struct tally_record *record)
+{
+    const struct tally *tally = &record->tally;
+
+    if (tally_verify(record->envelope, tally->key) != OK)
+        return false;
+    if (strcmp(origin, "hq") == 0)
+        return hq_keys_have(node, tally->key);
+    return roster_signed(node, origin, tally->epoch, tally->seq, record->envelope,
+                         tally_verify);
+}
+
+/* R23.11 */
+static enum status judge(struct node *node, const char *origin, const char *code, int32_t date,
+                         const struct store_row *row, struct comparison *out)
+{
+    const struct roster_node *place = roster_find(node, code);
+    const uint32_t feed = feeds_find(node, code);
+    struct tally_record record;
+    enum status status = OK;
+
+    *out = (struct comparison){ .verdict = VERDICT_NOT_HELD };
+    if (tally_record_read(row->value[TIER_FEDERATION], &record) != OK ||
+        memcmp(record.tally.federation, node->self->federation, HASH_SIZE) != 0 ||
+        strcmp(record.tally.code, code) != 0 || record.tally.date != date)
+        out->verdict = VERDICT_MALFORMED;
+    else if (!key_is_good(node, origin, &record))
+        out->verdict = VERDICT_WRONG_KEY;
+    else if (feed != NO_PEER)
+        status = compare_tally(node, feed, &record, out);
+    if (status != OK || strcmp(origin, code) != 0 || out->verdict >= VERDICT_DIFFERENT)
+        return status;
+    /* What can't be compared must at least be possible. */
+    if (record.tally.seq >= row->seq[TIER_FEDERATION] &&
+        record.tally.epoch >= feeds_mark(node, feed, TIER_FEDERATION)->epoch)
+        out->verdict = VERDICT_MALFORMED;
+    else if (out->verdict == VERDICT_NOT_HELD && place != NULL &&
+             place->entry.records_max != 0 &&
+             kinds_sum(record.tally.active) > place->entry.records_max)
+        out->verdict = VERDICT_TOO_LARGE;
+    return OK;
+}
+
+/* R23.12: NOT_FOUND with the slot for that value; OK if it needs none. */
+static enum status find_slot(struct node *node, int32_t date, const char *code,
+                             struct slice value, enum ledger_slot *slot)
+{
+    struct ledger_entry kept;
+    const enum status status = ledger_get(node, date, code, *slot, &kept);
+
+    if (status != OK || *slot != LEDGER_FIRST || slice_equal(kept.value, value))
+        return status;
+    if (BUG(LATER_TALLY_COUNTS))
+        return NOT_FOUND;
+    *slot = LEDGER_SECOND;
+    return ledger_get(node, date, code, *slot, &kept);
+}
+
+static enum status collect_tally(struct node *node, const char *origin, const char *code,
+                                 int32_t date, uint64_t *work)
+{
+    enum ledger_slot slot = strcmp(origin, code) == 0 ? LEDGER_FIRST : LEDGER_BY_HQ;
+    struct comparison comparison;
+    char text[DATE_TEXT_SIZE];
+    struct store_row row;
+    enum status status = calendar_get_row(node, RECORD_TALLY, origin, code, date, &row);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    if ((status = find_slot(node, date, code, row.value[TIER_FEDERATION], &slot)) !=
+            NOT_FOUND ||
+        (status = judge(node, origin, code, date, &row, &comparison)) != OK ||
+        (status =
+             ledger_put(node, date, code, slot, row.value[TIER_FEDERATION], &comparison)) != OK)
+        return status;
+    *work += WORK_OF_TALLY + comparison.changed;
+    if (slot == LEDGER_SECOND || comparison.verdict == VERDICT_DIFFERENT) {
+        (void)date_format(date, text);
+        log_event(LOG_WARNING, "event=%s feed=%s date=%s remedy=\"chapterctl days show %s\"",
+                  slot == LEDGER_SECOND ? "second_tally" : "tally_differs", code, text, text);
+    }
+    /* A restored copy has fetched its own back. */
+    return slot == LEDGER_FIRST && strcmp(code, node->self->code) == 0
+               ? midnight_pass(node, date)
+               : OK;
+}
+
+/* R23.14: in the turn of the opening; an HQ that was restored since, as soon as it can. */
+static enum status count_at_hq(struct node *node, const char *code, int32_t date)
+{
+    const uint32_t feed = feeds_find(node, code);
+    uint8_t value[RECORD_SIZE_MAX];
+    struct ledger_entry entry;
+    struct mp_writer writer;
+    enum status status = ledger_get(node, date, code, LEDGER_HQ_DRAFT, &entry);
+
+    if (status != NOT_FOUND)
+        return status;
+    if (feed == NO_PEER || node->signing->recovering)
+        return OK;
+    if ((status = compare_count(node, feed, date, &entry.record)) != OK)
+        return status;
+    entry.record.tally.at = clock_wall_s();
+    mp_writer_init(&writer, value, sizeof value);
+    tally_record_write(&writer, &entry.record, NULL);
+    ASSERT(writer.status == OK);
+    return ledger_put(node, date, code, LEDGER_HQ_DRAFT, mp_writer_bytes(&writer),
+                      &(struct comparison){ .verdict = VERDICT_NOT_HELD });
+}
+
+/* What HQ's feed has of a day beside the opening. */
+static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
+{
+    struct ledger_day held;
+    enum status status;
+
+    if ((status = ledger_keep_result(node, date)) != OK ||
+        (status = ledger_get_day(node, date, &held)) != OK)
+        return status;
+    for (size_t i = 0; i < held.day.result.count && status == OK; i++) {
+        const char *code = held.day.tallies[i].code;
+
+        if (strcmp(code, "hq") == 0)
+            continue;
+        if (held.day.closed)
+            status = collect_tally(node, "hq", code, date, work);
+        else if (node->self->is_hq)
+            status = count_at_hq(node, code, date);
+    }
+    return status;
+}
+
+static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work)
+{
+    const char *origin = node->feeds->list[feed]->stored.origin;
+    enum status status = OK;
+
+    for (size_t i = node->calendar->count; i > 0 && status == OK; i--) {
+        const struct calendar_day *day = &node->calendar->list[i - 1];
+
+        if (*work >= WORK_MAX)
+            return OK;
+        if (day->opened &&
+            (status = collect_tally(node, origin, origin, day->date, work)) == OK &&
+            strcmp(origin, "hq") == 0)
+            status = collect_day(node, day->date, work);
+    }
+    node->agenda->tallies[feed] = false;
+    return status;
+}
+
+enum status collect_turn(struct node *node)
+{
+    uint64_t work = 0;
+    enum status status;
+
+    (void)calendar_of(node);
+    /* Keys are judged by the roster, which a chapter reads when the turn is over. */
+    if (!node->agenda->tallies_due || (node->agenda->roster_changed && !node->self->is_hq))
+        return OK;
+    /* After this a comparison puts nothing, so rows that were read stay where they are. */
+    status = census_flush(node);
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
+        if (node->agenda->tallies[i])
+            status = collect_feed(node, i, &work);
+    node->agenda->tallies_due = work >= WORK_MAX;
+    return status;
+}

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* compare.c - a feed's figures from its census, and what is left of an earlier state in
+ * them. */
+#include "daemon/days/compare.h"
+#include "daemon/core/census.h"
+#include "daemon/io/store.h"
+#include "daemon/records/census.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/tally.h"
+
+#include <sodium.h>
+#include <string.h>
+
+/* Where more rows changed since, too little is left to be worth a turn's time. */
+#define CHANGED_ROWS_MAX DELTA_ONE_TURN_MAX
+
+static enum status add_counter(void *context, const uint8_t key[CENSUS_KEY_SIZE],
+                               uint64_t count)
+{
+    struct census_group group;
+
+    census_group_of(key, &group);
+    figures_add(context,
+                &(struct member_facts){ .kind = group.kind,
+                                        .status = group.status,
+                                        .country = { group.country[0], group.country[1] } },
+                (int64_t)count);
+    return OK;
+}
+
+static enum status read_census(struct node *node, uint32_t number, struct figures *out)
+{
+    static const uint8_t dimension = CENSUS_COUNTRY;
+    enum status status;
+
+    memset(out, 0, sizeof *out);
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if (number == 0)
+        return OK;
+    if ((status = turn_check(node, census_flush(node))) != OK)
+        return status;
+    return store_census_scan(&node->turn->txn, number, &dimension, 1, add_counter, out);
+}
+
+enum status compare_count(struct node *node, uint32_t feed, int32_t date,
+                          struct tally_record *out)
+{
+    const struct store_feed *stored = &node->feeds->list[feed]->stored;
+    const struct feed_mark *mark = feeds_mark(node, feed, TIER_FEDERATION);
+
+    memset(out, 0, sizeof *out);
+    memcpy(out->tally.federation, node->self->federation, HASH_SIZE);
+    memcpy(out->tally.code, stored->origin, CODE_SIZE);
+    out->tally.date = date;
+    out->tally.epoch = mark->epoch;
+    out->tally.seq = mark->seq;
+    memcpy(out->tally.head, mark->hash, HASH_SIZE);
+    randombytes_buf(out->salt, SALT_SIZE);
+    return read_census(node, stored->tier[TIER_FEDERATION].number, &out->figures);
+}
+
+/* Takes the members above seq out of the figures.  TOO_LARGE: they are too many. */
+static enum status leave_unchanged(struct node *node, uint32_t number, uint64_t seq,
+                                   struct figures *figures, struct comparison *out)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct member_facts facts;
+    struct change change;
+    enum status status =
+        store_cursor_open(&node->turn->txn, number, TIERS_FEDERATION, seq, &cursor);
+
+    for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &change)) == OK;
+         rows++) {
+        if (rows == CHANGED_ROWS_MAX)
+            return TOO_LARGE;
+        if (change.type != RECORD_MEMBER)
+            continue;
+        out->changed++;
+        out->removed += value_is_removal(change.value[TIER_FEDERATION]);
+        member_facts_of(change.value[TIER_FEDERATION], &facts);
+        if (!BUG(LATER_ROWS_COMPARED))
+            figures_add(figures, &facts, -1);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Each who did not change is in the tally, and it has no more others than changed. */
+static bool fits(const struct figures *unchanged, const struct figures *tally, uint64_t changed)
+{
+    uint64_t others = 0;
+
+    for (int kind = 0; kind < KINDS; kind++) {
+        for (int status = 0; status < STATUSES; status++) {
+            if (unchanged->by_status[kind][status] > tally->by_status[kind][status])
+                return false;
+            others += tally->by_status[kind][status] - unchanged->by_status[kind][status];
+        }
+        for (size_t i = 0; i < COUNTRIES; i++)
+            if (unchanged->by_country[i][kind] > tally->by_country[i][kind])
+                return false;
+    }
+    return others <= changed;
+}
+
+enum status compare_tally(struct node *node, uint32_t feed, const struct tally_record *record,
+                          struct comparison *out)
+{
+    const struct node_feed *held = node->feeds->list[feed];
+    const struct feed_mark *mark = feeds_mark(node, feed, TIER_FEDERATION);
+    const uint32_t number = held->stored.tier[TIER_FEDERATION].number;
+    const struct tally *tally = &record->tally;
+    struct figures unchanged;
+    enum status status;
+
+    *out = (struct comparison){ .verdict = VERDICT_NOT_HELD };
+    if (number == 0 || mark->epoch != tally->epoch || mark->seq < tally->seq ||
+        held->replica.tier[TIER_FEDERATION].damaged ||
+        (mark->horizon > tally->seq && !BUG(COMPARED_BEYOND_HORIZON)))
+        return OK;
+    if ((status = read_census(node, number, &unchanged)) != OK ||
+        (status = leave_unchanged(node, number, tally->seq, &unchanged, out)) != OK)
+        return status == TOO_LARGE ? OK : status;
+    if (!fits(&unchanged, &record->figures, out->changed))
+        out->verdict = VERDICT_DIFFERENT;
+    else
+        out->verdict = out->changed == 0 ? VERDICT_SAME : VERDICT_CHANGED;
+    return OK;
+}

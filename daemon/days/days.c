@@ -1,0 +1,225 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* days.c - two steps, because only the first is urgent: a node counts before anything can
+ * change, and signs when it hears HQ. */
+#include "daemon/days/days.h"
+#include "daemon/core/feed.h"
+#include "daemon/core/freshness.h"
+#include "daemon/days/collect.h"
+#include "daemon/days/draft.h"
+#include "daemon/days/ledger.h"
+#include "daemon/days/rolls.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/lapse.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
+#include "daemon/sync/hello.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/agenda.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/date.h"
+
+#define SURPLUS_WAIT_S 60
+
+void days_forget(struct node *node)
+{
+    node->days->no_drafts = false;
+}
+
+/* --- counting ----------------------------------------------------------------------------- */
+
+static void end_count(struct node *node)
+{
+    node->days->phase = DAYS_RESTING;
+    midnight_set_counting(node, false);
+}
+
+static void lapsed(struct node *node, void *context, const struct lapse_result *result)
+{
+    (void)context;
+    node->days->phase = DAYS_LAPSED;
+    node->days->waiting = result->waiting;
+    if (result->status != OK)
+        end_count(node);
+}
+
+/* R23.8: the lapses come first. */
+static void begin_count(struct node *node)
+{
+    const int32_t date = midnight_uncounted(node);
+    const bool sure = calendar_is_opened(node->calendar, date) ||
+                      (midnight_is_due(node) && date == midnight_coming(node));
+
+    if (date == 0 || !(sure || node->midnight->wanted)) {
+        end_count(node);
+        return;
+    }
+    if (turn_check(node, batch_seal(node)) != OK)
+        return;
+    /* Else a clock that is a year ahead would lapse all, month by month, and never ask. */
+    if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date,
+                        sure ? date : midnight_today(), DRAFT_WRITER, lapsed) != OK)
+        return;
+    node->days->date = date;
+    node->days->phase = DAYS_LAPSING;
+    midnight_set_counting(node, true);
+}
+
+static enum status finish_count(struct node *node)
+{
+    struct days *days = node->days;
+    uint64_t at_most_s = UINT64_MAX;
+    struct ledger_entry opening;
+
+    end_count(node);
+    if (days->date <= node->midnight->last)
+        return OK;
+    /* The own clock is ahead, and it has heard HQ open the day. */
+    if (days->denied == days->date && clock_boot_ms() - days->denied_ms < BEAT_FRESH_MS &&
+        ledger_get(node, days->date, "hq", LEDGER_FIRST, &opening) == OK)
+        at_most_s = opening.record.tally.at;
+    days->no_drafts = false;
+    return draft_make(node, days->date, days->waiting, at_most_s);
+}
+
+/* --- signing ------------------------------------------------------------------------------ */
+
+bool days_await_surplus(struct node *node)
+{
+    const uint64_t recovered_s = draft_recovered_s(node);
+
+    return recovered_s != 0 && clock_wall_s() - recovered_s < SURPLUS_WAIT_S;
+}
+
+/* R23.10: by its hello HQ would have shown an old copy that it is one. */
+static bool hears_hq(struct node *node)
+{
+    const uint32_t peer = feeds_find_peer(node, "hq");
+    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+    const struct feed_mark *mine = feeds_own_mark(node);
+    const struct replica_claim *claim;
+
+    if (link == NULL || !link->greeted)
+        return BUG(SIGNED_WITHOUT_HQ);
+    claim = &node->feeds->peers[peer]->claim[node->feeds->own][TIER_FEDERATION];
+    return feed_compare(claim->epoch, claim->seq, mine->epoch, mine->seq) <= 0 &&
+           freshness_state(&node->feeds->list[feeds_find(node, "hq")]->replica,
+                           &node->feeds->hq_beats, false, turn_now(node)) == STATE_CURRENT;
+}
+
+/* The day whose tally may be signed now; 0: none. */
+static int32_t owed(struct node *node)
+{
+    const struct calendar *calendar = calendar_of(node);
+
+    if (node->self->is_hq) /* with a roster that has all whom this turn took in */
+        return midnight_is_due(node) && !node->agenda->roster_changed ? midnight_coming(node)
+                                                                      : 0;
+    return node->midnight->last < calendar->newest && hears_hq(node)
+               ? calendar_next(calendar, node->midnight->last)
+               : 0;
+}
+
+static bool sign(struct node *node)
+{
+    const int32_t date = owed(node);
+    char text[DATE_TEXT_SIZE];
+    enum status status;
+
+    if (date == 0 || days_await_surplus(node) || (status = draft_sign(node, date)) == NOT_FOUND)
+        return false;
+    midnight_note_room(node, status != TOO_LARGE);
+    if (status == TOO_LARGE || turn_check(node, status) != OK ||
+        turn_check(node, rolls_forget_old(node, date)) != OK)
+        return false;
+    log_event(LOG_NOTICE, "event=%s date=%s", node->self->is_hq ? "day_opened" : "tally_signed",
+              date_format(date, text));
+    return true;
+}
+
+/* --- the turn ----------------------------------------------------------------------------- */
+
+/* R23.5 */
+static void tell_doubt(struct node *node)
+{
+    const bool vouches = midnight_vouches(node);
+
+    for (size_t i = 0; i < node->links->count && vouches != node->days->vouched; i++)
+        if (node->links->list[i].greeted)
+            hello_send(node, &node->links->list[i]);
+    node->days->vouched = vouches;
+}
+
+static enum status forget_early(struct node *node)
+{
+    const int32_t coming = midnight_coming(node);
+    struct days *days = node->days;
+    bool left = false;
+    enum status status;
+
+    if (node->midnight->last >= node->calendar->newest && midnight_is_denied(node, coming)) {
+        days->denied = coming;
+        days->denied_ms = clock_boot_ms();
+    }
+    if (days->no_drafts)
+        return OK;
+    status = draft_sweep(node, &left);
+    days->no_drafts = !left;
+    return status;
+}
+
+static bool count_and_sign(struct node *node)
+{
+    const bool counted = node->days->phase == DAYS_LAPSED;
+    const char *error;
+    const char *remedy;
+
+    if (node->days->phase == DAYS_LAPSING ||
+        (!counted && node->days->no_drafts && !node->midnight->wanted &&
+         midnight_uncounted(node) == 0))
+        return false;
+    if (signing_ready(node, &error, &remedy) != OK) {
+        end_count(node);
+        return false;
+    }
+    if (node->agenda->tallies[node->feeds->own]) /* it may have the tally already */
+        return true;
+    if (counted && turn_check(node, finish_count(node)) != OK)
+        return false;
+    if (sign(node))
+        return turn_check(node, collect_turn(node)) == OK;
+    if (!counted && !node->turn->failed)
+        begin_count(node);
+    return counted;
+}
+
+bool days_turn(struct node *node)
+{
+    bool more;
+
+    if (node->turn->failed || turn_check(node, midnight_turn(node)) != OK ||
+        turn_check(node, collect_turn(node)) != OK ||
+        turn_check(node, forget_early(node)) != OK)
+        return false;
+    more = count_and_sign(node);
+    tell_doubt(node);
+    return more || node->agenda->tallies_due;
+}
+
+int64_t days_next_ms(struct node *node)
+{
+    int64_t left_ms;
+
+    if (node->days->phase == DAYS_LAPSED || node->agenda->tallies_due)
+        return turn_now(node);
+    if (!node->self->is_hq)
+        return INT64_MAX;
+    left_ms = date_midnight(midnight_coming(node)) * 1000 - clock_wall_ms();
+    return left_ms > 0 ? turn_now(node) + left_ms : INT64_MAX;
+}

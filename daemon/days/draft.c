@@ -1,0 +1,188 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* draft.c - "draft.2027-07-01" in the meta table -> a tally's record without a signature. */
+#include "daemon/days/draft.h"
+#include "daemon/days/compare.h"
+#include "daemon/days/publish.h"
+#include "daemon/days/rolls.h"
+#include "daemon/io/clock.h"
+#include "daemon/io/store.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/history.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <string.h>
+
+#define CLOCK_BEHIND_S 3600
+
+static bool clock_is_before(int32_t date)
+{
+    return clock_wall_ms() / 1000 < date_midnight(date) - CLOCK_BEHIND_S;
+}
+
+uint64_t draft_recovered_s(struct node *node)
+{
+    struct slice report;
+    uint64_t time_s = 0;
+
+    if (turn_read(node) != NULL &&
+        store_get_meta(&node->turn->txn, META_RECOVERED, &report) == OK)
+        (void)mp_map_get_uint(report, "time", &time_s);
+    return time_s;
+}
+
+static enum status note_change(void *context, uint64_t number, uint64_t time_s,
+                               struct slice value)
+{
+    struct history_entry entry;
+    uint64_t *at = context;
+
+    (void)number;
+    if (history_read(value, &entry) && slice_is_text(entry.who, DRAFT_WRITER))
+        return OK;
+    if (time_s > *at)
+        *at = time_s;
+    return AGAIN;
+}
+
+/* R23.3: midnight, or the newest change in the figures.  What a recovery brought is of any
+ * age. */
+static enum status find_moment(struct node *node, int32_t date, uint64_t *out_at)
+{
+    const uint64_t midnight = (uint64_t)date_midnight(date);
+    const uint64_t recovered = draft_recovered_s(node);
+
+    *out_at = recovered > midnight ? recovered : midnight;
+    return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, out_at);
+}
+
+enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s)
+{
+    const struct calendar_day *day = calendar_find(calendar_of(node), date);
+    char name[META_NAME_SIZE];
+    struct tally_record record;
+    struct mp_writer *writer;
+    enum status status;
+
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    if ((status = batch_seal(node)) != OK ||
+        (status = compare_count(node, node->feeds->own, date, &record)) != OK ||
+        (status = find_moment(node, date, &record.tally.at)) != OK)
+        return status;
+    if (record.tally.at > at_most_s)
+        record.tally.at = at_most_s;
+    if (clock_is_before(date))
+        record.tally.at = 0;
+    record.waiting = waiting;
+    record.tally.has_roll = day != NULL && day->purpose == FOR_ELECTION;
+    if (record.tally.has_roll && (status = rolls_freeze(node, &record)) != OK)
+        return status;
+    writer = turn_writer(node);
+    tally_record_write(writer, &record, NULL);
+    if (writer->status != OK)
+        return writer->status;
+    return store_put_meta(&node->turn->txn, midnight_draft_name(date, name),
+                          mp_writer_bytes(writer));
+}
+
+/* R23.4: who is in the day. */
+static void write_chapters(const struct node *node, struct mp_writer *writer)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < node->roster->count; i++)
+        count += node->roster->list[i]->entry.state != CHAPTER_REVOKED;
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < node->roster->count; i++)
+        if (node->roster->list[i]->entry.state != CHAPTER_REVOKED)
+            mp_write_text(writer, node->roster->list[i]->entry.code);
+}
+
+enum status draft_sign(struct node *node, int32_t date)
+{
+    const char *code = node->self->code;
+    uint8_t value[RECORD_SIZE_MAX];
+    char name[META_NAME_SIZE];
+    struct tally_record record;
+    struct mp_writer writer;
+    struct slice draft;
+    enum status status;
+
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if ((status = store_get_meta(&node->turn->txn, midnight_draft_name(date, name), &draft)) !=
+        OK)
+        return status;
+    if (tally_record_read(draft, &record) != OK)
+        return STORE_DAMAGED;
+    if (node->self->is_hq) {
+        struct mp_writer *chapters = turn_writer(node);
+
+        write_chapters(node, chapters);
+        if (chapters->status != OK)
+            return chapters->status;
+        record.chapters = mp_writer_bytes(chapters);
+        record.tally.at = clock_wall_s();
+    }
+    mp_writer_init(&writer, value, sizeof value);
+    tally_record_write(&writer, &record, &node->self->identity.sign);
+    if ((status = writer.status) != OK ||
+        (status = publish_make_room(node, 1, writer.size)) != OK ||
+        (status = publish_put(node, RECORD_TALLY, code, date, mp_writer_bytes(&writer))) !=
+            OK ||
+        (status = batch_seal(node)) != OK)
+        return status;
+    return midnight_pass(node, date);
+}
+
+/* R23.7; or the clock was put right since; or HQ went on to a later day. */
+static bool was_early(struct node *node, int32_t date)
+{
+    const struct calendar *calendar = calendar_of(node);
+
+    if (calendar_is_opened(calendar, date) || BUG(EARLY_FIGURES_KEPT))
+        return false;
+    return date < calendar->newest || midnight_is_denied(node, date) ||
+           (midnight_today() != 0 && clock_is_before(date));
+}
+
+enum status draft_sweep(struct node *node, bool *out_left)
+{
+    char name[META_NAME_SIZE] = "";
+    struct slice value;
+    int32_t date;
+    enum status status;
+
+    *out_left = false;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    while ((status = store_next_meta(&node->turn->txn, META_DRAFT, name, name, &value)) == OK) {
+        if (!date_parse(slice_of_text(name + strlen(META_DRAFT)), &date))
+            return STORE_DAMAGED;
+        if (date > node->midnight->last && !was_early(node, date)) {
+            *out_left = true;
+            continue;
+        }
+        if (date > node->midnight->last)
+            log_event(LOG_NOTICE,
+                      "event=count_was_early date=%s remedy=\"it is counted again when HQ "
+                      "opens it; check this computer's clock\"",
+                      name + strlen(META_DRAFT));
+        if (turn_write(node) == NULL)
+            return node->turn->error;
+        if ((status = store_delete_meta(&node->turn->txn, name)) != OK)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* joined.c - today's active members by the month in which they joined. */
+#include "daemon/days/joined.h"
+#include "daemon/core/census.h"
+#include "daemon/io/store.h"
+#include "daemon/records/census.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/turn.h"
+
+struct joined_walk {
+    joined_visit *visit;
+    void *context;
+    uint32_t feed;
+};
+
+static enum status visit_counter(void *context, const uint8_t key[CENSUS_KEY_SIZE],
+                                 uint64_t count)
+{
+    const struct joined_walk *walk = context;
+    struct census_group group;
+
+    census_group_of(key, &group);
+    if (group.status != MEMBER_ACTIVE || group.kind == KIND_NONE || group.kind >= KIND_COUNT)
+        return OK;
+    return walk->visit(walk->context, walk->feed,
+                       &(struct member_facts){ .kind = group.kind,
+                                               .status = group.status,
+                                               .joined_month = group.joined_month },
+                       count);
+}
+
+static enum status visit_rows(struct store_txn *txn, uint32_t number,
+                              const struct joined_walk *walk)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct member_facts facts;
+    struct change change;
+    enum status status = store_cursor_open(txn, number, TIERS_FEDERATION, 0, &cursor);
+
+    while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
+        member_facts_of(change.value[TIER_FEDERATION], &facts);
+        if (change.type == RECORD_MEMBER && facts.kind != KIND_NONE &&
+            facts.status == MEMBER_ACTIVE)
+            status = walk->visit(walk->context, walk->feed, &facts, 1);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status joined_walk(struct node *node, bool countries, joined_visit *visit, void *context)
+{
+    static const uint8_t dimension = CENSUS_MONTH;
+    struct joined_walk walk = { .visit = visit, .context = context };
+    struct store_txn *txn = &node->turn->txn;
+    enum status status = turn_check(node, census_flush(node));
+
+    for (; walk.feed < node->feeds->replica.feed_count && status == OK; walk.feed++) {
+        const struct node_feed *feed = node->feeds->list[walk.feed];
+        const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
+
+        if (number != 0 && !feed->replica.revoked)
+            status = countries
+                         ? visit_rows(txn, number, &walk)
+                         : store_census_scan(txn, number, &dimension, 1, visit_counter, &walk);
+    }
+    return status;
+}

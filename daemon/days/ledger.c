@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* ledger.c - tallies and results in the meta table, which a store of any version has:
+ *
+ *   "tally.2027-07-01.fr.a" -> [value of the record (bin), came (s), verdict, changed]
+ *   "day.2027-07-01"        -> value of the record, once it has a result
+ */
+#include "daemon/days/ledger.h"
+#include "daemon/io/clock.h"
+#include "daemon/io/store.h"
+#include "daemon/records/calendar.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+#include "proto/day.h"
+#include "proto/envelope.h"
+#include "proto/tally.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <string.h>
+
+static const char *name_of(int32_t date, const char *code, enum ledger_slot slot,
+                           char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_TALLY "%s.%.15s.%c", date_format(date, text), code,
+                   (char)slot);
+    return out;
+}
+
+static const char *name_of_day(int32_t date, char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_DAY "%s", date_format(date, text));
+    return out;
+}
+
+static enum status get(struct node *node, const char *name, struct slice *out)
+{
+    *out = SLICE_NONE;
+    return turn_read(node) == NULL ? node->turn->error
+                                   : store_get_meta(&node->turn->txn, name, out);
+}
+
+static enum status put(struct node *node, const char *name, const struct mp_writer *writer)
+{
+    if (writer->status != OK)
+        return writer->status;
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    return store_put_meta(&node->turn->txn, name, mp_writer_bytes(writer));
+}
+
+enum status ledger_get(struct node *node, int32_t date, const char *code, enum ledger_slot slot,
+                       struct ledger_entry *out)
+{
+    char name[META_NAME_SIZE];
+    struct mp_reader reader;
+    struct slice stored;
+    const enum status status = get(node, name_of(date, code, slot, name), &stored);
+
+    if (status != OK)
+        return status;
+    memset(out, 0, sizeof *out);
+    mp_reader_init(&reader, stored);
+    mp_read_array_exact(&reader, 4);
+    out->value = mp_read_bin(&reader, RECORD_SIZE_MAX);
+    out->came_s = mp_read_uint(&reader, UINT64_MAX);
+    out->comparison.verdict = (enum verdict)mp_read_uint(&reader, VERDICT_COUNT - 1);
+    out->comparison.changed = mp_read_uint(&reader, UINT64_MAX);
+    if (mp_reader_finish(&reader) != OK || (out->comparison.verdict != VERDICT_MALFORMED &&
+                                            tally_record_read(out->value, &out->record) != OK))
+        return STORE_DAMAGED;
+    return OK;
+}
+
+enum status ledger_put(struct node *node, int32_t date, const char *code, enum ledger_slot slot,
+                       struct slice value, const struct comparison *comparison)
+{
+    struct mp_writer *writer = turn_writer(node);
+    char name[META_NAME_SIZE];
+
+    mp_write_array(writer, 4);
+    mp_write_bin(writer, value.data, value.size);
+    mp_write_uint(writer, clock_wall_s());
+    mp_write_uint(writer, comparison->verdict);
+    mp_write_uint(writer, comparison->changed);
+    return put(node, name_of(date, code, slot, name), writer);
+}
+
+/* --- days --------------------------------------------------------------------------------- */
+
+/* What HQ's feed says of the date now; SLICE_NONE: nothing that is well-formed. */
+static enum status read_published(struct node *node, int32_t date, struct day *out,
+                                  struct slice *out_value)
+{
+    struct store_row row;
+    const enum status status = calendar_get_row(node, RECORD_DAY, "hq", "hq", date, &row);
+
+    if (status == OK && day_read(row.value[TIER_FEDERATION], out) == OK &&
+        out->result.terms.date == date) {
+        *out_value = row.value[TIER_FEDERATION];
+        return OK;
+    }
+    memset(out, 0, sizeof *out);
+    out->result.terms.date = date;
+    *out_value = SLICE_NONE;
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status ledger_keep_result(struct node *node, int32_t date)
+{
+    char name[META_NAME_SIZE];
+    struct mp_writer *writer;
+    struct slice value;
+    struct day day;
+    enum status status = get(node, name_of_day(date, name), &value);
+
+    if (status != NOT_FOUND || (status = read_published(node, date, &day, &value)) != OK ||
+        !day.closed)
+        return status;
+    writer = turn_writer(node);
+    mp_write_raw(writer, value);
+    return put(node, name, writer);
+}
+
+static void read_chapters(struct slice chapters, struct day *out)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, chapters);
+    out->result.count = mp_read_array(&reader, ORIGINS_MAX);
+    for (size_t i = 0; i < out->result.count; i++)
+        envelope_read_code(&reader, out->tallies[i].code);
+    if (mp_reader_finish(&reader) != OK)
+        out->result.count = 0;
+}
+
+enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out)
+{
+    char name[META_NAME_SIZE];
+    struct ledger_entry opening;
+    struct slice published;
+    struct slice kept;
+    enum status status;
+
+    memset(out, 0, sizeof *out);
+    if ((status = read_published(node, date, &out->day, &published)) != OK)
+        return status;
+    if ((status = get(node, name_of_day(date, name), &kept)) == OK) {
+        out->closed_twice = out->day.closed && !slice_equal(kept, published);
+        status = day_read(kept, &out->day) == OK ? OK : STORE_DAMAGED;
+    }
+    if (status == OK || status == NOT_FOUND)
+        status = ledger_get(node, date, "hq", LEDGER_FIRST, &opening);
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    out->opened = true;
+    out->opened_s = opening.record.tally.at;
+    if (!out->day.closed)
+        read_chapters(opening.record.chapters, &out->day);
+    return OK;
+}
+
+static bool counts(const struct day *day, size_t index, enum ledger_slot slot,
+                   const struct ledger_entry *entry)
+{
+    const struct slice envelope = entry->record.envelope;
+    uint8_t hash[HASH_SIZE];
+
+    if (!day->closed)
+        return slot == LEDGER_HQ_DRAFT ||
+               (slot == LEDGER_FIRST && entry->comparison.verdict < VERDICT_DIFFERENT);
+    if (envelope.size == 0)
+        return false;
+    crypto_hash_sha256(hash, envelope.data, envelope.size);
+    return memcmp(hash, day->tallies[index].mark, DAY_MARK_SIZE) == 0;
+}
+
+enum status ledger_get_counting(struct node *node, const struct day *day, size_t index,
+                                struct ledger_entry *out, enum ledger_slot *out_slot)
+{
+    for (enum ledger_slot slot = LEDGER_FIRST; slot <= LEDGER_HQ_DRAFT; slot++) {
+        const enum status status =
+            ledger_get(node, day->result.terms.date, day->tallies[index].code, slot, out);
+
+        *out_slot = slot;
+        if (status != NOT_FOUND && (status != OK || counts(day, index, slot, out)))
+            return status;
+    }
+    return NOT_FOUND;
+}

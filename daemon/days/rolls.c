@@ -1,0 +1,264 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* rolls.c - rolls in the meta table, in the order of their leaves:
+ *
+ *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each)
+ */
+#include "daemon/days/rolls.h"
+#include "daemon/io/store.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+#include "proto/roll.h"
+#include "proto/tally.h"
+
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+_Static_assert(sizeof(struct roll_place) == 49 &&
+                   offsetof(struct roll_block, places) == HASH_SIZE,
+               "a block is stored as it is");
+
+static const char *name_of(int32_t date, size_t index, char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_ROLL "%s.%08zu", date_format(date, text), index);
+    return out;
+}
+
+static enum status read_block(struct slice value, struct roll_block *out)
+{
+    if (value.size <= HASH_SIZE || value.size > HASH_SIZE + sizeof out->places ||
+        (value.size - HASH_SIZE) % sizeof(struct roll_place) != 0)
+        return STORE_DAMAGED;
+    memcpy(out, value.data, value.size);
+    out->count = (value.size - HASH_SIZE) / sizeof(struct roll_place);
+    return OK;
+}
+
+static enum status put_block(struct node *node, const char *name,
+                             const struct roll_block *block)
+{
+    return store_put_meta(
+        &node->turn->txn, name,
+        slice_of(block, HASH_SIZE + block->count * sizeof(struct roll_place)));
+}
+
+enum status rolls_get_block(struct node *node, int32_t date, size_t index,
+                            struct roll_block *out)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+    const enum status status =
+        store_get_meta(&node->turn->txn, name_of(date, index, name), &value);
+
+    return status == OK ? read_block(value, out) : status;
+}
+
+static void leaf_of(const struct roll_place *place, uint8_t out[HASH_SIZE])
+{
+    if (place->kind == KIND_NONE)
+        memcpy(out, place->token, HASH_SIZE);
+    else
+        roll_leaf((enum member_kind)place->kind, place->token, out);
+}
+
+static size_t blocks_of(uint64_t size)
+{
+    return (size_t)((size + ROLL_BLOCK - 1) / ROLL_BLOCK);
+}
+
+/* --- forgetting --------------------------------------------------------------------------- */
+
+static enum status forget_between(struct node *node, int32_t first, int32_t last)
+{
+    char name[META_NAME_SIZE];
+    char end[META_NAME_SIZE];
+    struct slice value;
+    enum status status = store_delete_meta(&node->turn->txn, name_of(first, 0, name));
+
+    (void)name_of(last + 1, 0, end);
+    while (status == OK &&
+           (status = store_next_meta(&node->turn->txn, META_ROLL, name, name, &value)) == OK &&
+           strcmp(name, end) < 0)
+        status = store_delete_meta(&node->turn->txn, name);
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status rolls_forget_old(struct node *node, int32_t today)
+{
+    return forget_between(node, 0, today - ROLL_KEPT_DAYS);
+}
+
+/* The leaf stays, so all other lines still prove, and nobody can tell whose it was. */
+static enum status blank_erased(struct node *node, const char *name, struct roll_block *block)
+{
+    bool changed = false;
+
+    for (size_t i = 0; i < block->count; i++) {
+        struct roll_place blank = { .kind = KIND_NONE };
+        enum erased_how erased = ERASED_NOT;
+        const enum status status =
+            erased_find(node, ERASED_ID, slice_of(block->places[i].id, ID_SIZE), &erased);
+
+        if (status != OK)
+            return status;
+        if (erased == ERASED_NOT)
+            continue;
+        leaf_of(&block->places[i], blank.token);
+        block->places[i] = blank;
+        changed = true;
+    }
+    return changed ? put_block(node, name, block) : OK;
+}
+
+enum status rolls_forget_erased(struct node *node)
+{
+    char name[META_NAME_SIZE] = "";
+    struct roll_block block;
+    struct slice value;
+    enum status status;
+
+    while ((status = store_next_meta(&node->turn->txn, META_ROLL, name, name, &value)) == OK)
+        if ((status = read_block(value, &block)) != OK ||
+            (status = blank_erased(node, name, &block)) != OK)
+            return status;
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- freezing ----------------------------------------------------------------------------- */
+
+struct drawn {
+    uint8_t leaf[HASH_SIZE];
+    struct roll_place place;
+};
+
+static int compare_leaves(const void *a, const void *b)
+{
+    return memcmp(a, b, HASH_SIZE);
+}
+
+static enum status draw(struct node *node, struct drawn *list, size_t size)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct member_facts facts;
+    struct change change;
+    size_t count = 0;
+    enum status status = store_cursor_open(&node->turn->txn,
+                                           feeds_own(node)->stored.tier[TIER_FEDERATION].number,
+                                           TIERS_FEDERATION, 0, &cursor);
+
+    while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
+        struct roll_place *place = &list[count].place;
+
+        member_facts_of(change.value[TIER_FEDERATION], &facts);
+        if (change.type != RECORD_MEMBER || facts.kind == KIND_NONE ||
+            facts.status != MEMBER_ACTIVE)
+            continue;
+        if (count == size)
+            return STORE_DAMAGED;
+        place->kind = (uint8_t)facts.kind;
+        memcpy(place->id, change.id, ID_SIZE);
+        randombytes_buf(place->token, ROLL_TOKEN_SIZE);
+        leaf_of(place, list[count++].leaf);
+    }
+    if (status != NOT_FOUND)
+        return status;
+    /* In the order of the feed, which all see, a number would tell whose it is. */
+    qsort(list, count, sizeof *list, compare_leaves);
+    return count == size ? OK : STORE_DAMAGED;
+}
+
+static enum status put_blocks(struct node *node, int32_t date, const struct drawn *list,
+                              size_t size, uint8_t (*out_roots)[HASH_SIZE])
+{
+    uint8_t leaves[ROLL_BLOCK][HASH_SIZE];
+    char name[META_NAME_SIZE];
+    struct roll_block block;
+    enum status status = forget_between(node, date, date); /* of a count that came too early */
+
+    for (size_t index = 0, next = 0; next < size && status == OK; index++) {
+        for (block.count = 0; block.count < ROLL_BLOCK && next < size; next++) {
+            memcpy(leaves[block.count], list[next].leaf, HASH_SIZE);
+            block.places[block.count++] = list[next].place;
+        }
+        roll_fold(leaves, block.count, 0, NULL);
+        memcpy(block.root, leaves[0], HASH_SIZE);
+        memcpy(out_roots[index], leaves[0], HASH_SIZE);
+        status = put_block(node, name_of(date, index, name), &block);
+    }
+    return status;
+}
+
+enum status rolls_freeze(struct node *node, struct tally_record *record)
+{
+    uint8_t(*roots)[HASH_SIZE];
+    struct drawn *list;
+    size_t size = 0;
+    enum status status = NO_MEMORY;
+
+    for (int kind = 0; kind < KINDS; kind++)
+        size += record->figures.by_status[kind][MEMBER_ACTIVE - 1];
+    list = calloc(size + 1, sizeof *list);
+    roots = calloc(blocks_of(size) + 1, sizeof *roots);
+    if (list != NULL && roots != NULL && (status = draw(node, list, size)) == OK &&
+        (status = put_blocks(node, record->tally.date, list, size, roots)) == OK) {
+        roll_fold(roots, blocks_of(size), 0, NULL);
+        memcpy(record->tally.roll, roots[0], HASH_SIZE);
+    }
+    free(list);
+    free(roots);
+    return status;
+}
+
+/* --- proving ------------------------------------------------------------------------------ */
+
+/* If the member is in the block: its line, as far as the block's root. */
+static void begin_line(const struct roll_block *block, size_t index, const uint8_t id[ID_SIZE],
+                       struct roll_line *out)
+{
+    uint8_t leaves[ROLL_BLOCK][HASH_SIZE];
+    size_t at = 0;
+
+    while (at < block->count && (block->places[at].kind == KIND_NONE ||
+                                 memcmp(block->places[at].id, id, ID_SIZE) != 0))
+        at++;
+    if (at == block->count)
+        return;
+    out->number = (uint32_t)(index * ROLL_BLOCK + at + 1);
+    out->kind = (enum member_kind)block->places[at].kind;
+    memcpy(out->token, block->places[at].token, ROLL_TOKEN_SIZE);
+    for (size_t i = 0; i < block->count; i++)
+        leaf_of(&block->places[i], leaves[i]);
+    roll_fold(leaves, block->count, at, out);
+}
+
+enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
+                        struct roll_line *out)
+{
+    const size_t blocks = blocks_of(kinds_sum(tally->active));
+    uint8_t(*roots)[HASH_SIZE] = calloc(blocks + 1, sizeof *roots);
+    struct roll_block block;
+    enum status status = roots == NULL ? NO_MEMORY : OK;
+
+    *out = (struct roll_line){ .date = tally->date };
+    memcpy(out->code, tally->code, CODE_SIZE);
+    for (size_t i = 0; i < blocks && status == OK; i++) {
+        if ((status = rolls_get_block(node, tally->date, i, &block)) != OK)
+            break;
+        memcpy(roots[i], block.root, HASH_SIZE);
+        if (id != NULL && out->number == 0)
+            begin_line(&block, i, id, out);
+    }
+    if (status == OK)
+        roll_fold(roots, blocks, (out->number - 1) / ROLL_BLOCK, out->number != 0 ? out : NULL);
+    if (status == NOT_FOUND || (status == OK && memcmp(roots[0], tally->roll, HASH_SIZE) != 0))
+        status = MISMATCH;
+    free(roots);
+    return status == OK && id != NULL && out->number == 0 ? NOT_FOUND : status;
+}

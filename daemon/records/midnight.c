@@ -1,0 +1,295 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* midnight.c - which days have begun here.
+ *
+ * A count by the own clock is a draft: it costs nothing, and is thrown away if HQ shows that it
+ * came too early.  A count that was left out can't be made up for.  So in doubt a node
+ * counts. */
+#include "daemon/records/midnight.h"
+#include "daemon/io/clock.h"
+#include "daemon/io/store.h"
+#include "daemon/records/calendar.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/date.h"
+
+#include <stdio.h>
+
+#define DAYS_UNTIL_2024 19723 /* from 1970; a clock that shows less was never set */
+#define UNDER_WAY_MS 10000    /* a beat that comes so soon after midnight may be from before */
+#define JUMP_MS 3600000
+#define TRUSTED_DAYS 40  /* beyond HQ's newest day */
+#define DRAFTED_DAYS 400 /* the same; a clock in the next century makes no more drafts */
+
+int32_t midnight_today(void)
+{
+    const int64_t date = clock_wall_ms() / 1000 / DATE_SECONDS;
+
+    return date < DAYS_UNTIL_2024 || date >= DATE_MAX ? 0 : (int32_t)date;
+}
+
+static int64_t clocks_apart_ms(void)
+{
+    return clock_wall_ms() - clock_boot_ms();
+}
+
+static bool has_jumped(const struct node *node)
+{
+    const int64_t jump_ms = clocks_apart_ms() - node->midnight->apart_ms;
+
+    return jump_ms > JUMP_MS || jump_ms < -JUMP_MS;
+}
+
+/* --- what HQ is heard to say -------------------------------------------------------------- */
+
+void midnight_begin_turn(struct node *node)
+{
+    node->midnight->last_turn_ms = node->midnight->turn_ms;
+    node->midnight->turn_ms = clock_boot_ms();
+}
+
+/* The beat may have waited in a socket since the last turn, while this process stood still. */
+void midnight_note_beat(struct node *node, const struct beat *beat)
+{
+    struct midnight *midnight = node->midnight;
+
+    midnight->beat.at_ms = midnight->last_turn_ms;
+    midnight->beat.epoch = beat->epoch;
+    midnight->beat.seq = beat->seq;
+    midnight->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
+}
+
+/* What HQ's newest hello said, while its beats come; else NULL. */
+static const struct contact *hq_heard(const struct node *node)
+{
+    const int64_t at_ms = node->midnight->beat.at_ms;
+
+    if (at_ms == 0 || clock_boot_ms() - at_ms >= BEAT_FRESH_MS)
+        return NULL;
+    return &node->links->contacts[feeds_find_peer(node, "hq")];
+}
+
+/* R23.7 */
+bool midnight_is_denied(struct node *node, int32_t date)
+{
+    const struct midnight *midnight = node->midnight;
+    const struct contact *hq = hq_heard(node);
+    const struct feed_mark *held;
+
+    if (hq == NULL || date <= calendar_of(node)->newest)
+        return false;
+    if (!hq->knows_days)
+        return true;
+    held = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
+    return midnight->beat.vouches && held->epoch == midnight->beat.epoch &&
+           held->seq >= midnight->beat.seq &&
+           midnight->beat.at_ms + clocks_apart_ms() >=
+               date_midnight(date) * 1000 + UNDER_WAY_MS;
+}
+
+/* --- where this node stands --------------------------------------------------------------- */
+
+enum status midnight_load(struct node *node, struct store_txn *txn)
+{
+    struct midnight *midnight = node->midnight;
+    uint64_t owed = 0;
+    uint64_t since = 0;
+    enum status status;
+
+    if ((status = store_get_meta_uint(txn, META_DAYS_OWED, &owed)) != OK ||
+        (status = store_get_meta_uint(txn, META_DAYS_SINCE, &since)) != OK)
+        return status;
+    if (owed > DATE_MAX + 1 || since > DATE_MAX)
+        return STORE_DAMAGED;
+    midnight->known = owed != 0;
+    midnight->last = midnight->known ? (int32_t)owed - 1 : 0;
+    midnight->since = (int32_t)since;
+    if (midnight->turn_ms == 0) {
+        midnight->turn_ms = clock_boot_ms();
+        midnight->apart_ms = clocks_apart_ms();
+    }
+    return OK;
+}
+
+static enum status put_date(struct node *node, const char *name, int32_t date)
+{
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    return store_put_meta_uint(&node->turn->txn, name, (uint64_t)date);
+}
+
+static enum status set_last(struct node *node, int32_t date)
+{
+    node->midnight->known = true;
+    node->midnight->last = date;
+    return put_date(node, META_DAYS_OWED, date + 1);
+}
+
+enum status midnight_pass(struct node *node, int32_t date)
+{
+    return node->midnight->known && date > node->midnight->last ? set_last(node, date) : OK;
+}
+
+/* Until a day was opened, the clock alone says which is the first.  It may have been ahead at
+ * an earlier start; and under an HQ that knows no days, none is to be made up for. */
+static bool begins_anew(const struct node *node, int32_t today)
+{
+    const int32_t since = node->midnight->since;
+    const struct contact *hq = hq_heard(node);
+
+    if (today == 0 || today == since)
+        return false;
+    return since == 0 || (today < since && !has_jumped(node)) ||
+           (hq != NULL && !hq->knows_days);
+}
+
+/* R23.10: nobody signs a past that it never saw. */
+enum status midnight_turn(struct node *node)
+{
+    struct midnight *midnight = node->midnight;
+    const int32_t newest = calendar_of(node)->newest;
+    enum status status;
+
+    if (!midnight->known && signing_roster_missing(node))
+        return OK;
+    if ((!midnight->known || (node->self->is_hq && midnight->last != newest)) &&
+        (status = set_last(node, newest)) != OK)
+        return status;
+    if (newest != 0 || !begins_anew(node, midnight_today()))
+        return OK;
+    midnight->since = midnight_today();
+    return put_date(node, META_DAYS_SINCE, midnight->since);
+}
+
+/* The date after which the clock may begin days. */
+static int32_t base_of(struct node *node)
+{
+    const int32_t newest = calendar_of(node)->newest;
+
+    return newest != 0 ? newest : node->midnight->since;
+}
+
+int32_t midnight_coming(struct node *node)
+{
+    const int32_t base = base_of(node);
+
+    return base == 0 ? 0 : calendar_next(node->calendar, base);
+}
+
+/* --- what must be counted ----------------------------------------------------------------- */
+
+const char *midnight_draft_name(int32_t date, char out[META_NAME_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, META_NAME_SIZE, META_DRAFT "%s", date_format(date, text));
+    return out;
+}
+
+static bool is_counted(struct node *node, int32_t date)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+
+    return turn_read(node) != NULL &&
+           store_get_meta(&node->turn->txn, midnight_draft_name(date, name), &value) == OK;
+}
+
+/* R23.6 */
+int32_t midnight_uncounted(struct node *node)
+{
+    const int32_t base = base_of(node);
+    const struct calendar *calendar = node->calendar;
+    int32_t date = node->midnight->last;
+
+    if (!node->midnight->known || base == 0)
+        return 0;
+    if (calendar->newest == 0 && date < base)
+        date = base;
+    do {
+        date = calendar_next(calendar, date);
+        if (date > calendar->newest && (date > midnight_today() || date > base + DRAFTED_DAYS ||
+                                        midnight_is_denied(node, date)))
+            return 0;
+    } while (is_counted(node, date));
+    return date;
+}
+
+void midnight_set_counting(struct node *node, bool counting)
+{
+    node->midnight->counting = counting;
+    node->midnight->wanted = false;
+}
+
+bool midnight_holds_lapses(struct node *node, int32_t date)
+{
+    const int32_t uncounted = midnight_uncounted(node);
+    const bool holds = uncounted != 0 && uncounted <= date;
+
+    node->midnight->wanted |= holds;
+    return holds || node->midnight->counting;
+}
+
+bool midnight_holds(struct node *node)
+{
+    return midnight_holds_lapses(node, DATE_MAX) && !BUG(CHANGED_BEFORE_COUNT);
+}
+
+/* R23.9 */
+int32_t midnight_lapse_date(struct node *node, int32_t today)
+{
+    const int32_t coming = midnight_coming(node);
+
+    return hq_heard(node) != NULL && node->midnight->beat.vouches && coming != 0 &&
+                   coming <= today
+               ? coming - 1
+               : today;
+}
+
+/* --- HQ's clock --------------------------------------------------------------------------- */
+
+const char *midnight_doubt(struct node *node)
+{
+    const int32_t today = midnight_today();
+    const int32_t base = base_of(node);
+
+    if (today == 0 || today < base)
+        return "its clock shows a date of the past";
+    if (has_jumped(node))
+        return "its clock has jumped by more than an hour since the daemon started";
+    if (base != 0 && today > base + TRUSTED_DAYS)
+        return "its clock is more than 40 days ahead of the last day that it knows";
+    return NULL;
+}
+
+bool midnight_vouches(struct node *node)
+{
+    return node->self->is_hq && !node->midnight->no_room && midnight_doubt(node) == NULL;
+}
+
+/* R23.5 */
+bool midnight_is_due(struct node *node)
+{
+    const int32_t coming = node->self->is_hq ? midnight_coming(node) : 0;
+
+    return coming != 0 && coming <= midnight_today() &&
+           (coming <= node->midnight->confirmed || midnight_doubt(node) == NULL);
+}
+
+void midnight_confirm(struct node *node, int32_t date)
+{
+    node->midnight->confirmed = date;
+    /* If the clock would open still another day, the operator has not agreed with it. */
+    if (calendar_next(calendar_of(node), date) > midnight_today())
+        node->midnight->apart_ms = clocks_apart_ms();
+}
+
+void midnight_note_room(struct node *node, bool has_room)
+{
+    node->midnight->no_room = !has_room;
+}
