@@ -60,6 +60,17 @@ bool arguments_code(const struct options *options, const char *word)
     return false;
 }
 
+bool arguments_date(const struct options *options, const char *word, json_t *args)
+{
+    int32_t date;
+
+    if (date_parse(slice_of_text(word), &date))
+        return json_object_set_new(args, "date", json_string(word)) == 0;
+    report_error(options, "chapterctl days list   for those that count",
+                 "\"%s\" is not a date, such as 2027-07-01", word);
+    return false;
+}
+
 static const char *form_name(enum argument_form form)
 {
     switch (form) {
@@ -75,7 +86,7 @@ static const char *form_name(enum argument_form form)
     case ARGUMENT_FLAG:
     case ARGUMENT_TEXT:
     case ARGUMENT_CODE:
-    case ARGUMENT_LATER:
+    case ARGUMENT_LIST:
         break;
     }
     return "UTF-8 text";
@@ -120,7 +131,7 @@ static json_t *parse_value(enum argument_form form, const char *text)
         return json_string(formatted);
     case ARGUMENT_TEXT:
     case ARGUMENT_CODE:
-    case ARGUMENT_LATER:
+    case ARGUMENT_LIST:
         break;
     }
     return json_string(text);
@@ -142,8 +153,7 @@ static bool report_unknown(const struct options *options, const struct argument_
     char remedy[128];
 
     for (size_t i = 0; i < count; i++)
-        if (rules[i].form != ARGUMENT_LATER)
-            words_offer(&suggestion, rules[i].name);
+        words_offer(&suggestion, rules[i].name);
     words_offer(&suggestion, "--json"); /* main.c takes these after the command, too */
     words_offer(&suggestion, "--csv");
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", command);
@@ -158,6 +168,16 @@ static bool report_unknown(const struct options *options, const struct argument_
     return false;
 }
 
+/* Takes value over. */
+static bool put_value(json_t *args, const struct argument_rule *rule, json_t *value)
+{
+    if (rule->form != ARGUMENT_LIST)
+        return json_object_set_new(args, rule->key, value) == 0;
+    if (json_object_get(args, rule->key) == NULL)
+        (void)json_object_set_new(args, rule->key, json_array());
+    return json_array_append_new(json_object_get(args, rule->key), value) == 0;
+}
+
 /* Takes one option and its value, if it has one.  Moves *at past both. */
 static bool take_option(const struct options *options, int argc, char **argv, int *at,
                         const struct argument_rule *rules, size_t count, json_t *args)
@@ -170,11 +190,6 @@ static bool take_option(const struct options *options, int argc, char **argv, in
 
     if (rule == NULL)
         return report_unknown(options, rules, count, argv[0], word);
-    if (rule->form == ARGUMENT_LATER) {
-        report_error(options, "chapterctl help   for what there is",
-                     "%s is not in this version", rule->name);
-        return false;
-    }
     if (rule->form == ARGUMENT_FLAG) {
         if (*value != '\0')
             return report_unknown(options, rules, count, argv[0], word);
@@ -190,8 +205,7 @@ static bool take_option(const struct options *options, int argc, char **argv, in
     }
     if (rule->form == ARGUMENT_CODE && !arguments_code(options, value))
         return false;
-    if ((parsed = parse_value(rule->form, value)) == NULL ||
-        json_object_set_new(args, rule->key, parsed) != 0) {
+    if ((parsed = parse_value(rule->form, value)) == NULL || !put_value(args, rule, parsed)) {
         report_error(options, "chapterctl help", "%s needs %s, not \"%s\"", rule->name,
                      form_name(rule->form), value);
         return false;

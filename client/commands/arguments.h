@@ -19,7 +19,7 @@ enum argument_form {
     ARGUMENT_SECONDS,      /* 60, 90s, 5m, 72h, 7d: as seconds */
     ARGUMENT_MILLISECONDS, /* the same, as milliseconds */
     ARGUMENT_TIME,         /* RFC 3339, a date, or how long ago: as RFC 3339 in UTC */
-    ARGUMENT_LATER         /* known, but not in this version */
+    ARGUMENT_LIST          /* a text that may be given again and again: as a list */
 };
 
 struct argument_rule {
@@ -51,6 +51,8 @@ void arguments_warn_unknown(const struct options *options, const json_t *fields,
 /* A UUID in any case; reports what is none. */
 bool arguments_id(const struct options *options, const char *word);
 bool arguments_code(const struct options *options, const char *word);
+/* The same for a date, which becomes the argument "date". */
+bool arguments_date(const struct options *options, const char *word, json_t *args);
 /* "4096", "256M", "2G": multiples of 1,024 bytes; below 2^53. */
 bool arguments_parse_size(const char *text, uint64_t *out_bytes);
 

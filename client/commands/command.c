@@ -162,7 +162,7 @@ static void print_all(void)
         char name[32];
 
         (void)snprintf(name, sizeof name, "%s %s", commands[i].noun, commands[i].verb);
-        printf("  %-18s %s\n", name, language_text(commands[i].summary));
+        printf("  %-19s %s\n", name, language_text(commands[i].summary));
     }
     fputs("\noptions, before the command:\n", stdout);
     for (size_t i = 0; i < OPTION_COUNT; i++)

@@ -20,10 +20,57 @@
       "why a chapter is stale or behind here, and what to do", COMMAND_READS,                  \
       "  -v           explains the columns and every cause that there is\n"                    \
       "For any chapter, hq and this node's own among them.\n")                                 \
-    X(command_counts, "counts", "", "[--by chapter|country|kind|status|month]",                \
+    X(command_counts, "counts", "",                                                            \
+      "[--by chapter|country|kind|status|month] [--at DATE] [--trend]",                        \
       "how many members there are", COMMAND_READS,                                             \
       "  --by WHAT    a row for each chapter, country, kind, status or month of joining\n"     \
+      "  --at DATE    when that day began, by the chapters' tallies\n"                         \
+      "  --trend      growth by month and year; with --by chapter, country or kind\n"          \
       "Figures are of members with status active; --by status counts the others too.\n")       \
+    X(command_counts_certificate, "counts", "certificate", "DATE -o FILE",                     \
+      "the figures of a closed day in one file", 0,                                            \
+      "It names no person and no country.  Anybody checks it: chapterctl certificate FILE\n")  \
+    X(command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",               \
+      "checks such a file, without a daemon", 0,                                               \
+      "  --federation  the fingerprint that it must have, as status prints it\n"               \
+      "  -v            each chapter's figures\n"                                               \
+      "Exit 1 with the reason if it is not valid.\n")                                          \
+    X(command_days_list, "days", "list", "", "the days that count, past and to come",          \
+      COMMAND_READS,                                                                           \
+      "A day begins at 00:00 UTC.  The first of each month counts, and what HQ declares.\n")   \
+    X(command_days_show, "days", "show", "DATE",                                               \
+      "each chapter's figures of a day, and who is missing", COMMAND_READS,                    \
+      "  -v           explains the columns, and prints more of them\n")                        \
+    X(command_days_declare, "days", "declare",                                                 \
+      "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",           \
+      "makes a day count, at least 7 days before (HQ)", 0,                                     \
+      "  --for        election: each chapter freezes its roll\n"                               \
+      "  --rate       what a chapter owes for each active member; below 0: is owed\n"          \
+      "  e.g. chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"     \
+      "Declared again, the new terms replace the old.\n")                                      \
+    X(command_days_open, "days", "open", "DATE",                                               \
+      "says that a day has begun, where HQ doubts its clock (HQ)", 0,                          \
+      "Days open by themselves; status says when this is needed.\n")                           \
+    X(command_days_close, "days", "close", "DATE [--without CODES]",                           \
+      "signs the federation's sum of a day, for good (HQ)", 0,                                 \
+      "  --without    those that are missing, such as fr,lu: HQ's own count stands for "       \
+      "them\n")                                                                                \
+    X(command_dues, "dues", "", "DATE [CHAPTER]",                                              \
+      "what each chapter owes or is owed for a closed day", COMMAND_READS,                     \
+      "With CHAPTER: its statement, which every node prints alike.\n")                         \
+    X(command_roll_export, "roll", "export", "DATE [--for plain|belenios]",                    \
+      "who of this chapter was eligible on an election's day", 0,                              \
+      "  --for        plain: CSV, with today's names; belenios: an e-mail address a line\n")   \
+    X(command_roll_quorum, "roll", "quorum", "DATE PERCENT",                                   \
+      "so many of a closed day's individuals, rounded up", COMMAND_READS, "")                  \
+    X(command_roll_prove, "roll", "prove", "DATE ID",                                          \
+      "a line with which a member proves a place on the roll", 0,                              \
+      "It is a ticket: who shows it has it.  Give it to that member alone.\n")                 \
+    X(command_roll_check, "roll", "check",                                                     \
+      "LINE [--certificate FILE] [--federation FINGERPRINT]",                                  \
+      "is such a line on the roll that was signed?", 0,                                        \
+      "  --certificate  by the day's certificate, without a daemon\n"                          \
+      "Exit 1 with the reason if not.  Cross its number off: each is good once.\n")            \
     X(command_members_list, "members", "list",                                                 \
       "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] [--limit N]",      \
       "members, of all chapters or chosen ones", COMMAND_READS,                                \
@@ -166,7 +213,7 @@
       "a token with which a chapter joins (HQ)", 0,                                            \
       "  --name N     the chapter's full name  --country CC  where it is\n"                    \
       "  --ttl T      how long the token is good for; 72h unless told\n"                       \
-      "  --records-max N     members that its feed may hold; 200000 unless told\n"             \
+      "  --records-max N     records that its feed may hold; 200000 unless told\n"             \
       "  --bytes-max SIZE    bytes that it may take at each node; 256M unless told\n"          \
       "  --approve    whoever comes with it waits until you have compared the keys\n")         \
     X(command_invite_list, "invite", "list", "", "invitations and who waits (HQ)",             \

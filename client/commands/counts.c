@@ -4,8 +4,10 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/trend.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
+#include "client/output/report.h"
 #include "client/output/table.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
@@ -32,10 +34,21 @@ static void print_totals(const json_t *counts)
                json_count(counts, "affiliates"));
     if (json_is_integer(persons))
         print_line("%" JSON_INTEGER_FORMAT " distinct persons", json_integer_value(persons));
-    print_line("as of %s, %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT
-               " chapters current",
+    if (json_count(counts, "revoked") != 0)
+        print_line("%" JSON_INTEGER_FORMAT
+                   " of the memberships are of revoked chapters, which days leave out",
+                   json_count(counts, "revoked"));
+    if (strcmp(json_text(counts, "source"), "joined") == 0) {
+        print_line("estimated: today's members who joined before %.10s; nobody counted then, "
+                   "so whoever has left since is missing",
+                   json_text(counts, "as_of"));
+        return;
+    }
+    print_line("as of %s, %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " chapters %s",
                json_text(counts, "as_of"), json_count(counts, "chapters_current"),
-               json_count(counts, "chapters_total"));
+               json_count(counts, "chapters_total"),
+               strcmp(json_text(counts, "source"), "tallies") == 0 ? "signed their figures"
+                                                                   : "current");
 }
 
 static enum exit_code print_counts(const struct options *options, const json_t *counts)
@@ -69,8 +82,8 @@ static enum exit_code print_counts(const struct options *options, const json_t *
 enum exit_code command_counts(struct session *session, int argc, char **argv)
 {
     static const struct argument_rule rules[] = { { "--by", "by", ARGUMENT_TEXT },
-                                                  { "--trend", NULL, ARGUMENT_LATER },
-                                                  { "--at", NULL, ARGUMENT_LATER } };
+                                                  { "--trend", "trend", ARGUMENT_FLAG },
+                                                  { "--at", "date", ARGUMENT_TEXT } };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *counts = NULL;
@@ -78,6 +91,12 @@ enum exit_code command_counts(struct session *session, int argc, char **argv)
 
     if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 0, 0, &arguments))
         return EXIT_USAGE;
+    if (json_object_del(arguments.args, "trend") == 0) {
+        if (json_object_get(arguments.args, "date") == NULL)
+            return trend_show(session, arguments.args);
+        report_error(options, "one of the two", "--trend shows all days, --at one");
+        return EXIT_USAGE;
+    }
     if ((code = session_request(session, "counts", arguments.args, &counts)) != EXIT_OK)
         return code;
     if (options->form == OUTPUT_JSON)

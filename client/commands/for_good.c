@@ -41,29 +41,11 @@ static bool ask(const struct options *options, const char *subject, const char *
     return false;
 }
 
-/* An answer of the daemon; NULL without a word if it gives none. */
-static json_t *look_up(const struct session *session, const char *command, const char *key,
-                       const char *value)
-{
-    struct options options = *session_options(session);
-    CLEANUP(session_close) struct session *own = NULL;
-    json_t *args = json_object();
-    json_t *result = NULL;
-
-    options.silent = true;
-    if (key != NULL)
-        (void)json_object_set_new(args, key, json_string(value));
-    if (session_open(&options, &own) != OK ||
-        session_request(own, command, args, &result) != EXIT_OK)
-        result = NULL;
-    json_decref(args);
-    return result;
-}
-
 bool for_good_revoke(struct session *session, const char *code)
 {
     const struct options *options = session_options(session);
-    json_t *status = can_ask(options) ? look_up(session, "status", "chapter", code) : NULL;
+    json_t *status =
+        can_ask(options) ? session_look_up(session, "status", "chapter", code) : NULL;
     const json_t *feed = json_array_get(json_object_get(status, "feeds"), 0);
     const json_t *node = json_object_get(status, "node");
     char subject[SUBJECT_SIZE];
@@ -121,13 +103,38 @@ bool for_good_erase(struct session *session, const char *id)
 
     if (!can_ask(options))
         return true;
-    if ((found = look_up(session, "members.get", "id", id)) == NULL)
+    if ((found = session_look_up(session, "members.get", "id", id)) == NULL)
         return true;
-    status = look_up(session, "status", NULL, NULL);
+    status = session_look_up(session, "status", NULL, NULL);
     if (strcmp(json_text(json_object_get(status, "node"), "chapter"),
                json_text(json_object_get(found, "member"), "chapter")) == 0)
         goes_on = ask_to_erase(options, json_object_get(found, "member"));
     json_decref(status);
     json_decref(found);
     return goes_on;
+}
+
+bool for_good_close(struct session *session, const char *date)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *day = session_look_up(session, "days.show", "date", date);
+    const json_t *chapters = json_object_get(day, "chapters");
+    char subject[SUBJECT_SIZE];
+    size_t early = 0;
+
+    if (json_array_size(chapters) == 0 || json_is_true(json_object_get(day, "closed")))
+        return true;
+    for (size_t i = 0; i < json_array_size(chapters); i++)
+        early += json_is_null(json_object_get(json_array_get(chapters, i), "at"));
+    if (early != 0 && 3 * early >= json_array_size(chapters) - 1)
+        report_warning(options,
+                       "by the clocks of %zu of %zu chapters the day had not begun: was HQ's "
+                       "clock ahead?  Then declare another day",
+                       early, json_array_size(chapters) - 1);
+    (void)snprintf(subject, sizeof subject,
+                   "%s has %" JSON_INTEGER_FORMAT
+                   " memberships; chapters without a good tally: %zu.  Closed, it is final.",
+                   date, json_count(day, "memberships"),
+                   json_array_size(json_object_get(day, "missing")));
+    return !can_ask(options) || ask(options, subject, "Close it?");
 }

@@ -11,5 +11,6 @@ struct session;
 /* False: the answer was no, and it was said that nothing is done. */
 bool for_good_revoke(struct session *session, const char *code);
 bool for_good_erase(struct session *session, const char *id);
+bool for_good_close(struct session *session, const char *date);
 
 #endif

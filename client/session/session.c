@@ -317,3 +317,21 @@ enum exit_code session_request(struct session *session, const char *command, jso
     return code == CHAPTERD_OK ? unpack(session, slice_of(result, size), out_result)
                                : report(session, code);
 }
+
+json_t *session_look_up(const struct session *session, const char *command, const char *key,
+                        const char *value)
+{
+    struct options options = *session_options(session);
+    CLEANUP(session_close) struct session *own = NULL;
+    json_t *args = json_object();
+    json_t *result = NULL;
+
+    options.silent = true;
+    if (key != NULL)
+        (void)json_object_set_new(args, key, json_string(value));
+    if (session_open(&options, &own) != OK ||
+        session_request(own, command, args, &result) != EXIT_OK)
+        result = NULL;
+    json_decref(args);
+    return result;
+}

@@ -23,6 +23,11 @@ const struct options *session_options(const struct session *session);
 enum exit_code session_request(struct session *session, const char *command, json_t *args,
                                json_t **out_result) MUST_CHECK;
 
+/* An answer to a request with one text as its argument, or none where key is NULL.  NULL,
+ * without a word, if the daemon gives none. */
+json_t *session_look_up(const struct session *session, const char *command, const char *key,
+                        const char *value);
+
 /* Pipelined: at most SESSION_WINDOW requests are under way, replies come back in the order of
  * sending.  After EXIT_UNREACHABLE nothing is under way any more. */
 #define SESSION_WINDOW 64

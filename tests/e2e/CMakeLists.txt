@@ -30,7 +30,7 @@ foreach(name keep_copy use_library)
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 endforeach()
 
-foreach(name strike meddle)
+foreach(name strike meddle clocks)
     add_library(${name} MODULE ${name}.c)
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
     # It is called before the sanitizers' library has begun.
@@ -51,7 +51,7 @@ endif()
 
 # The real size, and waits of their own for what heals: longer than the others at the worst.
 set_tests_properties(e2e_size_test e2e_churn_test PROPERTIES TIMEOUT 900)
-foreach(name check claims commands completion config demo doctor epoch erase explain export feeds
+foreach(name check claims commands completion config days demo doctor epoch erase explain export feeds
         group idle input keys lists metrics moves operator readme rejects removals report review
         spreadsheet terminal tiers trouble trust undo unreachable watchdog web)
     set_tests_properties(e2e_${name}_test PROPERTIES RUN_SERIAL FALSE)

@@ -138,7 +138,8 @@ class Node:
     def start(self, wait=True, prefix=()):
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
-                [*prefix, os.path.join(self.bin, "chapterd"), "run", "--dir", self.dir, *self.options],
+                [*self.federation.prefix(self), *prefix, os.path.join(self.bin, "chapterd"), "run",
+                 "--dir", self.dir, *self.options],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=die_with_parent)
         if wait:
             wait_until(self.answers, 30, "%s does not answer; its log: %s" % (self.code, self.log))
@@ -326,6 +327,10 @@ class Federation:
                           *self.place(node))[1]
         self.recovery_key = next(w for w in out.split() if w.startswith("recovery1-"))
         node.start()
+
+    def prefix(self, node):
+        """What stands before chapterd run."""
+        return []
 
     def place(self, node):
         """Where a node listens: options of init and join."""

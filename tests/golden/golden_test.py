@@ -12,6 +12,7 @@ import sys
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
+import days  # noqa: E402
 from federation import BIN, Federation, Node, check, main, wait_until  # noqa: E402
 from seats_commands import AT_HQ, SEATS, ZOE  # noqa: E402
 from sheets import read_cells  # noqa: E402
@@ -67,7 +68,7 @@ COMMANDS = [
     ("counts-chapter-json", "hq", ["--json", "counts", "--by", "chapter"], 0),
     ("counts-csv", "hq", ["--csv", "counts", "--by", "status"], 0),
     ("counts-wrong", "hq", ["counts", "--by", "shoe-size"], 2),
-    ("counts-later", "hq", ["counts", "--trend"], 2),
+    ("counts-trend-wrong", "hq", ["counts", "--trend", "--by", "status"], 2),
     ("members-list", "fr", ["members", "list", "--chapter", "fr"], 0),
     ("members-list-elsewhere", "lu", ["members", "list"], 0),
     ("members-list-json", "lu", ["--json", "members", "list", "--country", "FR"], 0),
@@ -331,7 +332,7 @@ WORDS = [
 
 def normalise(text):
     """Variable parts as words; columns that those widen shrink to two spaces."""
-    for pattern, word in WORDS:
+    for pattern, word in days.WORDS + WORDS:
         text = re.sub(pattern, word, text)
     # counters vary with timing
     text = re.sub(r"\"counters\": ?\{[^}]*\}", lambda m: re.sub(r":\d+", ":N", m.group()), text)
@@ -484,6 +485,11 @@ def test_seats():
         check(not any(bad), "\n" + "\n".join(b for b in bad if b))
 
 
+def test_days():
+    bad = [b for b in days.play(run) if b]
+    check(not bad, "\n" + "\n".join(bad))
+
+
 def commands():
     """Those that chapterctl says it has."""
     out = subprocess.run([os.path.join(BIN, "chapterctl"), "help"], check=True, text=True,
@@ -504,7 +510,7 @@ def test_help_of_each_command():
 def test_each_command_is_here():
     """A new command brings its own: text, JSON and an error."""
     def runs(command, json, good):
-        for _, _, words, expected, *_ in COMMANDS + SEATS:
+        for _, _, words, expected, *_ in COMMANDS + SEATS + days.COMMANDS:
             plain = [w for w in words if w not in ("--json", "--csv", "-v", "-q")]
             if (" ".join(plain) + " ").startswith(command + " ") and \
                     ("--json" in words) == json and (expected in (0, 4)) == good:
@@ -525,7 +531,7 @@ def test_each_command_is_here():
     check(not missing, "no golden file of " + ", ".join(missing))
     files = {n[:-len(".golden")] for n in os.listdir(os.path.join(HERE, "expected"))}
     known = {row[0] for row in COMMANDS} | {"help-" + c.replace(" ", "-") for c in commands()}
-    known |= {row[0] for row in SEATS}
+    known |= {row[0] for row in SEATS + days.COMMANDS}
     check(files == known, "files that nothing prints: %s" % sorted(files - known))
 
 
@@ -560,5 +566,5 @@ def test_what_is_replaced():
 
 
 if __name__ == "__main__":
-    main(test_what_is_replaced, test_golden, test_seats, test_help_of_each_command,
+    main(test_what_is_replaced, test_golden, test_seats, test_days, test_help_of_each_command,
          test_each_command_is_here)

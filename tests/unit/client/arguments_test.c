@@ -139,11 +139,11 @@ static void refuses_wrong_options(void **state)
     static const struct argument_rule rules[] = { { "--chapter", "chapter", ARGUMENT_CODE },
                                                   { "--limit", "limit", ARGUMENT_COUNT },
                                                   { "-f", "follow", ARGUMENT_FLAG },
-                                                  { "--at", NULL, ARGUMENT_LATER } };
+                                                  { "--rate", "rates", ARGUMENT_LIST } };
     static const char *const rows[][2] = { { "--chapter", NULL }, { "--chapter", "FR" },
                                            { "--limit", "-1" },   { "--limit", "5x" },
                                            { "--limit=", NULL },  { "--chap", "fr" },
-                                           { "-fx", NULL },       { "--at", "x" },
+                                           { "-fx", NULL },       { "--rate", NULL },
                                            { "word", NULL } };
     const struct options options = { .form = OUTPUT_TEXT };
 

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* certificate.c - `counts certificate` writes one, `certificate` checks one. */
+#include "client/commands/certificate.h"
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/commands/new_file.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "client/output/table.h"
+#include "client/session/session.h"
+#include "proto/certificate.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <errno.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <ctype.h>
+
+#define FINGERPRINT_DIGITS_MIN 16
+
+/* As people write it down: in groups, in either case. */
+static bool read_fingerprint(const char *text, char out[2 * HASH_SIZE + 1])
+{
+    size_t digits = 0;
+
+    for (; *text != '\0'; text++) {
+        if (strchr(" -:", *text) != NULL)
+            continue;
+        if (!isxdigit((unsigned char)*text) || digits == (size_t)2 * HASH_SIZE)
+            return false;
+        out[digits++] = (char)tolower((unsigned char)*text);
+    }
+    out[digits] = '\0';
+    return digits >= FINGERPRINT_DIGITS_MIN;
+}
+
+static void check_bytes(struct slice bytes, struct checked *out)
+{
+    uint8_t hash[HASH_SIZE];
+
+    memset(out, 0, sizeof *out);
+    out->problem = certificate_check(bytes, &out->certificate);
+    crypto_hash_sha256(hash, bytes.data, bytes.size);
+    hex_format(hash, HASH_SIZE, out->sha256);
+    hex_format(out->certificate.result.federation, HASH_SIZE, out->federation);
+}
+
+/* Of a file that is too large, what is read goes on after a certificate's end. */
+static bool check_path(const char *path, struct checked *out)
+{
+    uint8_t *bytes = malloc(CERTIFICATE_SIZE_MAX);
+    FILE *file = bytes != NULL ? fopen(path, "rbe") : NULL;
+    const size_t size = file != NULL ? fread(bytes, 1, CERTIFICATE_SIZE_MAX, file) : 0;
+    const bool good = file != NULL && !ferror(file);
+
+    if (good)
+        check_bytes(slice_of(bytes, size), out);
+    if (file != NULL)
+        (void)fclose(file);
+    free(bytes);
+    return good;
+}
+
+enum exit_code certificate_check_file(const struct session *session, const char *path,
+                                      const char *fingerprint, struct checked *out)
+{
+    const struct options *options = session_options(session);
+    char wanted[2 * HASH_SIZE + 1];
+    json_auto_t *status = NULL;
+
+    if (fingerprint != NULL && !read_fingerprint(fingerprint, wanted)) {
+        report_error(options, "chapterctl status   at any of its nodes prints it",
+                     "\"%s\" is not a fingerprint: 16 to 64 hexadecimal digits", fingerprint);
+        return EXIT_USAGE;
+    }
+    if (!check_path(path, out)) {
+        report_error(options, "check the name of the file", "%s cannot be read: %s", path,
+                     strerror(errno));
+        return EXIT_FAILED;
+    }
+    if (out->problem != NULL)
+        return EXIT_OK;
+    if (fingerprint == NULL) {
+        status = session_look_up(session, "status", "chapter", "hq");
+        out->compared = strcmp(json_text(json_object_get(status, "node"), "federation"),
+                               out->federation) == 0;
+    } else if (!(out->compared = strncmp(out->federation, wanted, strlen(wanted)) == 0)) {
+        out->problem = "it is of another federation than the one with that fingerprint";
+    }
+    return EXIT_OK;
+}
+
+void certificate_print_doubt(const struct checked *checked)
+{
+    if (!checked->compared)
+        print_line("Anybody can make a federation of that name: until you have compared its "
+                   "fingerprint %.16s (--federation), the file only agrees with itself.",
+                   checked->federation);
+}
+
+/* --- what it says ------------------------------------------------------------------------- */
+
+static json_t *figures_of(const uint32_t active[KINDS])
+{
+    return json_pack("{sIsIsIsI}", "memberships", (json_int_t)kinds_sum(active), "individuals",
+                     (json_int_t)active[KIND_INDIVIDUAL - 1], "organizations",
+                     (json_int_t)active[KIND_ORGANIZATION - 1], "affiliates",
+                     (json_int_t)active[KIND_AFFILIATE - 1]);
+}
+
+static json_t *summary_of(const struct checked *checked)
+{
+    const struct certificate *certificate = &checked->certificate;
+    const struct day_result *result = &certificate->result;
+    json_auto_t *signers = json_array();
+    json_auto_t *by_hq = json_array();
+    json_auto_t *rows = json_array();
+    char date[DATE_TEXT_SIZE];
+    json_t *summary;
+
+    if (checked->problem != NULL)
+        return json_pack("{sbsssnsnsnsnsns[]}", "valid", false, "problem", checked->problem,
+                         "date", "federation", "memberships", "individuals", "chapters",
+                         "signed_by");
+    for (size_t i = 0; i < result->count; i++) {
+        const struct tally *tally = &certificate->tallies[i];
+        json_t *row = json_pack("{ssss}", "chapter", tally->code, "counted_by",
+                                certificate->by_hq[i] ? "hq" : "chapter");
+
+        (void)json_object_update_new(row, figures_of(tally->active));
+        (void)json_array_append_new(rows, row);
+        if (strcmp(tally->code, "hq") != 0)
+            (void)json_array_append_new(certificate->by_hq[i] ? by_hq : signers,
+                                        json_string(tally->code));
+    }
+    summary =
+        json_pack("{sbsnsssssssbsssIsOsOsO}", "valid", true, "problem", "date",
+                  date_format(result->terms.date, date), "name", certificate->genesis.name,
+                  "federation", checked->federation, "federation_compared", checked->compared,
+                  "sha256", checked->sha256, "chapters",
+                  (json_int_t)json_array_size(signers) + (json_int_t)json_array_size(by_hq),
+                  "signed_by", signers, "counted_by_hq", by_hq, "rows", rows);
+    (void)json_object_update_new(summary, figures_of(result->active));
+    return summary;
+}
+
+static void print_sentence(const json_t *summary)
+{
+    const json_t *by_hq = json_object_get(summary, "counted_by_hq");
+    char codes[ORIGINS_MAX * (CODE_SIZE + 1) + 32] = "";
+    size_t used = 0;
+
+    for (size_t i = 0; i < json_array_size(by_hq); i++)
+        used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
+                                 i == 0 ? ", HQ counted " : ", ",
+                                 json_string_value(json_array_get(by_hq, i)));
+    print_line("Valid.  %s (fingerprint %.16s): %" JSON_INTEGER_FORMAT
+               " members when %s began; %zu of %" JSON_INTEGER_FORMAT
+               " chapters signed their figures%s.  It does not prove that each member is a "
+               "person, that nobody is counted twice, or when it was signed.",
+               json_text(summary, "name"), json_text(summary, "federation"),
+               json_count(summary, "memberships"), json_text(summary, "date"),
+               json_array_size(json_object_get(summary, "signed_by")),
+               json_count(summary, "chapters"), codes);
+}
+
+enum exit_code command_certificate(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rule = { "--federation", "federation", ARGUMENT_TEXT };
+    static const struct table_column columns[] = {
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 0 },
+        { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 0 },
+        { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 0 },
+        { "COUNTED BY", "counted_by", NULL, 0, 0 }
+    };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *summary = NULL;
+    struct checked checked;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments))
+        return EXIT_USAGE;
+    code = certificate_check_file(
+        session, arguments.words[0],
+        json_string_value(json_object_get(arguments.args, "federation")), &checked);
+    if (code != EXIT_OK)
+        return code;
+    summary = summary_of(&checked);
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, summary);
+    else if (checked.problem != NULL)
+        report_error(options, "ask the federation for the file again", "%s is not valid: %s",
+                     arguments.words[0], checked.problem);
+    if (checked.problem != NULL)
+        return EXIT_FAILED;
+    if (options->form == OUTPUT_TEXT) {
+        print_sentence(summary);
+        certificate_print_doubt(&checked);
+    }
+    if (options->form == OUTPUT_CSV || (options->form == OUTPUT_TEXT && options->verbose))
+        return table_print_objects(options, columns, sizeof columns / sizeof columns[0],
+                                   json_object_get(summary, "rows"));
+    return EXIT_OK;
+}
+
+/* --- writing one -------------------------------------------------------------------------- */
+
+static enum exit_code write_file(const struct options *options, const char *path,
+                                 struct slice bytes)
+{
+    json_auto_t *result = NULL;
+    struct checked checked;
+    FILE *file;
+    bool written;
+
+    check_bytes(bytes, &checked);
+    if (checked.problem != NULL) {
+        report_error(options, "chapterctl days show DATE   and tell HQ",
+                     "what this node holds makes no valid certificate: %s", checked.problem);
+        return EXIT_FAILED;
+    }
+    if ((file = new_file_open(options, path, 0666)) == NULL)
+        return EXIT_FAILED;
+    written = fwrite(bytes.data, 1, bytes.size, file) == bytes.size;
+    if (fclose(file) != 0 || !written) {
+        report_error(options, "df -h   for space", "%s cannot be written: %s", path,
+                     strerror(errno));
+        (void)unlink(path);
+        return EXIT_FAILED;
+    }
+    result = json_pack("{so?sIss}", "file", json_string(path), "bytes", (json_int_t)bytes.size,
+                       "sha256", checked.sha256);
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, result);
+    else
+        print_line("%s: %zu bytes, SHA-256 %s", path, bytes.size, checked.sha256);
+    report_notice(
+        options,
+        "put that hash in the minutes: the file alone does not show when it was signed");
+    return EXIT_OK;
+}
+
+enum exit_code command_counts_certificate(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rule = { "-o", "file", ARGUMENT_TEXT };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *args = json_object();
+    json_auto_t *result = NULL;
+    const char *text;
+    uint8_t *bytes;
+    size_t size = 0;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments) ||
+        !arguments_date(options, arguments.words[0], args))
+        return EXIT_USAGE;
+    if (json_text(arguments.args, "file")[0] == '\0') {
+        report_error(options, "add -o FILE", "counts certificate needs the name of a file");
+        return EXIT_USAGE;
+    }
+    if ((code = session_request(session, "days.certificate", args, &result)) != EXIT_OK)
+        return code;
+    if ((bytes = malloc(CERTIFICATE_SIZE_MAX)) == NULL) {
+        report_error(options, "try again", "out of memory");
+        return EXIT_FAILED;
+    }
+    text = json_text(result, "certificate");
+    if (sodium_base642bin(bytes, CERTIFICATE_SIZE_MAX, text, strlen(text), NULL, &size, NULL,
+                          sodium_base64_VARIANT_ORIGINAL) != 0)
+        size = 0;
+    code = write_file(options, json_text(arguments.args, "file"), slice_of(bytes, size));
+    free(bytes);
+    return code;
+}

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dues.c - what each chapter owes or is owed for a closed day, and one chapter's statement. */
+#include "client/base/money.h"
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/table.h"
+#include "client/session/session.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+
+/* Never with a sign: a spreadsheet is given no cell that begins with a minus. */
+static const char *size_of(json_int_t amount, const char *currency, char out[MONEY_TEXT_SIZE])
+{
+    return money_format(amount, currency, out) + (amount < 0);
+}
+
+static void add_amount(struct table *table, const json_t *object, const char *currency)
+{
+    const json_int_t amount = json_count(object, "amount");
+    char text[MONEY_TEXT_SIZE];
+
+    table_cell(table, amount < 0 ? "is_owed" : "owes", size_of(amount, currency, text));
+    table_cell(table, "currency", currency);
+}
+
+static enum exit_code print_rows(const struct options *options, const json_t *dues)
+{
+    static const struct table_column columns[] = {
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 1 },
+        { "ORGS", "organizations", NULL, COLUMN_RIGHT, 2 },
+        { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 3 },
+        { "OWES", "owes", NULL, COLUMN_RIGHT, 0 },
+        { "IS OWED", "is_owed", NULL, COLUMN_RIGHT, 0 },
+        { "IN", "currency", NULL, 0, 5 },
+        { "COUNTED BY", "counted_by", NULL, 0, 4 },
+        { "NAME", "name", NULL, COLUMN_SHRINKS, 6 }
+    };
+    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    const json_t *rows = json_object_get(dues, "rows");
+    char count[24];
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+
+        table_row_of(table, row);
+        for (size_t kind = 0; kind < 3; kind++) {
+            (void)snprintf(
+                count, sizeof count, "%" JSON_INTEGER_FORMAT,
+                json_count(json_array_get(json_object_get(row, "items"), kind), "count"));
+            table_cell(table, columns[1 + kind].key, count);
+        }
+        add_amount(table, row, json_text(dues, "currency"));
+    }
+    return table_print(table);
+}
+
+static enum exit_code print_statement(const struct options *options, const json_t *dues)
+{
+    static const struct table_column columns[] = {
+        { "KIND", "kind", NULL, 0, 0 },
+        { "MEMBERS", "count", NULL, COLUMN_RIGHT, 0 },
+        { "EACH", "each", NULL, COLUMN_RIGHT, 0 },
+        { "OWES", "owes", NULL, COLUMN_RIGHT, 0 },
+        { "IS OWED", "is_owed", NULL, COLUMN_RIGHT, 0 },
+        { "IN", "currency", NULL, 0, 0 }
+    };
+    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    const json_t *row = json_array_get(json_object_get(dues, "rows"), 0);
+    const json_t *items = json_object_get(row, "items");
+    const char *currency = json_text(dues, "currency");
+    char text[MONEY_TEXT_SIZE];
+
+    if (options->form == OUTPUT_TEXT) {
+        print_line("Dues of %s (%s)", json_text(row, "name"), json_text(row, "chapter"));
+        print_line("for its active members when %s began, as %s", json_text(dues, "date"),
+                   strcmp(json_text(row, "counted_by"), "hq") == 0 ? "HQ counted them"
+                                                                   : "it signed them");
+        fputc('\n', stdout);
+    }
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
+
+        table_row_of(table, item);
+        table_cell(table, "each", size_of(json_count(item, "rate"), currency, text));
+        add_amount(table, item, currency);
+    }
+    return table_print(table);
+}
+
+enum exit_code command_dues(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *dues = NULL;
+    char text[MONEY_TEXT_SIZE];
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 2, &arguments) ||
+        !arguments_date(options, arguments.words[0], arguments.args) ||
+        (arguments.word_count == 2 && !arguments_code(options, arguments.words[1])))
+        return EXIT_USAGE;
+    if (arguments.word_count == 2)
+        (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[1]));
+    if ((code = session_request(session, "dues", arguments.args, &dues)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, dues);
+    else
+        code = arguments.word_count == 2 ? print_statement(options, dues)
+                                         : print_rows(options, dues);
+    if (options->form == OUTPUT_TEXT)
+        print_line("in all HQ %s %s %s", json_count(dues, "total") < 0 ? "owes" : "is owed",
+                   size_of(json_count(dues, "total"), json_text(dues, "currency"), text),
+                   json_text(dues, "currency"));
+    return code;
+}

@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* trend.c - growth by month and year, with a line of block characters. */
+#include "client/commands/trend.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/table.h"
+#include "client/output/terminal.h"
+#include "client/session/session.h"
+#include "proto/date.h"
+
+#include <math.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "proto/record.h"
+
+#define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
+#define CHART_ROWS 8
+#define CHART_COLUMNS 64
+#define SPARK_COLUMNS 16
+#define MONTH_DAYS 28
+#define YEAR_DAYS 365
+
+/* The members at each point: of all, or of one of the series. */
+struct line {
+    const json_t *points;
+    const json_t *values; /* NULL: the points' own */
+    size_t last;
+};
+
+static double value_at(const struct line *line, size_t point)
+{
+    return (uint32_t)(line->values != NULL
+                          ? json_integer_value(json_array_get(line->values, point))
+                          : json_count(json_array_get(line->points, point), "memberships"));
+}
+
+static const char *text_at(const struct line *line, size_t point, const char *key)
+{
+    return json_text(json_array_get(line->points, point), key);
+}
+
+static int32_t date_at(const struct line *line, size_t point)
+{
+    int32_t date = 0;
+
+    (void)date_parse(slice_of_text(text_at(line, point, "date")), &date);
+    return date;
+}
+
+/* The last point that is not after date, else the first. */
+static size_t point_of(const struct line *line, int32_t date)
+{
+    size_t point = line->last;
+
+    while (point > 0 && date_at(line, point) > date)
+        point--;
+    return point;
+}
+
+static double highest_of(const struct line *line)
+{
+    double highest = 1;
+
+    for (size_t point = 0; point <= line->last; point++)
+        highest = fmax(highest, value_at(line, point));
+    return highest;
+}
+
+/* One row of so many, counted from below.  Columns are equal spans of time; the scale begins at
+ * 0. */
+static const char *draw(const struct line *line, int columns, int row, int rows,
+                        char out[3 * CHART_COLUMNS + 1])
+{
+    static const char *const blocks[] = { " ", "▁", "▂", "▃", "▄", "▅", "▆", "▇", "█" };
+    const int32_t first = date_at(line, 0);
+    const int32_t span = date_at(line, line->last) - first;
+    const double highest = highest_of(line);
+    char *at = out;
+
+    for (int column = 0; column < columns; column++) {
+        const double value =
+            value_at(line, point_of(line, first + span * column / (columns - 1)));
+
+        at = stpcpy(
+            at, blocks[lround(fmin(8, fmax(0, ceil(value / highest * rows * 8) - row * 8)))]);
+    }
+    return out;
+}
+
+static void print_chart(const struct line *line)
+{
+    const int width = (int)terminal_width() - 12;
+    const int columns = width >= 22 && width < CHART_COLUMNS ? width : CHART_COLUMNS;
+    char text[3 * CHART_COLUMNS + 1];
+    char first[DATE_TEXT_SIZE];
+    char last[DATE_TEXT_SIZE];
+
+    printf("%9.0f ┤%s\n", highest_of(line),
+           draw(line, columns, CHART_ROWS - 1, CHART_ROWS, text));
+    for (int row = CHART_ROWS - 2; row >= 0; row--)
+        printf("%s%s\n", row == 0 ? "        0 ┤" : "          │",
+               draw(line, columns, row, CHART_ROWS, text));
+    printf("%21s%*s\n\n", date_format(date_at(line, 0), first), columns - 10,
+           date_format(date_at(line, line->last), last));
+}
+
+static void add_growth(struct table *table, const char *key, const struct line *line,
+                       size_t point, int32_t days)
+{
+    const size_t before = point_of(line, date_at(line, point) - days);
+    char text[32];
+
+    if (date_at(line, point) - date_at(line, before) < days || value_at(line, before) < 1)
+        return;
+    (void)snprintf(text, sizeof text, "%+.1f %%",
+                   100 * (value_at(line, point) / value_at(line, before) - 1));
+    table_cell(table, key, text);
+}
+
+static void add_figures(struct table *table, const struct line *line, size_t point)
+{
+    char text[32];
+
+    (void)snprintf(text, sizeof text, "%.0f", value_at(line, point));
+    table_cell(table, "members", text);
+    add_growth(table, "month", line, point, MONTH_DAYS);
+    add_growth(table, "year", line, point, YEAR_DAYS);
+}
+
+/* Each New Year's Day, and all of the last year; with -v all. */
+static enum exit_code print_points(const struct options *options, const struct line *line)
+{
+    static const struct table_column columns[] = {
+        { "DATE", "date", NULL, 0, 0 },
+        { "MEMBERSHIPS", "members", NULL, COLUMN_RIGHT, 0 },
+        { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 0 },
+        { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
+        { "BY", "by", NULL, 0, 0 }
+    };
+    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    char by[64];
+
+    for (size_t i = 0; i <= line->last; i++) {
+        const json_t *point = json_array_get(line->points, i);
+
+        if (!options->verbose && date_at(line, line->last) - date_at(line, i) > YEAR_DAYS &&
+            strstr(json_text(point, "date"), "-01-01") == NULL)
+            continue;
+        table_row_of(table, point);
+        add_figures(table, line, i);
+        (void)snprintf(by, sizeof by, "tallies, %" JSON_INTEGER_FORMAT " missing",
+                       json_count(point, "missing"));
+        table_cell(table, "by",
+                   json_count(point, "missing") != 0 ? by : json_text(point, "source"));
+    }
+    return table_print(table);
+}
+
+static enum exit_code print_series(const struct options *options, struct line line,
+                                   const json_t *series)
+{
+    static const struct table_column columns[] = {
+        { "KEY", "key", NULL, 0, 0 },
+        { "MEMBERS", "members", NULL, COLUMN_RIGHT, 0 },
+        { "IN A MONTH", "month", NULL, COLUMN_RIGHT, 2 },
+        { "IN A YEAR", "year", NULL, COLUMN_RIGHT, 0 },
+        { "MONTHS TO DOUBLE", "doubling_months", NULL, COLUMN_RIGHT, 1 },
+        { "TREND", "line", NULL, 0, 3 },
+        { "NAME", "name", NULL, COLUMN_SHRINKS, 4 }
+    };
+    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    char text[3 * CHART_COLUMNS + 1];
+
+    for (size_t i = 0; i < json_array_size(series); i++) {
+        line.values = json_object_get(json_array_get(series, i), "memberships");
+        table_row_of(table, json_array_get(series, i));
+        add_figures(table, &line, line.last);
+        table_cell(table, "line", draw(&line, SPARK_COLUMNS, 0, 1, text));
+    }
+    return table_print(table);
+}
+
+/* A row for each point, and a column for each of the series. */
+static void print_csv(const struct line *all, const json_t *series)
+{
+    fputs("date,source,memberships", stdout);
+    for (size_t i = 0; i < json_array_size(series); i++) {
+        fputc(',', stdout);
+        table_print_csv_field(stdout, json_text(json_array_get(series, i), "key"));
+    }
+    for (size_t point = 0; point <= all->last; point++) {
+        struct line line = *all;
+
+        fputc('\n', stdout);
+        table_print_csv_field(stdout, text_at(all, point, "date"));
+        fputc(',', stdout);
+        table_print_csv_field(stdout, text_at(all, point, "source"));
+        for (size_t i = 0; i <= json_array_size(series); i++) {
+            printf(",%.0f", value_at(&line, point));
+            line.values = json_object_get(json_array_get(series, i), "memberships");
+        }
+    }
+    fputc('\n', stdout);
+}
+
+static void print_pace(const json_t *trend, const struct line *line)
+{
+    size_t estimated = 0;
+
+    if (json_count(trend, "doubling_months") != 0)
+        print_line("at the pace since %s the members double in %" JSON_INTEGER_FORMAT " months",
+                   json_text(trend, "doubling_since"), json_count(trend, "doubling_months"));
+    while (strcmp(text_at(line, estimated, "source"), "joined") == 0)
+        estimated++;
+    if (estimated != 0)
+        print_line("up to %s nobody counted: those figures are today's members by the month in "
+                   "which they joined.  Whoever left is missing, so growth looks too fast.",
+                   text_at(line, estimated - 1, "date"));
+}
+
+enum exit_code trend_show(struct session *session, json_t *args)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *trend = NULL;
+    enum exit_code code = session_request(session, "trend", args, &trend);
+    json_auto_t *series = json_sorted(json_object_get(trend, "series"), "key", "name");
+    struct line line = { .points = json_object_get(trend, "points") };
+
+    if (code == EXIT_OK && options->form == OUTPUT_JSON)
+        print_json(stdout, trend);
+    if (options->form == OUTPUT_JSON || json_array_size(line.points) == 0)
+        return code;
+    line.last = json_array_size(line.points) - 1;
+    if (options->form == OUTPUT_CSV) {
+        print_csv(&line, series);
+        return EXIT_OK;
+    }
+    if (line.last > 0)
+        print_chart(&line);
+    code = json_array_size(series) != 0 ? print_series(options, line, series)
+                                        : print_points(options, &line);
+    print_pace(trend, &line);
+    return code;
+}
