@@ -6,8 +6,11 @@ static struct health_finding judge_members(const struct health_facts *facts, uin
 {
     struct health_finding finding = { facts->members < least, facts->members, facts->today };
 
-    for (size_t i = 0; i < facts->day_count && facts->days[i].members < least; i++)
-        finding.since = facts->days[i].date;
+    for (size_t i = 0; i < facts->day_count; i++)
+        if (facts->days[i].members < least)
+            finding.since = facts->days[i].date;
+        else if (facts->days[i].members != HEALTH_NOT_COUNTED)
+            break;
     return finding;
 }
 

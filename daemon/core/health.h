@@ -7,13 +7,14 @@
 #include "proto/seats.h"
 
 #define HEALTH_DAYS_MAX 40 /* three years of days that count */
+#define HEALTH_NOT_COUNTED UINT64_MAX
 
 struct health_facts {
     int32_t today;
     uint64_t members; /* active, now */
     struct health_day {
         int32_t date;
-        uint64_t members;
+        uint64_t members;    /* HEALTH_NOT_COUNTED */
         bool missed;         /* the chapter did not sign it */
     } days[HEALTH_DAYS_MAX]; /* that it was in, the newest first */
     size_t day_count;

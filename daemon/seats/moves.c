@@ -8,6 +8,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
+#include "daemon/records/midnight.h"
 #include "daemon/seats/sight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -305,7 +306,8 @@ static void look(struct node *node)
         const enum move_step step = sight_is_incoming(node, &sight) ? move_next_at_new(&sight)
                                                                     : move_next_at_old(&sight);
 
-        steps += step != STEP_WAIT && take_step(node, &sight, step) == OK;
+        steps +=
+            step != STEP_WAIT && !midnight_holds(node) && take_step(node, &sight, step) == OK;
     }
 }
 

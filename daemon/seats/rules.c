@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* rules.c - the federation's rules for its chapters, and the facts by which one is judged. */
 #include "daemon/seats/rules.h"
+#include "daemon/days/ledger.h"
 #include "daemon/io/clock.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/seats/offices.h"
 #include "daemon/seats/shelf.h"
@@ -46,6 +48,60 @@ static struct health_seat look_at_seat(const struct offices *offices, const char
     return seat;
 }
 
+/* HQ's count of a silent chapter is taken once the day is closed: before, HQ alone has it. */
+static enum status add_day(struct node *node, int32_t date, const char *code,
+                           struct health_facts *facts)
+{
+    struct health_day seen = { .date = date, .members = HEALTH_NOT_COUNTED };
+    struct ledger_entry entry;
+    struct ledger_day held;
+    enum ledger_slot slot;
+    size_t index = 0;
+    enum status status;
+
+    if ((status = ledger_get_day(node, date, &held)) != OK)
+        return status;
+    while (index < held.day.result.count && strcmp(held.day.tallies[index].code, code) != 0)
+        index++;
+    if (index == held.day.result.count)
+        return OK;
+    if ((status = ledger_get(node, date, code, LEDGER_FIRST, &entry)) != OK &&
+        status != NOT_FOUND)
+        return status;
+    seen.missed = status != OK || entry.comparison.verdict == VERDICT_MALFORMED;
+    if (held.day.closed)
+        status = ledger_get_counting(node, &held.day, index, &entry, &slot);
+    if (status == OK && entry.comparison.verdict != VERDICT_MALFORMED)
+        seen.members = kinds_sum(entry.record.tally.active);
+    if (!seen.missed || held.day.closed || date < facts->today)
+        facts->days[facts->day_count++] = seen;
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Would older days change nothing?  For most chapters the newest is enough. */
+static bool has_enough_days(const struct rules *rules, const struct health_facts *facts)
+{
+    for (size_t i = 0; i < rules->rule[RULE_OFFICES].number; i++)
+        if (!facts->seats[i].held)
+            return false;
+    return facts->members >= rules->rule[RULE_MEMBERS_MIN].number && facts->day_count != 0 &&
+           !facts->days[facts->day_count - 1].missed;
+}
+
+static enum status add_days(struct node *node, const struct rules *rules, const char *code,
+                            struct health_facts *facts)
+{
+    const struct calendar *calendar = calendar_of(node);
+    enum status status = OK;
+    size_t opened = 0;
+
+    for (size_t i = calendar->count; i > 0 && status == OK && !has_enough_days(rules, facts);
+         i--)
+        if (calendar->list[i - 1].opened && opened++ < HEALTH_DAYS_MAX)
+            status = add_day(node, calendar->list[i - 1].date, code, facts);
+    return status;
+}
+
 enum status rules_facts(struct node *node, const struct rules *rules, const char *code,
                         struct health_facts *out_facts)
 {
@@ -59,5 +115,5 @@ enum status rules_facts(struct node *node, const struct rules *rules, const char
         out_facts->seats[i] = look_at_seat(&offices, rules->seats[i], out_facts->today);
     if (feed != NO_PEER)
         out_facts->members = census_members(node, node->feeds->list[feed], MEMBER_ACTIVE);
-    return status;
+    return status == OK ? add_days(node, rules, code, out_facts) : status;
 }

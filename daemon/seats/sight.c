@@ -3,6 +3,7 @@
 #include "daemon/seats/sight.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
+#include "daemon/records/calendar.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -54,6 +55,22 @@ static void look_at_other(struct node *node, const char *code, struct move_sight
     sight->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
 }
 
+/* R24.10: else one chapter might count the day before the move, and the other after it. */
+static bool is_day_near(struct node *node, const char *to)
+{
+    const uint64_t soon_s = clock_wall_s() + CLOCKS_APART_S;
+    const int32_t date = (int32_t)(soon_s / DATE_SECONDS);
+    const struct calendar *calendar;
+    struct store_row tally;
+
+    if (soon_s % DATE_SECONDS >= 2 * CLOCKS_APART_S)
+        return false;
+    calendar = calendar_of(node);
+    return calendar_next(calendar, date - 1) == date &&
+           !(calendar_is_opened(calendar, date) &&
+             calendar_get_row(node, RECORD_TALLY, to, to, date, &tally) == OK);
+}
+
 void sight_take(struct node *node, const struct move *move, struct move_sight *out_sight)
 {
     const struct roster_node *place = roster_find(node, move->to);
@@ -68,6 +85,7 @@ void sight_take(struct node *node, const struct move *move, struct move_sight *o
     sight.is_at_new = has(node, move->to, RECORD_MEMBER, member, &sight, &record);
     sight.key_fits =
         place != NULL && memcmp(place->entry.curve_key, sight.old.key, KEY_SIZE) == 0;
+    sight.day_is_near = is_day_near(node, move->to);
     look_at_other(node, sight_is_incoming(node, &sight) ? move->from : move->to, &sight);
     *out_sight = sight;
 }

@@ -3,7 +3,8 @@
 
 import datetime
 
-from federation import CLEARED, Federation, check, main, wait_until
+from dated import Dated
+from federation import CLEARED, HEARD, Federation, check, main, wait_until
 
 NO_ID = "00000000-0000-4000-8000-000000000001"
 
@@ -151,6 +152,35 @@ def test_health():
         refused(hq, 1, "no chapter", "health zz")
 
 
+def test_health_over_the_months():
+    def becomes(*wanted):
+        wait_until(lambda: all([(x["state"], x["since"]) for x in node.json("health")] == list(wanted)
+                               and node.json("health") == hq.json("health") for node in f.running()),
+                   HEARD, "at all nodes: %s" % (wanted,), 0.1)
+
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        hq.ctl("health", "rules", "set", "members_min=1", "days_missed_max=1", "grace_days=40")
+        fr.add(name="A", expires="2031-07-20")
+        lu.add(name="B")
+        f.pass_to("2031-07-01")
+        f.signed("2031-07-01")
+        becomes(("good", None), ("good", None))
+        lu.stop()
+        f.pass_to("2031-08-02")
+        f.signed("2031-08-01", ["lu"])
+        hq.ctl("days", "close", "2031-08-01", "--without", "lu")
+        becomes(("at-risk", "2031-08-01"), ("good", None))
+        f.pass_to("2031-09-01")
+        f.signed("2031-09-01", ["lu"])
+        becomes(("at-risk", "2031-08-01"), ("good", None))
+        f.pass_to("2031-09-15")
+        becomes(("failing", "2031-09-10"), ("at-risk", "2031-09-01"))
+        lu.start()
+        fr.add(name="C")
+        becomes(("good", None), ("good", None))
+
+
 def test_dupes():
     def dupes(*options):
         f.agree()
@@ -179,4 +209,4 @@ def test_dupes():
 
 if __name__ == "__main__":
     main(test_offices, test_terms_are_announced, test_a_full_shelf_comes_in_pages, test_funding,
-         test_health, test_dupes)
+         test_health, test_health_over_the_months, test_dupes)

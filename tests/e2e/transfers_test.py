@@ -2,14 +2,15 @@
 """Members who move to another chapter: none is lost, none counted twice.
 
 CHAPTERD_FORMER names the directory with programs that know nothing of it, and carry it all the
-same; without it this version does."""
+same; without it this version does.  Clocks are the test's own: around some midnights nobody moves."""
 
 import itertools
 import os
 import shutil
 import time
 
-from federation import BIN, CLEARED, HEARD, Federation, check, main, wait_until
+from dated import Dated
+from federation import BIN, CLEARED, HEARD, check, main, wait_until
 from seats_test import NO_ID, add, holders, notices, refused
 
 FIELDS = {"name": "Quillebeuf", "email": "q@example.org", "joined": "2001-02-03",
@@ -53,7 +54,7 @@ def no_box_is_left(f):
                "the box is in no file", 0.2)
 
 
-class FormerHq(Federation):
+class FormerHq(Dated):
     bin = os.environ.get("CHAPTERD_FORMER", BIN)
 
 
@@ -101,7 +102,7 @@ def test_there_and_back_through_former_nodes():
 
 def test_each_order_of_being_away():
     """All three are killed in the midst of it, and come back in the same order."""
-    with Federation() as f:
+    with Dated() as f:
         old, new = f.join("fr"), f.join("lu")
         member = old.add(**FIELDS)["id"]
         f.agree()
@@ -125,7 +126,7 @@ def test_each_order_of_being_away():
 
 
 def test_nobody_is_let_go_to_who_has_just_left():
-    with Federation() as f:
+    with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
         f.agree()
         transfer = offer(fr, lu, fr.add(**FIELDS)["id"])
@@ -149,7 +150,7 @@ def test_nobody_is_let_go_to_who_has_just_left():
 
 
 def test_refused_withdrawn_erased():
-    with Federation() as f:
+    with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
         member = fr.add(**FIELDS)["id"]
         f.agree()
@@ -178,7 +179,7 @@ def test_refused_withdrawn_erased():
 
 
 def test_back_from_a_chapter_that_became_full():
-    with Federation() as f:
+    with Dated() as f:
         fr, lu = f.join("fr"), f.join("lu")
         f.agree()
         transfer = offer(fr, lu, fr.add(external_id="17", **FIELDS)["id"])
@@ -205,7 +206,7 @@ def test_nowhere_and_twice_are_said():
         wait_until(lambda: any(words in x["text"] for x in node.ask("status")["alarms"]), HEARD,
                    "%s says: %s" % (node.code, words), 0.2)
 
-    with Federation() as f:
+    with Dated() as f:
         fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
         f.agree()
         member = fr.add(**FIELDS)["id"]
@@ -219,6 +220,7 @@ def test_nowhere_and_twice_are_said():
                 carry(source, target)
                 wait_until(lambda: target.feeds()[target.code] != before, HEARD, "the next step")
         check(own(lu) and not own(fr), "arrived, and fr has not heard of it")
+        f.pass_to("2031-06-20 13:00")
         alarm(fr, "in neither")
         check(answer(fr)[0]["name"] == FIELDS["name"], "who it is")
         refused(fr, 1, "--confirm", "members transfers withdraw " + transfer)
@@ -230,6 +232,34 @@ def test_nowhere_and_twice_are_said():
         check(ends_at(fr, lu)["id"] == member, "back under the old id")
 
 
+def test_a_day_counts_a_mover_once():
+    def counted(date):
+        return {x["chapter"]: x["individuals"] for x in f.signed(date)["chapters"]}
+
+    with Dated(begins="2031-06-30 23:55:30") as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.agree()
+        f.all_current()
+        answer(lu, "accept", offer(fr, lu, fr.add(**FIELDS)["id"]))
+        time.sleep(1)
+        check(own(fr), "let go just before midnight")
+        f.pass_to("2031-07-01")
+        member = ends_at(lu, fr)["id"]
+        check(counted("2031-07-01") == {"fr": 1, "hq": 0, "lu": 0}, counted("2031-07-01"))
+
+        # Without HQ it is the move that has both count, before it changes anything.
+        transfer = offer(lu, fr, member)
+        lu.stop()
+        answer(fr, "accept", transfer)
+        f.hq.stop()
+        f.pass_to("2031-08-01 09:00")
+        lu.start()
+        ends_at(fr, lu)
+        f.hq.start()
+        check(counted("2031-08-01") == {"fr": 0, "hq": 0, "lu": 1}, counted("2031-08-01"))
+
+
 main(test_there_and_back_through_former_nodes, test_each_order_of_being_away,
      test_nobody_is_let_go_to_who_has_just_left, test_refused_withdrawn_erased,
-     test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said)
+     test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said,
+     test_a_day_counts_a_mover_once)

@@ -4,6 +4,7 @@
 #include "tests/sim/sim_transfers.h"
 
 #include "daemon/core/move.h"
+#include "daemon/turn/feeds.h"
 #include "tests/sim/sim.h"
 
 #define MOVERS_MAX 4
@@ -263,6 +264,11 @@ void sim_transfers_check(int index)
         for (enum side side = OLD; side < SIDES; side++)
             if (movers[i].node[side] == index)
                 check(&movers[i], side);
+}
+
+int64_t sim_transfers_patience_ms(void)
+{
+    return sim_transfers_settled() ? 0 : 2 * CLOCKS_APART_S * 1000;
 }
 
 bool sim_transfers_settled(void)

@@ -13,5 +13,7 @@ void sim_transfers_begin(const struct sim_action *action);
 void sim_transfers_operate(void);    /* after each instant */
 void sim_transfers_check(int index); /* after each turn, and each start */
 bool sim_transfers_settled(void);
+/* Around the midnight of a day that counts they rest, for up to so long. */
+int64_t sim_transfers_patience_ms(void);
 
 #endif

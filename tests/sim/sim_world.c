@@ -405,7 +405,7 @@ static void run(void)
     if (is_harmless(&world.plan))
         check_blame();
     heal();
-    heal_until = world.now_ms + HEAL_MS;
+    heal_until = world.now_ms + HEAL_MS + sim_transfers_patience_ms();
     sim_run_until(world.now_ms + 4000); /* a start may wait 3 s before it signs */
     write_once_more();
     sim_run_until(world.now_ms + 1000);

@@ -13,7 +13,10 @@ static void test_since_when(void **state)
     static const struct health_facts facts = {
         .today = 1000,
         .members = 20,
-        .days = { { 990, 22, true }, { 960, 24, true }, { 930, 30, false }, { 900, 10, true } },
+        .days = { { 990, HEALTH_NOT_COUNTED, true },
+                  { 960, 24, true },
+                  { 930, 30, false },
+                  { 900, 10, true } },
         .day_count = 4,
         .seats = { { true, 500 }, { false, 970 }, { false, 0 } },
     };
