@@ -19,7 +19,7 @@
      1ull << FAULT_REVOKE | 1ull << FAULT_ROT)
 
 enum side { OLD, NEW, SIDES };
-enum course { REFUSES, WITHDRAWS, THINKS_AGAIN, TAKES_BACK, ACCEPTS };
+enum course { REFUSES, WITHDRAWS, THINKS_AGAIN, TAKES_BACK, ACCEPTS, ACCEPTS_UNHEARD };
 
 static struct mover {
     int node[SIDES];
@@ -54,9 +54,17 @@ static void draw_one(struct sim_plan *plan, uint64_t *dice)
     const int old = (int)(sim_dice(dice) % nodes);
     const int new = (old + 1 + (int)(sim_dice(dice) % (nodes - 1))) % plan->nodes;
     const int three[] = { old, new, 0 };
+    const uint32_t draw = (uint32_t)(sim_dice(dice) % 10);
+    const uint32_t course = draw < ACCEPTS ? draw : ACCEPTS + draw % 2;
 
-    add(plan, (struct sim_action){ at_ms, ACTION_TRANSFER, old, new,
-                                   (uint32_t)(sim_dice(dice) % 10) });
+    add(plan, (struct sim_action){ at_ms, ACTION_TRANSFER, old, new, course });
+    if (course ==
+        ACCEPTS_UNHEARD) { /* the old one learns of it from others, when the new one has gone */
+        add(plan,
+            (struct sim_action){ at_ms + 1000, ACTION_STOP, old, 0, MOVE_HEARD_MS + 2000 });
+        add(plan, (struct sim_action){ at_ms + 2500, ACTION_STOP, new, 0, AWAY_MS_MAX });
+        return;
+    }
     for (size_t i = 0; i < 3; i++) {
         const int64_t after_ms = (int64_t)(sim_dice(dice) % 600);
         const uint32_t away_ms = 50 + (uint32_t)(sim_dice(dice) % AWAY_MS_MAX);
@@ -92,8 +100,7 @@ void sim_transfers_begin(const struct sim_action *action)
     if (mover_count == MOVERS_MAX || action->a == action->b)
         return;
     *mover = (struct mover){ .node = { action->a, action->b },
-                             .course = action->value < ACCEPTS ? (enum course)action->value
-                                                               : ACCEPTS };
+                             .course = (enum course)action->value };
     memset(mover->id, 0x81 + (int)mover_count, ID_SIZE);
     (void)snprintf(mover->name, sizeof mover->name, "mover %c", 'a' + (int)mover_count++);
     sim_transfers_operate();
@@ -164,6 +171,9 @@ static void operate(struct mover *mover)
     const enum move_state old = mover->state[OLD];
     const enum move_state new = mover->state[NEW];
 
+    if (mover->course == ACCEPTS_UNHEARD && mover->offered && !world.healing &&
+        world.nodes[mover->node[OLD]].node != NULL)
+        return;
     if (!mover->born)
         ask(mover, OLD, "put");
     else if (!mover->offered)
@@ -275,7 +285,7 @@ bool sim_transfers_settled(void)
 {
     for (const struct mover *mover = movers; mover < movers + mover_count; mover++)
         if (!mover->offered || mover->state[OLD] != MOVE_NONE ||
-            mover->state[NEW] != MOVE_NONE || (mover->course == ACCEPTS && !mover->here[NEW]) ||
+            mover->state[NEW] != MOVE_NONE || (mover->course >= ACCEPTS && !mover->here[NEW]) ||
             (mover->course == REFUSES && !mover->here[OLD]))
             return false;
     return true;
