@@ -393,9 +393,12 @@ static void drain(struct node *node)
     for (int i = 0; i < TURN_MESSAGES_MAX && bytes < TURN_BYTES_MAX && !node->turn->failed;
          i++) {
         if (node->turn->out_bytes > OUT_BYTES_MAX ||
-            store_rows_put(&node->turn->txn) >= TURN_ROWS_MAX ||
-            transport_receive(node->turn->transport, &message) != OK)
+            store_rows_put(&node->turn->txn) >= TURN_ROWS_MAX)
             return;
+        if (transport_receive(node->turn->transport, &message) != OK) {
+            midnight_note_drained(node);
+            return;
+        }
         bytes += message.data.size;
         dispatch(node, &message);
     }
@@ -537,7 +540,6 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             agenda_beat(node, 0);
     }
     node->turn->number++;
-    midnight_begin_turn(node);
     drain(node);
     if (!node->turn->failed) {
         epoch_turn(node);

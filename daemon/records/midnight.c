@@ -47,18 +47,18 @@ static bool has_jumped(const struct node *node)
 
 /* --- what HQ is heard to say -------------------------------------------------------------- */
 
-void midnight_begin_turn(struct node *node)
+void midnight_note_drained(struct node *node)
 {
-    node->midnight->last_turn_ms = node->midnight->turn_ms;
-    node->midnight->turn_ms = clock_boot_ms();
+
+    node->midnight->drained_ms = clock_boot_ms();
 }
 
-/* The beat may have waited in a socket since the last turn, while this process stood still. */
+/* The beat may have waited in a socket since then, while this process stood still. */
 void midnight_note_beat(struct node *node, const struct beat *beat)
 {
     struct midnight *midnight = node->midnight;
 
-    midnight->beat.at_ms = midnight->last_turn_ms;
+    midnight->beat.at_ms = midnight->drained_ms;
     midnight->beat.epoch = beat->epoch;
     midnight->beat.seq = beat->seq;
     midnight->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
@@ -109,8 +109,8 @@ enum status midnight_load(struct node *node, struct store_txn *txn)
     midnight->known = owed != 0;
     midnight->last = midnight->known ? (int32_t)owed - 1 : 0;
     midnight->since = (int32_t)since;
-    if (midnight->turn_ms == 0) {
-        midnight->turn_ms = clock_boot_ms();
+    if (midnight->drained_ms == 0) {
+        midnight->drained_ms = clock_boot_ms();
         midnight->apart_ms = clocks_apart_ms();
     }
     return OK;

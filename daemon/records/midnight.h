@@ -18,7 +18,7 @@ struct midnight {
     bool wanted;   /* a change waits for a count */
     bool counting;
     /* By clock_boot_ms, which goes on while a laptop sleeps: */
-    int64_t turn_ms, last_turn_ms;
+    int64_t drained_ms; /* no message waited then */
     struct {
         int64_t at_ms; /* not later than it came; 0: never */
         uint64_t epoch, seq;
@@ -31,8 +31,8 @@ struct midnight {
 };
 
 enum status midnight_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* Before a turn takes its messages. */
-void midnight_begin_turn(struct node *node);
+/* A turn has taken all messages that there are. */
+void midnight_note_drained(struct node *node);
 /* Keeps last and since up to date. */
 enum status midnight_turn(struct node *node) MUST_CHECK;
 /* No tally is owed up to that date any more. */
