@@ -6,6 +6,7 @@
 
 #include "proto/bug.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 
 #ifdef CHAPTERD_BUGS
 enum bug bug_made;
@@ -32,7 +33,9 @@ static int usage(void)
         "       sim --seed S [--trace] [--nodes N]     one, and what happens in it\n"
         "       sim --minimise S [--nodes N] [-o FILE] a failing one made small\n"
         "       sim --plan S [--nodes N]               prints what a seed draws\n"
-        "       sim --case FILE... [--trace]           runs such files\n" USAGE_OF_BUGS,
+        "       sim --case FILE... [--trace]           runs such files\n"
+        "       --days                                 a midnight in every "
+        "seed\n" USAGE_OF_BUGS,
         stderr);
     return 2;
 }
@@ -237,6 +240,8 @@ static bool read_options(int argc, char **argv, struct options *options)
     for (int i = 1; i < argc; i++) {
         if (strcmp(argv[i], "--trace") == 0) {
             options->trace = true;
+        } else if (strcmp(argv[i], "--days") == 0) {
+            sim_days_always = true;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {

@@ -13,6 +13,7 @@
  * sim_load.c     the writers, and what they were promised
  * sim_operators.c what operators ask for: erasing, tiers, keys, places
  * sim_transfers.c members who move to another chapter
+ * sim_days.c     midnights, tallies and results
  * sim_packets.c  packets under way
  * sim_network.c  transport.h: links, streams, faults of the network
  * sim_liar.c     what a chapter that lies makes of what its node sends
@@ -32,6 +33,7 @@
 #include "tests/sim/sim_plan.h"
 
 #define SIM_CONNECTIONS_MAX 1024
+#define SIM_BEGINS_MS 1790000000000 /* by the wall clock */
 #define SIM_OPS_MAX 4096
 #define SIM_VALUES_MAX 8
 #define SIM_REQUESTS_MAX 128
@@ -117,6 +119,7 @@ struct sim_node {
     uint64_t entropy;
     uint64_t store_size;
     int64_t wall_offset_ms;
+    bool clock_moved; /* ever */
     int64_t wake_at_ms;
     int64_t restart_at_ms;
     int64_t paused_until_ms;
@@ -173,6 +176,7 @@ struct world {
     bool hq_moved; /* the second daemon is the one that all meet */
     bool trace;
     int64_t now_ms;
+    int64_t slept_ms; /* by all machines: the monotonic clock alone stood still */
     int64_t founded_ms;
     uint64_t order;
     uint64_t messages;

@@ -13,6 +13,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
 /* --- what origins signed ------------------------------------------------------------------ */
@@ -396,6 +397,7 @@ void sim_check_node(int index)
     if (!sim_failed())
         check_stored(sim);
     sim_transfers_check(index);
+    sim_days_check(index);
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
         jobs++;
     if (jobs > JOBS_MAX || node->walks->count > WALKS_MAX ||

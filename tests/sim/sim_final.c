@@ -11,6 +11,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
 /* --- agreement ---------------------------------------------------------------------------- */
@@ -139,6 +140,8 @@ static const char *unsettled(void)
     }
     if (!sim_transfers_settled())
         return "a member who moves";
+    if (!sim_days_settled())
+        return "a day";
     if (!tiers_meet())
         return "HQ's tiers of a feed, or its persons";
     return sim_rules_settled() ? NULL : "what operators asked for";
@@ -348,4 +351,6 @@ void sim_check_final(bool at_rest)
         check_persons();
     if (!sim_failed() && at_rest)
         sim_check_rules_final();
+    if (!sim_failed() && at_rest)
+        sim_days_check_final();
 }

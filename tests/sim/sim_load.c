@@ -6,6 +6,7 @@
 
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 
 #define CLIENT_LINK (1ull << 60)
 #define PATIENCE_MS 30000 /* of a client for an answer */
@@ -82,10 +83,12 @@ static void write_fields(struct mp_writer *writer, uint32_t value)
     static const char *const months[] = { "2019-03-01", "2024-02-29", "2026-01-31" };
     char text[64];
 
-    mp_write_map(writer, 7);
+    mp_write_map(writer, 7u + (sim_days_expires(value) != NULL));
     mp_write_key_text(writer, "country", countries[value % 5]);
     (void)snprintf(text, sizeof text, "P%u@example.org", value % 37);
     mp_write_key_text(writer, "email", text);
+    if (sim_days_expires(value) != NULL)
+        mp_write_key_text(writer, "expires", sim_days_expires(value));
     mp_write_key_text(writer, "joined", months[value % 3]);
     mp_write_key_text(writer, "kind", kinds[value % 11 % 5]);
     (void)snprintf(text, sizeof text, "name %u", value);

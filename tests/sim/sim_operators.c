@@ -12,6 +12,7 @@
 #include "daemon/turn/self.h"
 #include "proto/closure.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 
 #define SIM_TIERS 3 /* that a field may be in */
 #define LOOK_EVERY_MS 2000
@@ -512,4 +513,5 @@ void sim_operators_help(void)
     for (int i = 1; i < world.plan.nodes && !sim_failed(); i++)
         if (world.nodes[0].node != NULL && !world.nodes[0].node->signing->recovering)
             look_after_chapter(i);
+    sim_days_help();
 }

@@ -64,7 +64,8 @@
     X(REVOKE, "revocation")                                                                    \
     X(HQ_TWICE, "hq-twice")                                                                    \
     X(ADDRESS, "new-address")                                                                  \
-    X(TRANSFER, "transfers")
+    X(TRANSFER, "transfers")                                                                   \
+    X(MIDNIGHT, "midnight")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -92,7 +93,8 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
      1ull << FAULT_SUSPEND | 1ull << FAULT_REVOKE | 1ull << FAULT_HQ_TWICE)
 
 /* Drawn last, for the same reason. */
-#define FAULTS_OF_PLACES (1ull << FAULT_ADDRESS | 1ull << FAULT_TRANSFER)
+#define FAULTS_OF_PLACES                                                                       \
+    (1ull << FAULT_ADDRESS | 1ull << FAULT_TRANSFER | 1ull << FAULT_MIDNIGHT)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -126,7 +128,12 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
       "all meet a daemon with the copy of HQ, while HQ goes on alone (b = 1: HQ again)")       \
     X(ADDRESS, "address",                                                                      \
       "node a is started anew at another address; the former one leads there for value ms")    \
-    X(TRANSFER, "transfer", "a member of a is to move to b; value: what the operators say")
+    X(TRANSFER, "transfer", "a member of a is to move to b; value: what the operators say")    \
+    X(EVENING, "evening",                                                                      \
+      "weeks pass, as on machines that sleep, until value ms before the first of a month")     \
+    X(DECLARE, "declare", "HQ declares the first of those for an election")                    \
+    X(CLOSE, "close", "HQ closes the days that are open, without who is missing")              \
+    X(TALLY, "tally", "chapter a signs its last day once more")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

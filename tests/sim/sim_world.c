@@ -8,6 +8,7 @@
 
 #include "daemon/io/clock.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
 #define HEAL_MS 180000 /* by then all agree, without faults */
@@ -26,12 +27,12 @@ int64_t clock_monotonic_ms(void)
 
 int64_t clock_boot_ms(void)
 {
-    return world.now_ms;
+    return world.now_ms + world.slept_ms;
 }
 
 int64_t clock_wall_ms(void)
 {
-    return 1790000000000 + world.now_ms + world.nodes[world.active].wall_offset_ms;
+    return SIM_BEGINS_MS + clock_boot_ms() + world.nodes[world.active].wall_offset_ms;
 }
 
 static const char *entropy_name(void)
@@ -253,6 +254,7 @@ static void act(const struct sim_action *action)
         break;
     case ACTION_CLOCK:
         sim->wall_offset_ms += ((int64_t)value - (1ll << 31)) * 1000;
+        sim->clock_moved = true;
         world.hits[FAULT_CLOCK]++;
         break;
     case ACTION_DISK:
@@ -290,6 +292,12 @@ static void act(const struct sim_action *action)
             sim_move_back();
         else
             sim_move_hq();
+        break;
+    case ACTION_EVENING:
+    case ACTION_DECLARE:
+    case ACTION_CLOSE:
+    case ACTION_TALLY:
+        sim_days_act(action);
         break;
     case ACTION_TRANSFER:
         sim_transfers_begin(action);
@@ -358,16 +366,17 @@ static void run_load(void)
      1ull << FAULT_REORDER | 1ull << FAULT_PARTITION | 1ull << FAULT_ONE_WAY |                 \
      1ull << FAULT_RECONNECT | 1ull << FAULT_LATE_JOIN | 1ull << FAULT_RESTART |               \
      1ull << FAULT_PAUSE | 1ull << FAULT_ABSENT | 1ull << FAULT_ERASE | 1ull << FAULT_TIERS |  \
-     1ull << FAULT_ADDRESS)
+     1ull << FAULT_ADDRESS | 1ull << FAULT_MIDNIGHT)
 #define HARMLESS_ACTIONS                                                                       \
     (1u << ACTION_WRITE | 1u << ACTION_CUT | 1u << ACTION_MEND | 1u << ACTION_BREAK |          \
      1u << ACTION_STOP | 1u << ACTION_PAUSE | 1u << ACTION_JOIN | 1u << ACTION_ERASE |         \
-     1u << ACTION_TIERS | 1u << ACTION_ADDRESS)
+     1u << ACTION_TIERS | 1u << ACTION_ADDRESS | 1u << ACTION_EVENING | 1u << ACTION_DECLARE | \
+     1u << ACTION_CLOSE)
 
 static bool is_harmless(const struct sim_plan *plan)
 {
     for (size_t i = 0; i < plan->action_count; i++)
-        if (!(HARMLESS_ACTIONS & (1u << plan->actions[i].kind)))
+        if (!(HARMLESS_ACTIONS & (1ull << plan->actions[i].kind)))
             return false;
     return plan->liar == 0 && (plan->faults & ~HARMLESS_FAULTS) == 0;
 }
@@ -441,6 +450,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     sim_liar_forget();
     sim_transfers_forget();
     world.plan = *plan;
+    sim_days_forget();
     world.node_count = plan->nodes;
     world.trace = trace;
     randombytes_set_implementation(&entropy);

@@ -1,0 +1,395 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sim_days.c - what must hold of days. */
+#include "tests/sim/sim_days.h"
+#include "daemon/days/ledger.h"
+#include "daemon/days/result.h"
+#include "daemon/io/store.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/certificate.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <sodium.h>
+#include <string.h>
+
+#include "tests/sim/sim.h"
+
+#define DAYS 2              /* a run begins on 2026-09-21 */
+#define CLOSED_NODES_MAX 12 /* the answer of more does not fit a request's */
+
+static const int32_t dates[DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
+
+struct origins_day {
+    struct figures truth;          /* of its last turn before midnight, with the lapses */
+    bool knew_days;                /* by then */
+    uint64_t denied_seq;           /* where it stood when HQ last denied the day */
+    bool in_feed;                  /* its tally, after its last turn */
+    uint64_t first[SIM_NODES_MAX]; /* of each node: the salt of the tally that it first held */
+};
+
+static struct {
+    int evenings;
+    int64_t midnight_ms[DAYS];
+    bool cheats[SIM_NODES_MAX];
+    uint64_t commits[SIM_NODES_MAX]; /* when it was last looked at */
+} days;
+static struct origins_day origins[SIM_NODES_MAX][DAYS];
+
+void sim_days_forget(void)
+{
+    memset(&days, 0, sizeof days);
+    memset(origins, 0, (size_t)world.plan.nodes * sizeof origins[0]);
+}
+
+static bool has_days(void)
+{
+    return world.plan.faults >> FAULT_MIDNIGHT & 1;
+}
+
+static bool is_past(int day, int64_t at_ms)
+{
+    return day < days.evenings && at_ms >= days.midnight_ms[day];
+}
+
+static bool is_sound(int index)
+{
+    return !world.restored[index] && !world.tainted[index] && !days.cheats[index];
+}
+
+const char *sim_days_expires(uint32_t value)
+{
+    static const char *const ends[] = { "2026-09-30", "2026-10-01", "2026-10-31" };
+
+    return has_days() && value % 4 == 1 ? ends[value / 4 % 3] : NULL;
+}
+
+/* --- what happens ------------------------------------------------------------------------- */
+
+static void begin_request(struct mp_writer *writer, const char *command, int day, size_t more)
+{
+    char text[DATE_TEXT_SIZE];
+
+    sim_begin_request(writer, command, 1 + more);
+    mp_write_key_text(writer, "date", date_format(dates[day], text));
+}
+
+static void ask_hq(const struct mp_writer *writer)
+{
+    struct sim_request *request;
+
+    if (world.nodes[0].node == NULL || world.plan.nodes > CLOSED_NODES_MAX ||
+        (request = sim_open_request(0)) == NULL)
+        return;
+    request->asked = ASKED_OTHER;
+    sim_deliver_control(0, request->link, mp_writer_bytes(writer));
+}
+
+/* Is the day open at HQ?  Then the request that closes it without those who are missing. */
+static bool write_closing(int day, struct mp_writer *writer)
+{
+    struct node *hq = world.nodes[0].node;
+    const char *missing[CLOSED_NODES_MAX];
+    struct ledger_entry entry;
+    struct ledger_day held;
+    enum ledger_slot slot;
+    size_t count = 0;
+    bool open;
+
+    if (hq == NULL || world.plan.nodes > CLOSED_NODES_MAX)
+        return false;
+    open = ledger_get_day(hq, dates[day], &held) == OK && held.opened && !held.day.closed;
+    for (size_t i = 0; open && i < held.day.result.count; i++)
+        if (ledger_get_counting(hq, &held.day, i, &entry, &slot) != OK || slot != LEDGER_FIRST)
+            missing[count++] = held.day.tallies[i].code;
+    store_abort(&hq->turn->txn);
+    begin_request(writer, "days.close", day, 1);
+    mp_write_text(writer, "without");
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < count; i++)
+        mp_write_text(writer, missing[i]);
+    return open;
+}
+
+static void close_days(void)
+{
+    struct mp_writer writer;
+
+    for (int day = 0; day < days.evenings; day++)
+        if (write_closing(day, &writer))
+            ask_hq(&writer);
+}
+
+static void pass_to_evening(int64_t left_ms)
+{
+    if (days.evenings == DAYS)
+        return;
+    if (days.evenings > 0 && !is_past(days.evenings - 1, world.now_ms))
+        sim_run_until(days.midnight_ms[days.evenings - 1]);
+    days.midnight_ms[days.evenings] = world.now_ms + left_ms;
+    world.slept_ms =
+        date_midnight(dates[days.evenings++]) * 1000 - left_ms - SIM_BEGINS_MS - world.now_ms;
+    for (int i = 0; i < world.node_count; i++)
+        world.nodes[i].wake_at_ms = world.now_ms;
+    world.hits[FAULT_MIDNIGHT]++;
+}
+
+void sim_days_act(const struct sim_action *action)
+{
+    struct node *node = world.nodes[action->a].node;
+    struct mp_writer writer;
+
+    if (action->kind == ACTION_EVENING) {
+        pass_to_evening(action->value);
+    } else if (action->kind == ACTION_CLOSE) {
+        close_days();
+    } else if (action->kind == ACTION_DECLARE) {
+        begin_request(&writer, "days.declare", 0, 1);
+        mp_write_key_text(&writer, "purpose", "election");
+        ask_hq(&writer);
+    } else if (node != NULL && node->midnight->last != 0) {
+        node->midnight->last--; /* it forgets that it has signed */
+        days.cheats[action->a] = true;
+    }
+}
+
+/* --- after each turn ---------------------------------------------------------------------- */
+
+static void count_truth(struct node *node, int32_t date, struct figures *out)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    const uint32_t number = feeds_own(node)->stored.tier[0].number;
+    struct change change;
+
+    memset(out, 0, sizeof *out);
+    if (number == 0 ||
+        store_cursor_open(turn_read(node), number, TIERS_FEDERATION, 0, &cursor) != OK)
+        return;
+    while (store_cursor_next(&cursor, &change) == OK) {
+        struct member_facts facts;
+        struct slice text;
+        int32_t expires;
+
+        member_facts_of(change.value[0], &facts);
+        if (facts.status == MEMBER_ACTIVE &&
+            mp_map_get_text(change.value[0], "expires", &text) && date_parse(text, &expires) &&
+            expires < date)
+            facts.status = MEMBER_LAPSED;
+        if (change.type == RECORD_MEMBER)
+            figures_add(out, &facts, 1);
+    }
+}
+
+static bool is_true(const struct tally_record *record, const struct figures *truth)
+{
+    uint64_t active = 0;
+
+    if (record->waiting == 0)
+        return memcmp(&record->figures, truth, sizeof *truth) == 0;
+    for (int kind = 0; kind < KINDS; kind++)
+        active += truth->by_status[kind][MEMBER_ACTIVE - 1];
+    return kinds_sum(record->tally.active) == active + record->waiting;
+}
+
+static bool is_linked_with_hq(struct node *node)
+{
+    const uint32_t peer = feeds_find_peer(node, "hq");
+    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+
+    return node->self->is_hq || (link != NULL && link->greeted);
+}
+
+static void check_own(int index, int day)
+{
+    const struct sim_node *sim = &world.nodes[index];
+    struct origins_day *own = &origins[index][day];
+    struct node *node = sim->node;
+    const bool had = own->in_feed;
+    struct tally_record record;
+    struct store_row row;
+
+    own->in_feed =
+        calendar_get_row(node, RECORD_TALLY, sim->code, sim->code, dates[day], &row) == OK;
+    if (had || !own->in_feed)
+        return;
+    sim_must(tally_record_read(row.value[0], &record), "the own tally");
+    if (node->turn->number != 0 && !sim->was_recovering && !node->signing->recovering) {
+        if (memcmp(record.tally.key, node->self->identity.sign.public_key, KEY_SIZE) != 0 &&
+            node->turn->counters.reissued != 0)
+            sim_fail("%s puts a tally of a former key again", sim->code);
+        if (node->turn->counters.reissued == 0 && !is_linked_with_hq(node))
+            sim_fail("%s signs a tally, and does not hear HQ", sim->code);
+    }
+    if (!is_sound(index) || feeds_own_mark(node)->epoch != 1)
+        return;
+    if (record.tally.seq < own->denied_seq)
+        sim_fail("%s signs figures from before HQ denied their day", sim->code);
+    if (own->knew_days && !sim->clock_moved && !world.nodes[0].clock_moved &&
+        !is_true(&record, &own->truth))
+        sim_fail("the tally of %s is not its census of midnight", sim->code);
+    if (day > 0 && !world.restored[0] && origins[index][0].knew_days &&
+        !origins[index][0].in_feed && !world.nodes[0].clock_moved)
+        sim_fail("%s signs a day before the one before", sim->code);
+}
+
+static void check_held(int index, int origin, int day)
+{
+    uint64_t *first = &origins[origin][day].first[index];
+    struct ledger_entry entry;
+    uint64_t salt;
+
+    if ((*first != 0 && is_sound(origin)) ||
+        ledger_get(world.nodes[index].node, dates[day], world.nodes[origin].code, LEDGER_FIRST,
+                   &entry) != OK)
+        return;
+    memcpy(&salt, entry.record.salt, sizeof salt);
+    if (*first != 0 && *first != salt && !world.restored[index])
+        sim_fail("another tally of %s counts at %s than its first", world.nodes[origin].code,
+                 world.nodes[index].code);
+    *first = salt;
+    /* A key may be too old to be known to who comes late. */
+    if (entry.comparison.verdict >= VERDICT_DIFFERENT && !world.tainted[origin] &&
+        !(entry.comparison.verdict == VERDICT_WRONG_KEY &&
+          (world.has_former_key[origin] || world.rekeyed[origin])))
+        sim_fail("%s finds fault %d with the honest tally of %s", world.nodes[index].code,
+                 (int)entry.comparison.verdict, world.nodes[origin].code);
+}
+
+static void check_beat(const struct sim_node *hq, int day)
+{
+    const struct replica_feed *own = &feeds_own(hq->node)->replica;
+    const int32_t newest = hq->node->calendar->newest;
+
+    if (!hq->clock_moved && is_sound(0) && own->beat.seq == own->feed.tier[0].seq &&
+        is_past(day, own->beat_at_ms) && newest == (day == 0 ? 0 : dates[day - 1]) &&
+        !is_past(day + 1, own->beat_at_ms))
+        sim_fail("HQ sends a beat while a day is due");
+}
+
+void sim_days_check(int index)
+{
+    const struct sim_node *sim = &world.nodes[index];
+    struct node *node = sim->node;
+    const uint64_t commits = sim->starts << 32 | node->turn->counters.turns;
+
+    if (!has_days() || index == world.plan.nodes)
+        return;
+    world.active = index;
+    for (int day = 0; day < DAYS; day++) {
+        struct origins_day *own = &origins[index][day];
+
+        if (index == 0)
+            check_beat(sim, day);
+        if (node->turn->counters.commits_failed == 0 && !own->in_feed &&
+            midnight_is_denied(node, dates[day]))
+            own->denied_seq = feeds_own_mark(node)->seq;
+        if (commits == days.commits[index])
+            continue;
+        if (!is_past(day, sim->ran_ms)) {
+            count_truth(node, dates[day], &own->truth);
+            own->knew_days = node->midnight->known;
+        }
+        check_own(index, day);
+        for (int origin = 0; origin < world.plan.nodes && node->calendar->newest >= dates[day];
+             origin++)
+            check_held(index, origin, day);
+    }
+    days.commits[index] = commits;
+    store_abort(&node->turn->txn);
+}
+
+/* --- once the faults are over ------------------------------------------------------------- */
+
+static bool all_have_signed(void)
+{
+    for (int i = 0; i < world.plan.nodes; i++) {
+        struct node *node = world.nodes[i].node;
+        const char *error;
+        const char *remedy;
+        bool owes;
+
+        world.active = i;
+        if (node == NULL || sim_is_shut_out(i) || signing_ready(node, &error, &remedy) != OK)
+            continue;
+        owes = midnight_is_due(node) || node->midnight->last < node->calendar->newest;
+        store_abort(&node->turn->txn);
+        if (owes)
+            return false;
+    }
+    return true;
+}
+
+void sim_days_help(void)
+{
+    const struct sim_node *hq = &world.nodes[0];
+    const int day = days.evenings - 1;
+    struct mp_writer writer;
+
+    if (!world.healing || day < 0 || hq->node == NULL || !is_sound(0))
+        return;
+    if (!hq->clock_moved && hq->node->calendar->newest < dates[day]) {
+        begin_request(&writer, "days.open", day, 0);
+        ask_hq(&writer);
+    } else if (all_have_signed()) {
+        close_days();
+    }
+}
+
+bool sim_days_settled(void)
+{
+    struct mp_writer writer;
+
+    if (days.evenings > 0 && !is_past(days.evenings - 1, world.now_ms))
+        return false;
+    for (int day = 0; day < days.evenings && is_sound(0); day++)
+        if (write_closing(day, &writer))
+            return false;
+    return world.nodes[0].node->signing->recovering || all_have_signed();
+}
+
+/* Its hash; false if the day is not closed there, or a tally was lost with its origin's
+ * past. */
+static bool make_certificate(int index, int day, uint8_t out[HASH_SIZE])
+{
+    static struct certificate certificate;
+    struct node *node = world.nodes[index].node;
+    struct mp_writer *writer = turn_writer(node);
+    const char *problem = NULL;
+    const char *lacking = "hq";
+    struct ledger_day held;
+    const bool closed = ledger_get_day(node, dates[day], &held) == OK && held.day.closed;
+    const bool made =
+        closed && result_write_certificate(node, &held.day, writer, &lacking) == OK;
+
+    store_abort(&node->turn->txn);
+    if (!made && (closed || index != 0) && is_sound(sim_node_of(lacking)))
+        sim_fail("%s lacks the part of %s in a closed day", node->self->code, lacking);
+    if (!made)
+        return false;
+    if (index == 0 &&
+        (problem = certificate_check(mp_writer_bytes(writer), &certificate)) != NULL)
+        sim_fail("the certificate is not valid: %s", problem);
+    crypto_hash_sha256(out, writer->data, writer->size);
+    return true;
+}
+
+void sim_days_check_final(void)
+{
+    uint8_t at_hq[HASH_SIZE];
+    uint8_t here[HASH_SIZE];
+
+    for (int day = 0; day < days.evenings && is_sound(0); day++) {
+        if (!make_certificate(0, day, at_hq))
+            continue;
+        for (int i = 1; i < world.plan.nodes; i++)
+            if (!sim_is_shut_out(i) && make_certificate(i, day, here) &&
+                memcmp(here, at_hq, HASH_SIZE) != 0)
+                sim_fail("%s makes another certificate than HQ", world.nodes[i].code);
+    }
+}
