@@ -439,6 +439,7 @@ void build_stage(struct node *node, uint32_t peer, uint32_t index,
 
 /* --- long deltas: my unchanged rows are copied under the build's number ------------------- */
 
+/* MISMATCH: the build has another record at the seq of one of mine (R13.8, step 1). */
 static enum status copy_slice(struct node *node, const struct node_feed *feed,
                               struct store_build *build, bool *out_done)
 {
@@ -464,6 +465,8 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
             continue; /* R13.9: it is in no state at that head */
         status = stage_one(node, build, build->origin, sums, &change);
     }
+    if (status == INVALID)
+        status = MISMATCH;
     if (status == OK)
         status = rows_status(own);
     *out_done = rows < node->self->config.rows_per_slice;
@@ -475,7 +478,8 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
     return status == OK ? store_put_build(&node->turn->txn, build) : status;
 }
 
-static void merge_ends(struct node *node, uint32_t index, const struct store_build *build)
+static void merge_ends(struct node *node, uint32_t index, const struct store_build *build,
+                       bool merged)
 {
     struct node_feed *feed = node->feeds->list[index];
     const struct roster_node *from = roster_find_key(node, build->peer);
@@ -485,7 +489,7 @@ static void merge_ends(struct node *node, uint32_t index, const struct store_bui
     unsigned paused = 0;
 
     feed->building = false;
-    if (head_read(signed_head_bytes(&build->head), &head) == OK)
+    if (merged && head_read(signed_head_bytes(&build->head), &head) == OK)
         good = build_verdict(node, build, &head);
     paused = build_paused(node, index, build, good);
     if (paused != 0) {
@@ -523,6 +527,7 @@ bool build_merge_slice(struct node *node)
         struct node_feed *feed = node->feeds->list[i];
         struct store_build build;
         bool done = false;
+        enum status status;
 
         if (!feed->building)
             continue;
@@ -532,10 +537,11 @@ bool build_merge_slice(struct node *node)
             feed->building = false;
             continue;
         }
-        if (turn_check(node, copy_slice(node, feed, &build, &done)) != OK)
+        status = copy_slice(node, feed, &build, &done);
+        if (turn_check(node, status == MISMATCH ? census_flush(node) : status) != OK)
             return false;
-        if (done)
-            merge_ends(node, (uint32_t)i, &build);
+        if (done || status == MISMATCH)
+            merge_ends(node, (uint32_t)i, &build, status == OK);
         else
             more = true;
     }
