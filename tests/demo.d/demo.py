@@ -8,6 +8,7 @@ import signal
 import sys
 import time
 
+import day
 import first_act
 import seats
 import second_act
@@ -97,6 +98,7 @@ def play(screen, options, chapters):
         try:
             figures = first_act.play(screen, society, options)
             figures += second_act.play(screen, society)
+            day.play(screen, society)
             seats.play(screen, society)
             summary(screen, figures, begun)
             if options.stay:

@@ -157,12 +157,16 @@ class Node:
         return {feed["chapter"]: (feed["epoch"], feed["seq"], feed["digest"])
                 for feed in self.json("status")["feeds"]}
 
-    def start(self):
-        """The command.  From the main thread alone: a daemon dies with the thread that began it."""
+    def start(self, clock=None):
+        """The command.  From the main thread alone: a daemon dies with the thread that began it.
+        clock: the environment of libfaketime."""
         argv = [self.society.chapterd, "run", "--dir", self.code]
         with open(self.log, "ab") as log:
             self.process = self.society.begin(argv, stdin=subprocess.DEVNULL, stdout=log,
-                                              stderr=log, preexec_fn=die_with_parent)
+                                              stderr=log, preexec_fn=die_with_parent,
+                                              env={**os.environ, **(clock or {})})
+        if clock:
+            self.society.faked.append(self.process.pid)
         return argv
 
     def answers(self):
@@ -239,6 +243,7 @@ class Society:
         self.ports = Ports()
         self.lock = threading.Lock()
         self.stopping = False
+        self.faked = []  # processes whose sandbox keeps libfaketime from cleaning up
         self.dir = None
         self.pool = None
         self.hq = None
@@ -265,6 +270,10 @@ class Society:
         end_children()
         self.pool.shutdown(cancel_futures=True)
         end_children()
+        for pid in self.faked:
+            for name in ("faketime_shm_%d", "sem.faketime_sem_%d"):
+                with contextlib.suppress(OSError):
+                    os.unlink("/dev/shm/" + name % pid)
         if self.dir is not None:
             shutil.rmtree(self.dir, ignore_errors=True)
 

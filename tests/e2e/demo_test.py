@@ -29,6 +29,8 @@ CLAIMS = (
     "HQ runs again and has both edits",
     "all digests equal",
     "all 4 nodes agree again",
+    "all 4 tallies are in, each the same as HQ's rows",
+    "two programs that share no code find it valid",
     "1 of the IETF's 3 trustees leaves",
     "Luxembourg lacks a treasurer, and sees what HQ sees",
     "all 4 daemons ended cleanly, none had logged an error",
