@@ -2,8 +2,10 @@
 """Days between real daemons: midnight in and out of touch, wrong clocks, closing, the certificate,
 dues, growth and rolls.  CHAPTERD_FORMER names the programs of a version that knows no days."""
 
+import hashlib
 import json
 import os
+import re
 import subprocess
 import sys
 import uuid
@@ -171,6 +173,33 @@ def test_wrong_clocks():
         f.check_logs()
 
 
+def test_a_false_tally_is_seen_everywhere():
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        fill(fr, 5)
+        f.agree()
+        f.hq.stop()
+        f.pass_to(JULY)
+        fill(fr, 1)
+        fr.stop()
+        with open(os.path.join(fr.dir, "db", "data.mdb"), "r+b") as file:  # its operator's work
+            data = file.read()
+            true = re.search(rb"\x93\xc4\x10.{16}\x9f\x05\0{14}\x91\x94\xa2FR\x05\0\0", data, re.S)[0]
+            false = true.replace(b"\xa2FR", b"\xa2DE")
+            file.seek(0)
+            file.write(data.replace(true, false).replace(hashlib.sha256(true).digest(),
+                                                         hashlib.sha256(false).digest()))
+        f.hq.start()
+        fr.start()
+        for node in (f.hq, lu):
+            wait_until(lambda: column(f.signed(JULY, ["fr"], node), "compared").get("fr") is False,
+                       HEARD, "different at " + node.code)
+        refused(f.hq, ["days", "close", JULY], "--without fr")
+        f.hq.ctl("days", "close", JULY, "--without", "fr")
+        equal([row["key"] for row in f.hq.json("counts", "--at", JULY, "--by", "country")["rows"]],
+              ["FR"])
+
+
 def test_a_full_chapter_signs_and_a_revoked_one_is_left_out():
     with Dated() as f:
         fr, lu = f.join("fr", token=f.invite("fr", "--records-max", "20")), f.join("lu")
@@ -255,5 +284,6 @@ def test_with_a_version_that_knows_no_days():
 
 if __name__ == "__main__":
     main(test_a_day_with_dues, test_three_months_without_hq, test_wrong_clocks,
+         test_a_false_tally_is_seen_everywhere,
          test_a_full_chapter_signs_and_a_revoked_one_is_left_out, test_a_roll,
          test_with_a_version_that_knows_no_days)

@@ -5,7 +5,7 @@ if(TARGET client)
     add_subdirectory(client)
 endif()
 # What proto/*.md says of the vectors, checked by programs that share no code with the project.
-foreach(name pages reader)
+foreach(name checker pages reader)
     add_test(NAME unit_${name}
         COMMAND /usr/bin/python3 ${CMAKE_CURRENT_SOURCE_DIR}/${name}_test.py)
     set_tests_properties(unit_${name} PROPERTIES LABELS unit

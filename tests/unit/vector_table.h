@@ -251,3 +251,28 @@ FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.", m
 
 FORM("rules", "seats", "# Each chapter is to have 25 members, a chair and a treasurer.",
      make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))
+
+FORM("tally", "day",
+     "# fr's tally of 2027-07-01: three active individuals, two of them of FR, and a lapsed\n"
+     "# affiliate.  certificate.hex shows the envelope's parts.",
+     make_tally, check_tally, LABELS("tally record"))
+
+FORM("day", "day",
+     "# That day in HQ's feed, closed.  certificate.hex shows the result's parts.", make_day,
+     check_day, LABELS("day record"))
+
+FORM("certificate", "day",
+     "# The certificate of that day.  HQ changed its key after it opened it, and counted lu "
+     "itself.",
+     make_certificate, check_certificate,
+     LABELS("certificate", "version", "genesis", "successions", "succession", ">result",
+            "envelope", "version", ">body", "body", "federation", "date", "for", "epoch", "seq",
+            "individuals", "organizations", "affiliates", "count", "list", "rates", "currency",
+            "individual", "organization", "affiliate", "signature", "tallies", TALLY_LABELS,
+            TALLY_LABELS, TALLY_LABELS))
+
+FORM(
+    "roll-line", "day",
+    "# The second of the three on the roll of tally.hex: what stands in the line as base64url.",
+    make_roll_line, check_roll_line,
+    LABELS("line", "date", "code", "number", "kind", "token", "path", "hash", "hash"))

@@ -261,6 +261,9 @@ static inline size_t describe(struct mp_reader *reader, char *out, size_t out_si
         (void)snprintf(out, out_size, "%llu",
                        (unsigned long long)mp_read_uint(reader, UINT64_MAX));
         return 0;
+    case MP_INT:
+        (void)snprintf(out, out_size, "%lld", (long long)mp_read_int(reader));
+        return 0;
     case MP_STR:
         assert_true(slice_copy_text(mp_read_str(reader, SIZE_MAX), text, sizeof text));
         (void)snprintf(out, out_size, "\"%s\"", text);

@@ -1,0 +1,126 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_samples.h - a closed day of the sample federation, which tests may spoil part by part. */
+#ifndef CHAPTERD_UNIT_DAY_SAMPLES_H
+#define CHAPTERD_UNIT_DAY_SAMPLES_H
+
+#include "proto/certificate.h"
+#include "proto/roll.h"
+#include "proto/succession.h"
+#include "tests/unit/vector_samples.h"
+
+#define SAMPLE_DATE 21000 /* 2027-07-01 */
+#define SAMPLE_TALLIES 3
+
+/* fr signs, HQ signs its own, and counts lu. */
+struct sample_day {
+    struct sign_key next; /* HQ's second */
+    const struct sign_key *succeeded_by, *keys[SAMPLE_TALLIES];
+    struct succession succession;
+    struct tally_record records[SAMPLE_TALLIES];
+    struct day day;
+};
+
+/* The line at index of a roll of so many individuals, and its root. */
+static inline void sample_roll(size_t size, size_t index, struct roll_line *out,
+                               uint8_t out_root[HASH_SIZE])
+{
+    uint8_t leaves[64][HASH_SIZE];
+
+    *out = (struct roll_line){ .date = SAMPLE_DATE,
+                               .code = "fr",
+                               .number = (uint32_t)index + 1,
+                               .kind = KIND_INDIVIDUAL };
+    for (size_t i = 0; i < size; i++) {
+        fill_from(out->token, ROLL_TOKEN_SIZE, (uint8_t)i);
+        roll_leaf(KIND_INDIVIDUAL, out->token, leaves[i]);
+    }
+    fill_from(out->token, ROLL_TOKEN_SIZE, (uint8_t)index);
+    roll_fold(leaves, size, index, out);
+    memcpy(out_root, leaves[0], HASH_SIZE);
+}
+
+static inline void sample_day_init(struct sample_day *out)
+{
+    static const char codes[SAMPLE_TALLIES][3] = { "fr", "hq", "lu" };
+    const struct sample *sample = sample_get();
+    struct roll_line line;
+    uint8_t seed[KEY_SIZE];
+
+    *out =
+        (struct sample_day){ .succeeded_by = &sample->hq,
+                             .keys = { &sample->fr, &sample->hq, &out->next },
+                             .succession = { .code = "hq", .until_epoch = 1, .until_seq = 6 },
+                             .day = { .closed = true,
+                                      .result = { .terms = { SAMPLE_DATE,
+                                                             FOR_ELECTION,
+                                                             "EUR",
+                                                             { 1250, 30000, -500 } },
+                                                  .epoch = 1,
+                                                  .seq = 7,
+                                                  .active = { 9 },
+                                                  .count = SAMPLE_TALLIES } } };
+    fill_from(seed, sizeof seed, 0xd0);
+    crypto_sign_seed_keypair(out->next.public_key, out->next.secret, seed);
+    memcpy(out->succession.federation, sample->federation, HASH_SIZE);
+    memcpy(out->day.result.federation, sample->federation, HASH_SIZE);
+    for (size_t i = 0; i < SAMPLE_TALLIES; i++) {
+        struct tally_record *record = &out->records[i];
+
+        record->tally = (struct tally){ .date = SAMPLE_DATE,
+                                        .at = (uint64_t)date_midnight(SAMPLE_DATE),
+                                        .epoch = 1,
+                                        .seq = 5,
+                                        .has_roll = i == 0 };
+        memcpy(record->tally.federation, sample->federation, HASH_SIZE);
+        memcpy(record->tally.code, codes[i], sizeof codes[i]);
+        memcpy(out->day.tallies[i].code, codes[i], sizeof codes[i]);
+        fill_from(record->tally.head, HASH_SIZE, (uint8_t)(0x10 * i));
+        fill_from(record->salt, SALT_SIZE, (uint8_t)(0x50 + i));
+        sample_roll(3, 0, &line, record->tally.roll);
+        figures_add(&record->figures,
+                    &(struct member_facts){ .kind = KIND_INDIVIDUAL,
+                                            .status = MEMBER_ACTIVE,
+                                            .country = { 'F', 'R' } },
+                    2);
+        figures_add(&record->figures,
+                    &(struct member_facts){ .kind = KIND_INDIVIDUAL, .status = MEMBER_ACTIVE },
+                    1);
+        figures_add(&record->figures,
+                    &(struct member_facts){ .kind = KIND_AFFILIATE, .status = MEMBER_LAPSED },
+                    1);
+    }
+}
+
+/* Gives day its list and marks, too. */
+static inline void sample_day_write_certificate(struct sample_day *made, struct mp_writer *out)
+{
+    static struct tally_record read[SAMPLE_TALLIES];
+    uint8_t values[SAMPLE_TALLIES + 1][1024];
+    uint8_t hashes[SAMPLE_TALLIES][HASH_SIZE];
+    struct signed_succession succession;
+    struct mp_writer writer;
+
+    for (size_t i = 0; i < SAMPLE_TALLIES; i++) {
+        mp_writer_init(&writer, values[i], sizeof values[i]);
+        tally_record_write(&writer, &made->records[i], made->keys[i]);
+        ASSERT(tally_record_read(mp_writer_bytes(&writer), &read[i]) == OK);
+        crypto_hash_sha256(hashes[i], read[i].envelope.data, read[i].envelope.size);
+        memcpy(made->day.tallies[i].mark, hashes[i], DAY_MARK_SIZE);
+    }
+    crypto_hash_sha256(made->day.result.list, (const uint8_t *)hashes, sizeof hashes);
+    mp_writer_init(&writer, values[SAMPLE_TALLIES], sizeof values[0]);
+    day_write(&writer, &made->day, &made->next);
+    succession_sign(&made->succession, made->succeeded_by, &made->next, &succession);
+
+    mp_write_array(out, 5);
+    mp_write_uint(out, CERTIFICATE_VERSION);
+    mp_write_bin(out, sample_get()->genesis_bytes, sample_get()->genesis_size);
+    mp_write_array(out, 1);
+    mp_write_bin(out, succession.bytes, succession.size);
+    mp_write_raw(out, mp_map_get(mp_writer_bytes(&writer), "result"));
+    mp_write_array(out, SAMPLE_TALLIES);
+    for (size_t i = 0; i < SAMPLE_TALLIES; i++)
+        mp_write_bin(out, read[i].envelope.data, read[i].envelope.size);
+}
+
+#endif

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* vector_days.h - the examples of a tally, a day, its certificate and a line of its roll. */
+#ifndef CHAPTERD_UNIT_VECTOR_DAYS_H
+#define CHAPTERD_UNIT_VECTOR_DAYS_H
+
+#include "tests/unit/day_samples.h"
+#include "tests/unit/vector_forms.h"
+
+#define TALLY_LABELS                                                                           \
+    ">tally", "envelope", "version", ">body", "body", "federation", "code", "date", "at",      \
+        "epoch", "seq", "head hash", "key", "individuals", "organizations", "affiliates",      \
+        "hash of detail", "roll", "signature"
+
+static struct sample_day vector_day;
+
+static inline void make_certificate(struct vector *vector)
+{
+    struct mp_writer writer;
+
+    sample_day_init(&vector_day);
+    begin_bytes(vector, &writer);
+    sample_day_write_certificate(&vector_day, &writer);
+    end_bytes(vector, &writer);
+}
+
+static inline void check_certificate(const struct vector *vector)
+{
+    static struct certificate certificate;
+
+    assert_null(certificate_check(vector_bytes(vector), &certificate));
+    assert_true(!certificate.by_hq[0] && certificate.by_hq[2]);
+}
+
+static inline void state_day_id(struct vector *vector, enum record_type type, const char *code)
+{
+    char text[UUID_TEXT_SIZE];
+    uint8_t id[ID_SIZE];
+
+    day_id_of(sample_get()->federation, type, code, code, SAMPLE_DATE, id);
+    uuid_format(id, text);
+    vector_state(vector, "record id", text);
+}
+
+static inline void make_tally(struct vector *vector)
+{
+    struct mp_writer writer;
+
+    sample_day_init(&vector_day);
+    begin_bytes(vector, &writer);
+    tally_record_write(&writer, &vector_day.records[0], vector_day.keys[0]);
+    end_bytes(vector, &writer);
+    state_day_id(vector, RECORD_TALLY, "fr");
+}
+
+static inline void check_tally(const struct vector *vector)
+{
+    struct tally_record record;
+
+    assert_int_equal(tally_record_read(vector_bytes(vector), &record), OK);
+    assert_int_equal(tally_verify(record.envelope, sample_get()->fr.public_key), OK);
+    assert_int_equal(record.figures.by_country[figures_country("FR")][0], 2);
+}
+
+static inline void make_day(struct vector *vector)
+{
+    struct mp_writer writer;
+
+    make_certificate(vector);
+    begin_bytes(vector, &writer);
+    day_write(&writer, &vector_day.day, &vector_day.next);
+    end_bytes(vector, &writer);
+    state_day_id(vector, RECORD_DAY, "hq");
+}
+
+static inline void check_day(const struct vector *vector)
+{
+    struct day day;
+
+    assert_int_equal(day_read(vector_bytes(vector), &day), OK);
+    assert_int_equal(day_dues(&day.result.terms, day.result.active), 9 * 1250);
+    assert_string_equal(day_purpose_name(day.result.terms.purpose), "election");
+}
+
+static inline void make_roll_line(struct vector *vector)
+{
+    char text[ROLL_LINE_SIZE];
+    uint8_t root[HASH_SIZE];
+    struct roll_line line;
+    const char *letters;
+
+    sample_roll(3, 1, &line, root);
+    roll_line_format(&line, text);
+    letters = strchr(text, '.') + 1;
+    assert_int_equal(sodium_base642bin(vector->bytes, sizeof vector->bytes, letters,
+                                       strlen(letters), NULL, &vector->size, NULL,
+                                       sodium_base64_VARIANT_URLSAFE_NO_PADDING),
+                     0);
+    vector_state(vector, "line", text);
+    vector_state_hex(vector, "roll", root, HASH_SIZE);
+}
+
+static inline void check_roll_line(const struct vector *vector)
+{
+    struct roll_line line;
+
+    sample_day_init(&vector_day);
+    assert_null(roll_line_parse(slice_of_text(vector_stated(vector, "line")), &line));
+    assert_true(roll_line_proves(&line, 3, vector_day.records[0].tally.roll));
+}
+
+#endif
