@@ -9,6 +9,7 @@
 
 #include "client/pg/row.h"
 #include "client/session/json_mp.h"
+#include "proto/tally.h"
 
 /* --- a record's fields, of which each column takes its own -------------------------------- */
 
@@ -123,6 +124,16 @@ static void take_time(struct fields *fields, const char *name)
 
     if (take(fields, field, reader.status == OK))
         row_time(fields->rows, seconds);
+}
+
+static void take_number(struct fields *fields, const char *name)
+{
+    struct mp_reader reader;
+    struct field *field = open_field(fields, name, &reader);
+    const int64_t number = mp_read_int(&reader);
+
+    if (take(fields, field, reader.status == OK))
+        row_bigint(fields->rows, number);
 }
 
 static void take_others(struct fields *fields)
@@ -252,10 +263,80 @@ static void write_chapter(struct mp_writer *rows, const struct record *record)
     row_text(rows, entry.address);
 }
 
+static void write_office(struct mp_writer *rows, const struct record *record)
+{
+    struct fields fields;
+
+    begin_fields(&fields, rows, record, 7);
+    (void)take_text(&fields, "body", NULL);
+    (void)take_text(&fields, "seat", NULL);
+    (void)take_text(&fields, "holder", NULL);
+    (void)take_text(&fields, "appointed_by", NULL);
+    take_date(&fields, "begins");
+    take_date(&fields, "ends");
+    take_others(&fields);
+}
+
+static void write_income(struct mp_writer *rows, const struct record *record)
+{
+    struct fields fields;
+
+    if (strcmp(record->chapter, "hq") != 0) /* no chapter can add to the federation's sums */
+        return;
+    begin_fields(&fields, rows, record, 5);
+    (void)take_text(&fields, "source", NULL);
+    take_number(&fields, "year");
+    take_number(&fields, "amount");
+    (void)take_text(&fields, "currency", NULL);
+    take_others(&fields);
+}
+
+static void write_countries(struct mp_writer *rows, const struct figures *figures)
+{
+    json_auto_t *countries = json_object();
+
+    for (size_t i = 0; i < COUNTRIES; i++) {
+        const json_int_t count = (json_int_t)kinds_sum(figures->by_country[i]);
+        char code[3];
+
+        if (count != 0 && json_object_set_new(countries, figures_country_code(i, code),
+                                              json_integer(count)) != 0)
+            rows->status = NO_MEMORY;
+    }
+    row_jsonb(rows, countries);
+}
+
+/* Only HQ counts for others. */
+static void write_tally(struct mp_writer *rows, const struct record *record)
+{
+    struct tally_record read;
+
+    if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
+        (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
+        return;
+    begin_row(rows, record->chapter, record, 4 + KINDS);
+    row_date(rows, read.tally.date);
+    row_text(rows, read.tally.code);
+    if (read.tally.at == 0)
+        row_null(rows);
+    else
+        row_time(rows, read.tally.at);
+    for (size_t kind = 0; kind < KINDS; kind++)
+        row_bigint(rows, read.tally.active[kind]);
+    write_countries(rows, &read.figures);
+}
+
 const struct made_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
       " city, phone, external_id, notes, updated, other",
       "chapter", write_member },
     { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter },
+    { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
+      "chapter", write_office },
+    { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter",
+      write_income },
+    { "tally", RECORD_TALLY,
+      "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
+      write_tally },
 };

@@ -19,12 +19,12 @@ struct record {
 struct made_table {
     const char *name;
     enum record_type type;
-    const char *columns;
-    const char *origin; /* SQL: whose feed a row is made of */
+    const char *columns; /* after chapter, id and seq */
+    const char *origin;  /* SQL: whose feed a row is made of */
     void (*write)(struct mp_writer *rows, const struct record *record); /* one row, or none */
 };
 
-#define TABLE_COUNT 2
+#define TABLE_COUNT 5
 extern const struct made_table tables[TABLE_COUNT];
 
 #endif

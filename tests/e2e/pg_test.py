@@ -9,6 +9,7 @@ import msgpack
 
 import postgres
 from control import Refused, ordered, rows
+from dated import Dated
 from federation import CLEARED, MENDED, Failed, Federation, check, main, wait_until
 
 SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client", "pg", "schema")
@@ -236,5 +237,66 @@ def test_operator():
         says(db.pg("init", code=1, PGUSER="postgres"), "a newer chapterd-pg")
 
 
+def seats_and_days(db):
+    equal_to_node(db)
+    for query, wanted in (
+            ("SELECT chapter, body, seat, holder, begins, ends FROM office",
+             [["fr", "officers", "chair", "Zoé", "2031-01-01", "2033-12-31"]]),
+            ("SELECT source, year, amount, currency FROM income", [["meetings", 2030, 123450, "EUR"]]),
+            ("SELECT counted, date, individuals, organizations, affiliates, countries FROM tally ORDER BY 1",
+             [["fr", "2031-07-01", 2, 0, 1, {"": 1, "FR": 2}], ["hq", "2031-07-01", 0, 0, 0, {}]])):
+        same([list(row.values()) for row in db.rows(query)], wanted)
+
+
+def of_version_1(server, name, like):
+    """What the first schema has room for, of another database."""
+    db = server.database(name, like.node, init=False)
+    for script in ("1.sql", "rights.sql"):
+        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", "-f", os.path.join(SCHEMA, script), name)
+    db.psql(server.tool("pg_dump", "-at", "chapterd.(record|position|member|chapter)", like.name).stdout)
+    db.psql("UPDATE about SET node = 'hq', federation = '%s'" % like.node.status()["node"]["federation"])
+    return db
+
+
+def any_value_has_a_place(db):
+    """No chapterd signs such records; another implementation may."""
+    odd = {"country": "France", "email": "a@" + os.urandom(4000).hex(), "joined": "2023-02-30", "kind": 7,
+           "name": [None, {"": -1}], "photo": b"\0\xff", "updated": 2**63 - 1, "year": 2**64 - 1, "tally": b""}
+    for kind in (1, 2, 3, 4, 5, 255):
+        record = uuid.UUID(int=kind)
+        db.psql("INSERT INTO record VALUES ('hq', '%s', 'federation', false, %d, 99, '\\x%s')" % (
+            record, kind, msgpack.packb([kind, record.bytes, 99, ordered(odd)]).hex()))
+    db.init()
+    for table in ("member", "office", "income"):
+        same(db.column("SELECT other FROM %s WHERE seq = 99" % table),
+             [dict(odd, photo="00ff", tally="", year=str(2**64 - 1))])
+    same(db.rows("SELECT FROM (SELECT seq FROM tally UNION SELECT seq FROM chapter) s WHERE seq = 99"), [])
+
+
+def test_migration():
+    with Dated() as f, postgres.Server() as server:
+        fr = f.join("fr")
+        db = server.database("view", f.hq).start()
+        for fields in ({}, {"country": "FR"}, {"country": "FR", "kind": "affiliate"}):
+            fr.add(name="N", **fields)
+        fr.ctl("offices", "add", "body=officers", "seat=chair", "holder=Zoé", "begins=2031-01-01", "ends=2033-12-31")
+        f.hq.ctl("funding", "add", "source=meetings", "year=2030", "amount=1234.50", "currency=EUR")
+        settle(f)
+        f.pass_to("2031-07-01")
+        f.signed("2031-07-01")
+        settle(f)
+        seats_and_days(db)
+        old = of_version_1(server, "old", db)
+        says(old.pg("run", code=1), "must be migrated")
+        old.psql("CREATE TABLE tally ()")  # one that fails leaves nothing behind
+        old.pg("init", code=1, PGUSER="postgres")
+        old.psql("DROP TABLE tally")
+        same(old.init()["former_version"], 1)
+        old.pg("verify")
+        seats_and_days(old.start())
+        catalogue_and_rights(old)
+        any_value_has_a_place(of_version_1(server, "odd", db))
+
+
 if __name__ == "__main__" and postgres.available():
-    main(test_tables_and_proof, test_erasure, test_operator)
+    main(test_tables_and_proof, test_erasure, test_operator, test_migration)
