@@ -50,6 +50,7 @@
 #include "daemon/turn/agenda.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/boot.h"
+#include "daemon/turn/commit.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/full.h"
@@ -462,8 +463,12 @@ static enum status commit(struct node *node)
     if (BUG(SENT_BEFORE_COMMIT))
         turn_out_flush(node);
     if (status == OK && node->turn->txn.handle != NULL && node->turn->txn.writing) {
+        const bool early = commit_promises_nothing(node) || BUG(PROMISED_BEFORE_FLUSH);
+
+        /* A key file changes only after the data file says so, which a lost log cannot undo. */
         if ((status = census_flush(node)) == OK && (status = removals_flush(node)) == OK)
-            status = store_commit_turn(&node->turn->txn);
+            status = node->signing->has_next ? store_commit_turn(&node->turn->txn)
+                                             : commit_turn(node, early);
         if (status == OK) {
             node->turn->counters.turns++;
             node->turn->full_since_ms = 0;
@@ -481,11 +486,12 @@ static enum status commit(struct node *node)
         dial_turn(node);
         node->agenda->tick_due = true;
     }
+    store_abort(&node->turn->txn);
     if ((status = cleared_turn(node)) != OK)
         return status;
     store_abort(&node->turn->txn);
     turn_out_flush(node);
-    return OK;
+    return commit_checkpoint_if_due(node);
 }
 
 static int64_t earliest(int64_t a, int64_t b)

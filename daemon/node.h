@@ -4,7 +4,8 @@
  * A turn:
  * 1. takes in at most TURN_MESSAGES_MAX messages, and judges them;
  * 2. makes ONE commit;
- * 3. publishes and answers: nothing is sent or acknowledged before the commit.
+ * 3. publishes and answers: nothing is sent or acknowledged before the commit.  Only what
+ *    promises nothing leaves before the disk is flushed (turn/commit.h).
  * If the store fails, the turn is dropped, and all is loaded from the store as at a start. */
 #ifndef CHAPTERD_NODE_H
 #define CHAPTERD_NODE_H

@@ -31,6 +31,17 @@
     X(FLIP_LEAVES_ROWS, "replaced rows are never discarded")                                   \
     X(FLIP_FORGETS_PERSONS, "persons are not stated anew after a flip")                        \
     X(NEVER_SWEPT, "what was discarded is never deleted")                                      \
+    X(LOG_NOT_READ, "a start does not look at the redo log")                                   \
+    X(LOG_NOT_FLUSHED, "a turn is acknowledged without a flush of the log")                    \
+    X(LOG_NOT_REMOVED, "the log outlasts an erasure")                                          \
+    X(PROMISED_BEFORE_FLUSH, "every turn's messages leave before the flush")                   \
+    X(READ_WITHOUT_LOG, "reads see the last checkpoint")                                       \
+    X(DELETE_NOT_LOGGED, "deletes are not in the log")                                         \
+    X(LAST_RECORD_SKIPPED, "the log's last record is not replayed")                            \
+    X(FAILED_TURN_KEPT, "what a failed turn put stays in the transaction")                     \
+    X(OLD_ROUND_REPLAYED, "records from before the checkpoint count")                          \
+    X(ROUND_NOT_COUNTED, "records after a checkpoint bear the round before")                   \
+    X(ROUND_NOT_ANNOUNCED, "the log's header stays behind the checkpoints")                    \
     X(OLD_ROW_KEPT, "a record's former row stays")                                             \
     X(LOWER_HEAD_TAKEN, "an older head is accepted")                                           \
     X(FORK_NOT_SEEN, "no two heads ever conflict")                                             \

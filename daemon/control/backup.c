@@ -21,6 +21,7 @@ static enum status begin(struct request *request)
 {
     struct node *node = request->node;
     struct backup_job *job = calloc(1, sizeof *job);
+    enum status status;
 
     if (job == NULL)
         return request_error(request, NO_MEMORY, "try again later", "no memory");
@@ -31,10 +32,10 @@ static enum status begin(struct request *request)
         return request_error(request, USAGE, "give the whole path, from /",
                              "that is no absolute path of a file");
     }
-    if (backup_begin(node, job) != OK)
+    if ((status = backup_begin(node, job)) == NO_MEMORY)
         return request_error(request, NO_MEMORY, "try again later", "no thread can be made");
-    request->job_asked = true;
-    request->due_ms = turn_now(node) + POLL_MS;
+    request->job_asked = status == OK;
+    request->due_ms = turn_now(node) + (status == OK ? POLL_MS : 0);
     return AGAIN;
 }
 

@@ -10,8 +10,8 @@
  * tiers live under it.  A number counts only when the feed's record points to it.  So a
  * snapshot is built under a fresh number, and then the record is changed: the *flip*.
  *
- * Durability is LMDB's default (fdatasync at each commit), always.  store/state.h has a map of
- * the tables; the worked hex of each format stands beside the code that writes it. */
+ * LMDB's commits are always flushed; small turns go by a redo log (store/redo.h).  store/state.h
+ * has a map of the tables; the worked hex of each format stands beside the code that writes it. */
 #ifndef CHAPTERD_STORE_H
 #define CHAPTERD_STORE_H
 
@@ -60,7 +60,7 @@ bool store_find_reader(struct store *store, struct store_reader *out);
 
 /* Each run renews a marker at its start and at a clean stop, both in the store and in
  * DIR/STORE_MARKER_NAME.  The marker tells whether DIR was copied since, or its store put back
- * from a copy. */
+ * from a copy, or its redo log lost.  Renewing it ends the log. */
 #define STORE_MARKER_NAME "run-marker"
 enum status store_marker_check(struct store *store, const char *dir,
                                bool *out_copied) MUST_CHECK;
@@ -71,14 +71,33 @@ struct store_txn {
     void *handle; /* NULL: none, or ended */
     bool writing;
 };
+/* All turns so far.  It must end before the next write begins, and one that begins inside a
+ * write may see what that has put.  In another thread than store_open's it is a snapshot. */
 enum status store_begin_read(struct store *store, struct store_txn *out_txn) MUST_CHECK;
+/* The state of the last checkpoint, however long it is kept and whatever is written. */
+enum status store_begin_snapshot(struct store *store, struct store_txn *out_txn) MUST_CHECK;
 enum status store_begin_write(struct store *store, struct store_txn *out_txn) MUST_CHECK;
 /* OK: this turn is durable, and may be acknowledged and published.  NO_SPACE: there is no room;
  * store_full_cause says why.  IO is fatal: the daemon must stop.  The transaction is over
  * either way. */
 enum status store_commit_turn(struct store_txn *txn) MUST_CHECK;
-/* OK: all that was committed is durable.  Today store_commit_turn sees to that itself. */
+/* The same by way of the redo log, DIR/db/STORE_REDO_NAME, which is made with log_size bytes if
+ * there is none.  The turn outlives the process at once, and is durable after store_flush. */
+#define STORE_REDO_NAME "redo.log"
+#define STORE_REDO_SIZE (2u * 1024 * 1024)
+enum status store_log_turn(struct store_txn *txn, uint32_t log_size) MUST_CHECK;
+enum status store_flush(struct store *store) MUST_CHECK; /* OK or IO */
+/* OK: all turns are in the data file.  No read may be open but snapshots.  AGAIN: a write is
+ * open, and its commit will see to it.  NO_SPACE: the log keeps them. */
 enum status store_checkpoint(struct store *store) MUST_CHECK;
+bool store_checkpoint_is_due(const struct store *store); /* the log alone has some turns */
+/* A checkpoint after which there is no log, and versions that know none open the store. */
+enum status store_end_log(struct store *store) MUST_CHECK;
+/* Frees the pages that LMDB keeps in memory since its largest transaction.  No other thread may
+ * use the store.  AGAIN: not now.  IO is fatal. */
+enum status store_give_memory_back(struct store *store) MUST_CHECK;
+/* Puts and deletes of this transaction so far; 0 if it does not write. */
+size_t store_writes(const struct store_txn *txn);
 void store_abort(struct store_txn *txn); /* also ends a read; takes an ended one */
 
 /* --- meta: small named values (identity of the federation, boot count, ...) --------------- */

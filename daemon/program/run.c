@@ -13,6 +13,8 @@
 #include "daemon/program/membership.h"
 #include "daemon/program/reload.h"
 #include "daemon/program/service.h"
+#include "daemon/turn/backup.h"
+#include "daemon/turn/commit.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/node.h"
@@ -29,6 +31,7 @@
 
 #define GIVE_BACK_INTERVAL_MS 10000
 #define GIVE_BACK_CHANGES 1000 /* fewer are not worth it */
+#define GIVE_BACK_TURNS 20     /* with more commits in an interval the memory is in use */
 
 static volatile sig_atomic_t stop_signal;
 static volatile sig_atomic_t reload_asked;
@@ -137,31 +140,42 @@ static void say_ready(const struct node *node)
               node->self->dir);
 }
 
-/* After many changes the C library would keep megabytes of free memory as long as the daemon
- * runs: they go back to the system. */
-static void give_memory_back(const struct node *node)
+/* After many changes LMDB and the C library would keep megabytes of free memory as long as the
+ * daemon runs: they go back to the system once it has become quiet. */
+static enum status give_memory_back(const struct node *node)
 {
     static int64_t looked_ms;
     static uint64_t changes_then;
-    const uint64_t changes =
-        node->turn->counters.changes_written + node->turn->counters.changes_applied;
+    static uint64_t turns_then;
+    static bool owed;
+    const struct counters *counters = &node->turn->counters;
+    const uint64_t changes = counters->changes_written + counters->changes_applied +
+                             GIVE_BACK_CHANGES * counters->snapshots_applied;
+    const bool quiet = counters->turns - turns_then < GIVE_BACK_TURNS;
+    enum status status = AGAIN;
 
     if (clock_monotonic_ms() < looked_ms + GIVE_BACK_INTERVAL_MS)
-        return;
+        return OK;
     looked_ms = clock_monotonic_ms();
-    if (changes - changes_then < GIVE_BACK_CHANGES)
-        return;
+    turns_then = counters->turns;
+    if (!owed && changes - changes_then < GIVE_BACK_CHANGES)
+        return OK;
     changes_then = changes;
+    if (quiet && !backup_runs(node) && node->turn->full_told_ms == 0)
+        status = store_give_memory_back(node->turn->store);
+    owed = status == AGAIN;
     (void)malloc_trim(0);
+    return owed ? OK : status;
 }
 
 static int turn_until_stopped(struct run *run, struct node *node)
 {
     while (stop_signal == 0) {
-        const enum status status = node_turn(node, notify_next_ms());
+        enum status status = node_turn(node, commit_wait_ms(node, notify_next_ms()));
 
         notify_alive();
-        give_memory_back(node);
+        if (status == OK)
+            status = give_memory_back(node);
         if (reload_asked != 0) {
             reload_asked = 0;
             (void)reload_again(&run->source, &run->settings, NULL);
@@ -176,6 +190,7 @@ static int turn_until_stopped(struct run *run, struct node *node)
         }
     }
     notify_stopping();
+    store_abort(&node->turn->txn);
     /* So a copy of the store that was made while this daemon ran is known as one when it is put
      * back. */
     if (store_marker_renew(node->turn->store, node->self->dir) != OK)
@@ -220,7 +235,9 @@ static int run_node(struct run *run)
     struct node_config config = { .dir = run->dir,
                                   .store_size = run->settings.store_size,
                                   .settings = answer_settings,
-                                  .setting = setting_in_force };
+                                  .setting = setting_in_force,
+                                  .log_size = run->settings.redo_log ? STORE_REDO_SIZE : 0,
+                                  .packs = true };
     enum status status;
 
     if (listen != NULL && strcmp(listen, SETTINGS_DIAL_ONLY) == 0)

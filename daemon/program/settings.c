@@ -121,6 +121,11 @@ static const char *parse_core_dumps(struct settings *settings, const char *value
     return parse_flag(&settings->core_dumps, value);
 }
 
+static const char *parse_redo_log(struct settings *settings, const char *value)
+{
+    return parse_flag(&settings->redo_log, value);
+}
+
 static const char *parse_sandbox(struct settings *settings, const char *value)
 {
     return parse_flag(&settings->sandbox, value);

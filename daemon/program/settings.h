@@ -28,6 +28,7 @@
       "HOST, or HOST:PORT, that others dial; empty: as given to init")                         \
     X(store_size, size, STORE_SIZE_DEFAULT_TEXT, RESTART,                                      \
       "the most that the database may grow to; K, M, G, T")                                    \
+    X(redo_log, redo_log, "yes", RESTART, "no: each change goes into the database at once")    \
     X(log_format, format, "text", NOW, "text, or json: one object a line")                     \
     X(log_level, level, "notice", NOW, "error, warning, notice or debug")                      \
     X(core_dumps, core_dumps, "no", RESTART,                                                   \
@@ -44,6 +45,7 @@ struct settings {
     uint64_t store_size;
     enum log_form log_format;
     enum log_level log_level;
+    bool redo_log;
     bool core_dumps;
     bool sandbox;
 };

@@ -129,7 +129,7 @@ enum status recount_open(struct store *store, const char *origin, bool next, uns
         return NO_MEMORY;
     recount->tiers = tiers;
     recount->depth = depth;
-    status = store_begin_read(store, &recount->txn);
+    status = store_begin_snapshot(store, &recount->txn);
     if (status == OK)
         status = next ? store_next_feed(&recount->txn, origin, &recount->record)
                       : store_get_feed(&recount->txn, origin, &recount->record);

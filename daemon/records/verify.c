@@ -4,6 +4,7 @@
 #include "daemon/records/verify.h"
 #include "daemon/records/recount.h"
 #include "daemon/turn/agenda.h"
+#include "daemon/turn/commit.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
@@ -70,12 +71,24 @@ static void tell_result(struct node *node, struct recount_job *job)
     tell_replica(node, job, tiers & verdict.wrong, false);
 }
 
+/* A recount reads a snapshot, which has only what is in the data file.  If the disk takes no
+ * checkpoint, the state of the last one is recounted. */
+static bool waits_for_checkpoint(struct node *node, struct job *job)
+{
+    if (commit_checkpoint(node) != AGAIN)
+        return false;
+    job->stays = true; /* the very next turn begins with an empty log */
+    return true;
+}
+
 static bool recount_job_slice(struct node *node, struct job *base)
 {
     struct recount_job *job = (struct recount_job *)base;
     bool done = false;
     enum status status = OK;
 
+    if (job->recount == NULL && waits_for_checkpoint(node, base))
+        return false;
     if (job->recount == NULL)
         status =
             recount_open(node->turn->store, node->feeds->list[job->feed]->replica.feed.origin,
@@ -226,6 +239,8 @@ static bool verify_step(struct node *node, struct verify_job *job)
     enum status status = OK;
 
     if (job->recount == NULL) {
+        if (waits_for_checkpoint(node, &job->job))
+            return false;
         status = recount_open(node->turn->store, job->origin, true, TIERS_BOTH, job->depth,
                               &job->recount);
         if (status != OK) {

@@ -224,6 +224,7 @@ enum status epoch_check_marker(struct node *node)
     }
     if (status != OK)
         return status;
+    store_abort(&node->turn->txn);
     /* From here on the copy has a marker of its own. */
     status = store_marker_renew(node->turn->store, node->self->dir);
     if (status != NO_SPACE)

@@ -211,6 +211,7 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
                         const struct wire_event *event, const struct head *head,
                         struct slice message)
 {
+    const size_t writes = store_writes(&node->turn->txn);
     unsigned applied = 0;
     unsigned paused = 0;
     unsigned wrong;
@@ -218,6 +219,7 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
     if (events_apply(node, index, tiers, head, event->head, &event->changes, event->tiers,
                      &applied, &paused) != OK)
         return;
+    node->turn->writes_of_events += store_writes(&node->turn->txn) - writes;
     wrong = tiers & ~paused & ~applied;
     if (wrong != 0) {
         node->turn->counters.mismatches++;

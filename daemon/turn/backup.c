@@ -2,6 +2,7 @@
 /* backup.c - the thread that writes a backup from a snapshot of the store. */
 #include "daemon/turn/backup.h"
 #include "daemon/io/clock.h"
+#include "daemon/turn/commit.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
@@ -21,12 +22,23 @@ static void *write_backup(void *context)
 
 enum status backup_begin(struct node *node, struct backup_job *job)
 {
+    const enum status status = commit_checkpoint(node);
+
+    if (status != OK && node->turn->txn.handle != NULL) { /* this turn writes */
+        free(job);
+        return AGAIN;
+    }
     job->store = node->turn->store;
     job->identity = &node->self->identity;
     memcpy(job->header.code, node->self->code, CODE_SIZE);
     memcpy(job->header.federation, node->self->federation, HASH_SIZE);
     job->header.created = clock_wall_s();
-    if (pthread_create(&job->thread, NULL, write_backup, job) != 0) {
+    /* A disk that takes no checkpoint is when a backup is needed most.  What the log alone has,
+     * only this thread can read. */
+    job->has_thread = status == OK;
+    if (!job->has_thread) {
+        (void)write_backup(job);
+    } else if (pthread_create(&job->thread, NULL, write_backup, job) != 0) {
         free(job);
         return NO_MEMORY;
     }
@@ -43,7 +55,8 @@ void backup_end(struct node *node)
 {
     if (node->jobs->backup == NULL)
         return;
-    (void)pthread_join(node->jobs->backup->thread, NULL);
+    if (node->jobs->backup->has_thread)
+        (void)pthread_join(node->jobs->backup->thread, NULL);
     free(node->jobs->backup);
     node->jobs->backup = NULL;
 }

@@ -14,6 +14,7 @@ struct store;
 #define BACKUP_PATH_SIZE 1100 /* of an argument's text, and a NUL */
 
 struct backup_job {
+    bool has_thread;
     pthread_t thread;
     struct store *store;
     const struct identity *identity;
@@ -26,7 +27,7 @@ struct backup_job {
 };
 
 /* Takes over the job, which is on the heap and has path and asker.  NO_MEMORY: there is no
- * thread for it, and the job is freed. */
+ * thread for it.  AGAIN: in the next turn.  In both cases the job is freed. */
 enum status backup_begin(struct node *node, struct backup_job *job) MUST_CHECK;
 /* A backup has a snapshot of the store open. */
 bool backup_runs(const struct node *node);

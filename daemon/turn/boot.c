@@ -16,6 +16,7 @@ static enum status put_boot(struct node *node)
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     enum status status;
 
+    store_abort(&node->turn->txn);
     if ((status = store_begin_write(node->turn->store, &txn)) != OK ||
         (status = store_get_meta_uint(&txn, META_BOOT, &node->self->boot)) != OK ||
         (status = store_put_meta_uint(&txn, META_BOOT, ++node->self->boot)) != OK)

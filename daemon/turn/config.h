@@ -50,6 +50,8 @@ struct node_config {
     const char *advertise;    /* HOST or HOST:PORT that others are told; NULL, "": as stored */
     const char *control_path; /* NULL: DIR/control.sock; "": none */
     uint64_t store_size;      /* bytes; 0: STORE_SIZE_DEFAULT */
+    uint32_t log_size;        /* bytes of the redo log; 0: none is used */
+    bool packs;               /* lists of changes travel compressed where the peer can, too */
     const char *sandbox;      /* what this process is limited by, for people; NULL: nothing */
     settings_function *settings; /* NULL: there are none */
     /* The text of a setting as it is in force; "config_file": where they are read.  Or NULL. */

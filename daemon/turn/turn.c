@@ -32,6 +32,7 @@ struct store_txn *turn_write(struct node *node)
     if (node->turn->txn.handle != NULL && node->turn->txn.writing)
         return &node->turn->txn;
     store_abort(&node->turn->txn);
+    node->turn->writes_of_events = 0;
     if (turn_check(node, store_begin_write(node->turn->store, &node->turn->txn)) != OK)
         return NULL;
     return &node->turn->txn;

@@ -47,6 +47,9 @@ struct turn {
     int64_t full_since_ms;   /* since then the store is full; 0: it is not */
     int64_t full_told_ms;    /* newest commit without room since that was logged; 0: none */
     enum full_cause full_cause;
+    size_t writes_of_events;  /* those of store_writes that other nodes' events made */
+    bool has_signed;          /* the data file has a head of this node */
+    int64_t checkpoint_at_ms; /* 0: the redo log is empty */
     struct counters counters;
 };
 

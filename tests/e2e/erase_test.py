@@ -237,6 +237,7 @@ def test_compact():
         results = fr.apply([{"op": "put", "fields": {"name": "N %d" % n, "notes": "x" * 1000}}
                             for n in range(3000)])
         fr.apply([{"op": "remove", "id": r["id"]} for r in results])
+        fr.ctl("verify")  # after which all is in the data file
         path = os.path.join(fr.dir, "db", "data.mdb")
         before = os.path.getsize(path)
         inode = os.stat(path).st_ino

@@ -69,7 +69,7 @@ static bool is_database(int fd)
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", fd);
     size = readlink(link, path, sizeof path - 1);
     path[size > 0 ? size : 0] = '\0';
-    return strstr(path, "/db/data.mdb") != NULL;
+    return strstr(path, "/db/data.mdb") != NULL || strstr(path, "/db/redo.log") != NULL;
 }
 
 /* How much of size may be written; -1 with errno. */

@@ -349,6 +349,9 @@ struct sim_batch {
 /* Prints what fails and how to run it again; out_seed: the first that failed. */
 void sim_run_batch(const struct sim_batch *batch, struct sim_totals *out_totals,
                    uint64_t *out_seed, char out_failure[512]);
+/* sim_redo.c */
+uint32_t sim_log_size(int index);
+void sim_check_flushed(int from, struct slice message);
 /* sim_shrink.c: a smaller plan that fails, too. */
 void sim_shrink(struct sim_plan *plan);
 

@@ -223,6 +223,7 @@ enum status transport_send(struct transport *transport, transport_link link, str
             continue;
         sim_check_served(transport->owner,
                          dialled ? connection->listener : connection->dialler);
+        sim_check_flushed(transport->owner, data);
         sim_check_sent(transport->owner, dialled ? connection->listener : connection->dialler,
                        data);
         send_copy(i, dialled ? 0 : 1, transport->owner, data);
@@ -236,6 +237,7 @@ enum status transport_publish(struct transport *transport, const char *topic, st
 {
     CLEANUP(enter_node) __attribute__((unused)) const bool inside = leave_node();
     (void)topic;
+    sim_check_flushed(transport->owner, data);
     sim_check_sent(transport->owner, -1, data);
     for (int i = 0; i < world.connection_count; i++) {
         const struct sim_connection *connection = &world.connections[i];

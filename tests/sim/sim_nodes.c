@@ -104,6 +104,7 @@ void sim_start(int index)
         .advertise = sim->moves != 0 ? sim->address : NULL,
         .control_path = "",
         .store_size = sim->store_size,
+        .log_size = sim_log_size(index),
         .chunk_changes_max = world.plan.chunk_changes,
         .delta_one_turn_max = world.plan.one_turn,
         .rows_per_slice = world.plan.slice_rows,
@@ -205,10 +206,11 @@ static void copy_file(const char *from, const char *to)
         sim_fail("cannot write %s", to);
 }
 
-/* Between two turns the file of the store is whole: nothing of it is only in LMDB's memory. */
+/* Between two turns the files of the store are whole: nothing is only in LMDB's memory. */
 void sim_copy_directory(const char *from, const char *to)
 {
     static const char *const files[] = { "keys/sign", "keys/curve", "db/data.mdb" };
+    static const char *const perhaps[] = { "keys/sign.next", "db/" STORE_REDO_NAME };
     char source[512];
     char target[512];
 
@@ -223,13 +225,14 @@ void sim_copy_directory(const char *from, const char *to)
         copy_file(source, target);
         (void)chmod(target, 0600);
     }
-    /* A key that was to follow is in the copy, or it is not. */
-    (void)snprintf(source, sizeof source, "%s/keys/sign.next", from);
-    (void)snprintf(target, sizeof target, "%s/keys/sign.next", to);
-    (void)remove(target);
-    if (access(source, F_OK) == 0) {
-        copy_file(source, target);
-        (void)chmod(target, 0600);
+    for (size_t i = 0; i < sizeof perhaps / sizeof perhaps[0]; i++) {
+        (void)snprintf(source, sizeof source, "%s/%s", from, perhaps[i]);
+        (void)snprintf(target, sizeof target, "%s/%s", to, perhaps[i]);
+        (void)remove(target);
+        if (access(source, F_OK) == 0) {
+            copy_file(source, target);
+            (void)chmod(target, 0600);
+        }
     }
 }
 

@@ -91,14 +91,14 @@ static bool is_sound(int origin)
            !sim_is_shut_out(origin);
 }
 
-static uint8_t *read_store(const struct sim_node *sim, size_t *out_size)
+static uint8_t *read_store(const struct sim_node *sim, const char *name, size_t *out_size)
 {
     char path[300];
     uint8_t *bytes = NULL;
     FILE *file;
     long size;
 
-    (void)snprintf(path, sizeof path, "%s/db/data.mdb", sim->dir);
+    (void)snprintf(path, sizeof path, "%s/db/%s", sim->dir, name);
     if ((file = fopen(path, "rb")) == NULL)
         return NULL;
     if (fseek(file, 0, SEEK_END) == 0 && (size = ftell(file)) > 0 &&
@@ -156,7 +156,7 @@ static bool says_cleared(struct store_txn *txn, const struct sim_node *sim,
 }
 
 /* A node says that its files hold nothing of somebody: so it is. */
-static void check_statements(const struct sim_node *sim)
+static void check_file(const struct sim_node *sim, const char *name)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     uint8_t *bytes = NULL;
@@ -169,13 +169,19 @@ static void check_statements(const struct sim_node *sim)
 
         if (op->erasure != ERASED || !is_sound(op->origin) || !says_cleared(&txn, sim, op))
             continue;
-        if (bytes == NULL && (bytes = read_store(sim, &size)) == NULL)
+        if (bytes == NULL && (bytes = read_store(sim, name, &size)) == NULL)
             return;
         if (file_tells(bytes, size, op))
             sim_fail("%s says that nothing is left of a member of %s, and its file has it",
                      sim->code, world.nodes[op->origin].code);
     }
     free(bytes);
+}
+
+static void check_statements(const struct sim_node *sim)
+{
+    check_file(sim, "data.mdb");
+    check_file(sim, STORE_REDO_NAME);
 }
 
 /* Behind the horizon no store has a row of who was erased, not even the removal. */

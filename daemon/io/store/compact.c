@@ -84,9 +84,8 @@ enum status store_compact(struct store **store, const char *dir)
     enum status status;
 
     ASSERT(!(*store)->writer.open);
-    if ((*store)->failed)
-        return IO;
-    if ((status = file_path(path, dir, "db")) != OK ||
+    /* The log, too, holds what was deleted. */
+    if ((status = store_end_log(*store)) != OK || (status = file_path(path, dir, "db")) != OK ||
         (status = temporary_make(dir, temporary)) != OK)
         return status;
     if ((status = copy_entries(*store, temporary, map_size)) == OK)

@@ -50,7 +50,8 @@ static enum status write_table(struct store_txn *txn, enum table table, entries_
     enum status status = table_scan_open(txn, table, SLICE_NONE, &scan);
 
     while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK)
-        status = write_entry(put, context, key, value);
+        if (table != TABLE_META || redo_strip(key, &value))
+            status = write_entry(put, context, key, value);
     return status == NOT_FOUND ? put(context, slice_of(end, sizeof end)) : status;
 }
 

@@ -167,12 +167,18 @@ enum status store_marker_check(struct store *store, const char *dir, bool *out_c
     char path[PATH_MAX];
     struct marker stored;
     struct marker found = { .filesystem = 0 };
+    uint64_t lost = 0;
     enum status status;
 
     if ((status = file_path(path, dir, STORE_MARKER_NAME)) != OK ||
         (status = look_at_data(store, &found)) != OK ||
-        (status = store_begin_read(store, &txn)) != OK)
+        (status = store_begin_read(store, &txn)) != OK ||
+        (status = meta_get_own(&txn, META_REDO_LOST, &lost)) != OK)
         return status;
+    if (lost != 0 || store->redo.lost) {
+        *out_copied = true;
+        return OK;
+    }
     status = stored_marker(&txn, &stored);
     if (status == NOT_FOUND) { /* it never ran */
         *out_copied = false;
@@ -208,7 +214,8 @@ static enum status put_run(struct store *store, const uint8_t *file_id, uint8_t 
                : stored.id,
            sizeof marker.former);
     randombytes_buf(marker.id, sizeof marker.id);
-    if ((status = put_marker(&txn, &marker)) != OK)
+    if ((status = put_marker(&txn, &marker)) != OK ||
+        (status = table_delete(&txn, TABLE_META, slice_of_text(META_REDO_LOST))) != OK)
         return status;
     if (out_id != NULL)
         memcpy(out_id, marker.id, sizeof marker.id);
@@ -223,6 +230,7 @@ enum status store_marker_renew(struct store *store, const char *dir)
     enum status status;
 
     if ((status = file_path(path, dir, STORE_MARKER_NAME)) != OK ||
+        (status = store_end_log(store)) != OK ||
         (status = put_run(store, read_file(path, file_id) ? file_id : NULL, id)) != OK)
         return status;
     return file_write_safely(path, 0600, slice_of(id, sizeof id));

@@ -17,6 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 /* The format stands in meta, which every version must be able to find. */
 static enum status read_format(MDB_txn *txn, uint64_t *out_format)
@@ -35,7 +36,7 @@ static enum status read_format(MDB_txn *txn, uint64_t *out_format)
     if (code != 0)
         return status_of_lmdb(code);
     unpacker = unpacker_of((struct slice){ value.mv_data, value.mv_size });
-    format = unpack_u64(&unpacker);
+    format = unpack_u64(&unpacker) & ~FORMAT_WITH_REDO;
     if (!unpacked_all(&unpacker) || format == 0)
         return STORE_DAMAGED;
     *out_format = format;
@@ -122,7 +123,7 @@ static enum status open_parts(struct store *store, const char *path, uint64_t ma
         (status = open_format(store)) != OK)
         return status;
     room_reserve(store);
-    return OK;
+    return redo_open(store, path);
 }
 
 enum status store_open(const char *dir, uint64_t map_size, struct store **out_store)
@@ -141,11 +142,43 @@ enum status open_at(const char *path, uint64_t map_size, struct store **out_stor
     if ((store = calloc(1, sizeof *store)) == NULL)
         return NO_MEMORY;
     store->watch_fd = -1;
+    store->redo.file.fd = -1;
+    store->thread = pthread_self();
     if ((status = open_parts(store, path, map_size)) == OK)
         *out_store = store;
     else
         store_close(&store);
     return status;
+}
+
+static bool is_at(const struct store *store, const char *path)
+{
+    char data[PATH_MAX];
+    struct stat named;
+    struct stat held;
+
+    return file_path(data, path, "data.mdb") == OK && access(data, W_OK) == 0 &&
+           stat(data, &named) == 0 && fstat(store->watch_fd, &held) == 0 &&
+           named.st_dev == held.st_dev && named.st_ino == held.st_ino;
+}
+
+/* LMDB frees the buffers of pages that it has written only with its environment. */
+enum status store_give_memory_back(struct store *store)
+{
+    char path[PATH_MAX];
+    const char *known = "";
+
+    (void)mdb_env_get_path(store->env, &known);
+    if (store->failed || store->writer.handle != NULL || store->snapshots != 0 ||
+        !slice_copy_text(slice_of_text(known), path, sizeof path) || !is_at(store, path))
+        return AGAIN;
+    env_close(&store->env);
+    store->failed = env_open(path, store->map_pages * store->page_size, &store->env) != OK ||
+                    open_format(store) != OK;
+    if (store->failed)
+        return IO;
+    room_reserve(store);
+    return OK;
 }
 
 bool store_is_foreign(const char *dir)
@@ -164,6 +197,9 @@ void store_close(struct store **store)
     if (*store == NULL)
         return;
     ASSERT(!(*store)->writer.open);
+    if ((*store)->writer.handle != NULL) /* the log has all of it */
+        mdb_txn_abort((*store)->writer.handle);
+    redo_file_close(&(*store)->redo.file);
     env_close(&(*store)->env);
     file_close(&(*store)->watch_fd);
     free(*store);

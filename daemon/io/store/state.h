@@ -32,8 +32,10 @@
 #define CHAPTERD_STORE_STATE_H
 
 #include "daemon/io/store.h"
+#include "daemon/io/store/redo.h"
 
 #include <lmdb.h>
+#include <pthread.h>
 
 /* X(name, LMDB's name) */
 #define STORE_TABLES(X)                                                                        \
@@ -74,18 +76,24 @@ struct store {
     int watch_fd;           /* of the data file: see status_of_write */
     int full_errno;         /* why the last write had no room; 0: the map ended */
     bool failed;            /* a commit failed in the disk: LMDB would go on as if it had not */
+    pthread_t thread;       /* that opened it */
+    _Atomic unsigned snapshots; /* that are open */
     /* The one write transaction.  Its cursors stay open, because the next key mostly lies in
      * the same page as the last one.  Records have a second one, `tail`, where rows are
      * appended. */
     struct {
-        bool open;
+        MDB_txn *handle;    /* between two turns only while the log has records */
+        unsigned readers;   /* that read through it */
+        bool open;          /* a turn writes */
         uint64_t room;      /* pages that it may use, about */
         enum status status; /* the first failure: LMDB's transaction is dead after it */
         MDB_cursor *cursors[TABLE_COUNT];
         MDB_cursor *tail;
         uint8_t row[STORED_ROW_SIZE_MAX];
-        size_t rows; /* put in it */
+        size_t rows;   /* put in this turn */
+        size_t writes; /* its puts and deletes, in all tables */
     } writer;
+    struct redo redo;
 };
 
 #endif

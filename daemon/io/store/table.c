@@ -83,17 +83,39 @@ enum status table_seek(struct store_txn *txn, enum table table, struct slice key
     return status != OK ? status : table_scan_next(&scan, out_key, out_value);
 }
 
+/* Before LMDB does it: key and value may lie in a page that moves then. */
+static void note(struct store_txn *txn, enum table table, struct slice key,
+                 const struct slice *value)
+{
+    txn->store->writer.writes++;
+    redo_note(&txn->store->redo, table, key, value);
+}
+
+/* What LMDB refuses because of its key leaves the transaction alive, and is not logged. */
+static int put_noted(struct store_txn *txn, enum table table, MDB_cursor *cursor,
+                     struct slice key, const struct slice value[2], MDB_val *v, unsigned flags)
+{
+    const size_t before = txn->store->redo.body_size;
+    MDB_val k = val_of(key);
+    int code;
+
+    note(txn, table, key, value);
+    if ((code = mdb_cursor_put(cursor, &k, v, flags)) != 0)
+        txn->store->redo.body_size = before;
+    return code;
+}
+
 static enum status put(struct store_txn *txn, enum table table, struct slice key,
                        struct slice value, unsigned flags)
 {
     MDB_cursor **cursor =
         table == TABLE_RECORDS ? &txn->store->writer.tail : &txn->store->writer.cursors[table];
-    MDB_val k = val_of(key);
+    const struct slice parts[2] = { value, SLICE_NONE };
     MDB_val v = val_of(value);
     int code = keep_cursor(txn, table, cursor);
 
     if (code == 0)
-        code = mdb_cursor_put(*cursor, &k, &v, flags);
+        code = put_noted(txn, table, *cursor, key, parts, &v, flags);
     return result(txn, code);
 }
 
@@ -113,12 +135,12 @@ enum status table_append(struct store_txn *txn, enum table table, struct slice k
                          struct slice first, struct slice second)
 {
     MDB_cursor **cursor = &txn->store->writer.cursors[table];
-    MDB_val k = val_of(key);
+    const struct slice parts[2] = { first, second };
     MDB_val v = { first.size + second.size, NULL };
     int code = keep_cursor(txn, table, cursor);
 
     if (code == 0)
-        code = mdb_cursor_put(*cursor, &k, &v, MDB_APPEND | MDB_RESERVE);
+        code = put_noted(txn, table, *cursor, key, parts, &v, MDB_APPEND | MDB_RESERVE);
     if (code == MDB_KEYEXIST)
         return STORE_DAMAGED;
     if (code == 0) {
@@ -139,8 +161,10 @@ enum status table_delete(struct store_txn *txn, enum table table, struct slice k
 
     if (code == 0)
         code = mdb_cursor_get(*cursor, &k, &v, MDB_SET_KEY);
-    if (code == 0)
+    if (code == 0) {
+        note(txn, table, key, NULL);
         code = mdb_cursor_del(*cursor, 0);
+    }
     return code == MDB_NOTFOUND ? OK : result(txn, code);
 }
 

@@ -6,60 +6,121 @@
 #include "daemon/io/store/room.h"
 #include "daemon/io/store/state.h"
 #include "daemon/io/store/status.h"
+#include "proto/bug.h"
 
 #include <string.h>
 
-enum status store_begin_read(struct store *store, struct store_txn *out_txn)
+/* --- LMDB's write transaction, which lasts from one checkpoint to the next ---------------- */
+
+static enum status noted(struct store *store, enum status status)
+{
+    store->failed = store->failed || status == IO;
+    return status;
+}
+
+/* To be committed or aborted.  LMDB frees its cursors then. */
+static MDB_txn *release(struct store *store)
+{
+    MDB_txn *handle = store->writer.handle;
+
+    ASSERT(store->writer.readers == 0);
+    store->writer.handle = NULL;
+    memset(store->writer.cursors, 0, sizeof store->writer.cursors);
+    store->writer.tail = NULL;
+    return handle;
+}
+
+/* From here on it is there, with all turns of the log in it. */
+static enum status acquire(struct store *store)
+{
+    enum status status;
+
+    if (store->writer.handle != NULL)
+        return OK;
+    status = status_of_lmdb(mdb_txn_begin(store->env, NULL, 0, &store->writer.handle));
+    if (status == OK && (status = noted(store, redo_replay(store, store->writer.handle))) != OK)
+        mdb_txn_abort(release(store));
+    return status;
+}
+
+/* --- beginning ---------------------------------------------------------------------------- */
+
+enum status store_begin_snapshot(struct store *store, struct store_txn *out_txn)
 {
     MDB_txn *handle = NULL;
     const int code = mdb_txn_begin(store->env, NULL, MDB_RDONLY, &handle);
 
-    if (code == 0)
-        *out_txn = (struct store_txn){ store, handle, false };
-    return status_of_lmdb(code);
+    if (code != 0)
+        return status_of_lmdb(code);
+    store->snapshots++;
+    *out_txn = (struct store_txn){ store, handle, false };
+    return OK;
 }
 
-static void forget_writer(struct store *store)
+static bool is_own_thread(const struct store *store)
 {
-    store->writer.open = false;
-    store->writer.room = 0;
-    store->writer.rows = 0;
-    store->writer.status = OK;
-    memset(store->writer.cursors, 0, sizeof store->writer.cursors);
-    store->writer.tail = NULL;
+    return pthread_equal(pthread_self(), store->thread) != 0;
+}
+
+enum status store_begin_read(struct store *store, struct store_txn *out_txn)
+{
+    enum status status;
+
+    if (!is_own_thread(store) || !store_checkpoint_is_due(store) || BUG(READ_WITHOUT_LOG))
+        return store_begin_snapshot(store, out_txn);
+    if ((status = acquire(store)) != OK)
+        return status;
+    store->writer.readers++;
+    *out_txn = (struct store_txn){ store, store->writer.handle, false };
+    return OK;
 }
 
 enum status store_begin_write(struct store *store, struct store_txn *out_txn)
 {
-    MDB_txn *handle = NULL;
-    uint64_t room = 0;
     enum status status;
 
-    ASSERT(!store->writer.open); /* LMDB would wait for ever */
-    if (store->failed)
-        return IO;
-    if ((status = room_left(store, &room)) != OK ||
-        (status = status_of_lmdb(mdb_txn_begin(store->env, NULL, 0, &handle))) != OK)
+    ASSERT(!store->writer.open && store->writer.readers == 0);
+    if ((status = store_flush(store)) != OK ||
+        (status = room_left(store, &store->writer.room)) != OK ||
+        (status = acquire(store)) != OK)
         return status;
-    forget_writer(store);
     store->writer.open = true;
-    store->writer.room = room;
-    *out_txn = (struct store_txn){ store, handle, true };
+    store->redo.body_size = 0;
+    *out_txn = (struct store_txn){ store, store->writer.handle, true };
     return OK;
 }
 
-/* LMDB frees the cursors of a write transaction when it ends. */
-static MDB_txn *end(struct store_txn *txn)
+size_t store_writes(const struct store_txn *txn)
 {
-    MDB_txn *handle = txn->handle;
-
-    if (txn->writing)
-        forget_writer(txn->store);
-    txn->handle = NULL;
-    return handle;
+    return txn->handle != NULL && txn->writing ? txn->store->writer.writes : 0;
 }
 
-enum status store_commit_turn(struct store_txn *txn)
+/* --- ending ------------------------------------------------------------------------------- */
+
+static void end_turn(struct store_txn *txn)
+{
+    txn->store->writer.open = false;
+    txn->store->writer.rows = 0;
+    txn->store->writer.writes = 0;
+    txn->store->writer.status = OK;
+    txn->handle = NULL;
+}
+
+static enum status keep_turn(struct store *store, uint32_t log_size)
+{
+    enum status status = AGAIN;
+
+    if (store->writer.writes == 0 && !store->redo.checkpoint_asked) {
+        if (!store_checkpoint_is_due(store))
+            mdb_txn_abort(release(store));
+        return OK;
+    }
+    if (log_size != 0)
+        status = redo_append(store);
+    return status == AGAIN ? redo_checkpoint(store, release(store), log_size) : status;
+}
+
+enum status store_log_turn(struct store_txn *txn, uint32_t log_size)
 {
     struct store *store = txn->store;
     enum status status;
@@ -70,24 +131,78 @@ enum status store_commit_turn(struct store_txn *txn)
         status = IO;
     if (status == OK && fault_at("store.commit.full"))
         status = NO_SPACE;
-    if (status != OK) {
-        store_abort(txn);
-    } else {
-        status = status_of_write(store, mdb_txn_commit(end(txn)));
-        if (status == OK && fault_at("store.commit.after"))
-            status = IO;
-    }
-    store->failed = store->failed || status == IO;
-    return status;
+    if (status == OK)
+        status = keep_turn(store, log_size);
+    if (status != OK && store->writer.handle != NULL && !BUG(FAILED_TURN_KEPT))
+        mdb_txn_abort(release(store));
+    end_turn(txn);
+    if (status == OK && fault_at("store.commit.after"))
+        status = IO;
+    return noted(store, status);
 }
 
-enum status store_checkpoint(struct store *store)
+enum status store_commit_turn(struct store_txn *txn)
 {
-    return store->failed ? IO : OK;
+    return store_log_turn(txn, 0);
+}
+
+enum status store_flush(struct store *store)
+{
+    if (store->failed || (store->redo.unflushed && redo_file_flush(&store->redo.file) != 0))
+        return noted(store, IO);
+    store->redo.unflushed = false;
+    return OK;
 }
 
 void store_abort(struct store_txn *txn)
 {
-    if (txn->handle != NULL)
-        mdb_txn_abort(end(txn));
+    struct store *store = txn->store;
+
+    if (txn->handle == NULL)
+        return;
+    if (txn->writing) {
+        mdb_txn_abort(release(store));
+        end_turn(txn);
+    } else if (is_own_thread(store) && txn->handle == store->writer.handle) {
+        store->writer.readers--;
+    } else {
+        mdb_txn_abort(txn->handle);
+        store->snapshots--;
+    }
+    txn->handle = NULL;
+}
+
+/* --- checkpoints -------------------------------------------------------------------------- */
+
+static enum status checkpoint(struct store *store)
+{
+    enum status status = store_flush(store);
+
+    if (status != OK || (status = acquire(store)) != OK)
+        return status;
+    return noted(store, redo_checkpoint(store, release(store), 0));
+}
+
+enum status store_checkpoint(struct store *store)
+{
+    if (!store_checkpoint_is_due(store))
+        return store->failed ? IO : OK;
+    if (!store->writer.open)
+        return checkpoint(store);
+    if (store->redo.state == REDO_SEALED) /* the last one failed, and so may this turn's */
+        return NO_SPACE;
+    store->redo.checkpoint_asked = true;
+    return AGAIN;
+}
+
+enum status store_end_log(struct store *store)
+{
+    enum status status = store->failed ? IO : OK;
+
+    ASSERT(!store->writer.open);
+    if (store->redo.state != REDO_NONE) {
+        store->redo.state = REDO_SEALED;
+        status = checkpoint(store);
+    }
+    return status == OK ? status_of_lmdb(redo_file_remove(&store->redo.file)) : status;
 }

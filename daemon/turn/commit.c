@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* commit.c - how a turn becomes durable, and when the redo log goes into the data file. */
+#include "daemon/turn/commit.h"
+
+#include "daemon/turn/agenda.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/full.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/wire.h"
+
+#define CHECKPOINT_AFTER_MS 1000
+
+bool commit_promises_nothing(struct node *node)
+{
+    const struct turn *turn = node->turn;
+
+    if (store_writes(&turn->txn) != turn->writes_of_events || node->agenda->roster_changed)
+        return false;
+    for (size_t i = 0; i < turn->out_count; i++) {
+        const struct outgoing *out = &turn->out[i];
+        const bool to_node = out->kind == OUT_PUBLISH || links_find(node, out->link) != NULL;
+
+        if (to_node && wire_type_of(slice_of(out->bytes, out->size)) != WIRE_EVENT)
+            return false;
+    }
+    return true;
+}
+
+enum status commit_turn(struct node *node, bool early)
+{
+    struct turn *turn = node->turn;
+    /* A node that has lost its log must at least know that it ever signed. */
+    const uint32_t log_size = turn->has_signed ? node->self->config.log_size : 0;
+    const enum status status = store_log_turn(&turn->txn, log_size);
+
+    if (status != OK)
+        return status;
+    turn->has_signed = feeds_own_mark(node)->seq != 0;
+    if (early)
+        turn_out_flush(node);
+    return BUG(LOG_NOT_FLUSHED) ? OK : store_flush(turn->store);
+}
+
+enum status commit_checkpoint(struct node *node)
+{
+    if (!node->turn->txn.writing)
+        store_abort(&node->turn->txn);
+    return store_checkpoint(node->turn->store);
+}
+
+enum status commit_checkpoint_if_due(struct node *node)
+{
+    struct turn *turn = node->turn;
+    const int64_t now = turn_now(node);
+    enum status status = store_flush(turn->store); /* IO if one that was asked for failed */
+
+    if (turn->checkpoint_at_ms != 0 && now >= turn->checkpoint_at_ms) {
+        turn->checkpoint_at_ms = 0;
+        status = commit_checkpoint(node);
+    }
+    if (!store_checkpoint_is_due(turn->store))
+        turn->checkpoint_at_ms = 0;
+    else if (turn->checkpoint_at_ms == 0)
+        turn->checkpoint_at_ms = now + CHECKPOINT_AFTER_MS;
+    if (status == NO_SPACE || status == STORE_DAMAGED)
+        full_note(node, status);
+    return status == IO ? IO : OK;
+}
+
+int64_t commit_wait_ms(const struct node *node, int64_t timeout_ms)
+{
+    const int64_t left_ms = node->turn->checkpoint_at_ms - turn_now(node);
+
+    if (node->turn->checkpoint_at_ms == 0 || (timeout_ms >= 0 && timeout_ms < left_ms))
+        return timeout_ms;
+    return left_ms > 0 ? left_ms : 0;
+}
