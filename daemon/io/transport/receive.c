@@ -136,12 +136,12 @@ static bool take_next(struct transport *transport, struct transport_message *out
             transport->sources.cursor = 0;
         i = transport->sources.cursor++;
         if (transport->sources.source[i].kind >= SOURCE_INNER ||
-            transport->sources.item[i].revents == 0)
+            !transport->sources.source[i].ready)
             continue;
         if ((taken = take(transport, &transport->sources.source[i], out)) == TAKEN)
             return true;
         if (taken == TAKEN_NOTHING)
-            transport->sources.item[i].revents = 0;
+            transport->sources.source[i].ready = false;
     }
     return false;
 }

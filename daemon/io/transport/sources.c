@@ -1,48 +1,64 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sources.c - waits for all sockets at once, and serves those that no caller reads: ZAP, the
- * monitors, and XPUB's subscriptions. */
+ * monitors, and XPUB's subscriptions.
+ *
+ * zmq_poll asks every socket twice, and each question is two system calls.  Here their
+ * descriptors are polled, and only those are asked that may have something.  A descriptor tells
+ * of news once, and any use of its socket may take that away (ZMQ_FD in zmq_getsockopt(3)). */
 #include "daemon/io/transport/sources.h"
 
 #include "daemon/io/transport/listen.h"
 #include "daemon/io/transport/shed.h"
+#include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/status.h"
 #include "daemon/io/transport/zap.h"
 
 #include <czmq.h>
 #include <errno.h>
+#include <limits.h>
 #include <stdlib.h>
 
+#define ASK_ALL_MS 5000 /* so that news that was missed all the same cannot stall a link */
 #define FIXED_SOURCES 4
 #define SOURCES_PER_DIALLED 4 /* socket and monitor, or a search, of each of the two */
 
+static void add_descriptor(struct sources *sources, int fd, struct source source)
+{
+    ASSERT(sources->count < sources->capacity);
+    sources->item[sources->count] = (struct pollfd){ .fd = fd, .events = POLLIN };
+    sources->source[sources->count++] = source;
+}
+
 static void add_source(struct transport *transport, void *socket, struct source source)
 {
+    int fd = -1;
+    size_t size = sizeof fd;
+
     if (socket == NULL)
         return;
-    ASSERT(transport->sources.count < transport->sources.capacity);
-    transport->sources.item[transport->sources.count] =
-        (zmq_pollitem_t){ .socket = socket, .events = ZMQ_POLLIN };
-    transport->sources.source[transport->sources.count++] = source;
+    (void)zmq_getsockopt(socket, ZMQ_FD, &fd, &size);
+    source.socket = socket;
+    source.stirred = true;
+    add_descriptor(&transport->sources, fd, source);
 }
 
 static void add_dial(struct transport *transport, struct dialled *dialled, struct dial *dial,
                      enum source_kind kind)
 {
-    add_source(transport, dial->socket, (struct source){ kind, dialled, dial });
-    add_source(transport, dial->monitor, (struct source){ SOURCE_MONITOR, dialled, dial });
-    if (dial->search == NULL)
-        return;
-    ASSERT(transport->sources.count < transport->sources.capacity);
-    transport->sources.item[transport->sources.count] =
-        (zmq_pollitem_t){ .fd = reach_fd(dial->search), .events = ZMQ_POLLIN };
-    transport->sources.source[transport->sources.count++] =
-        (struct source){ SOURCE_SEARCH, dialled, dial };
+    struct source source = { .kind = kind, .dialled = dialled, .dial = dial };
+
+    add_source(transport, dial->socket, source);
+    source.kind = SOURCE_MONITOR;
+    add_source(transport, dial->monitor, source);
+    source.kind = SOURCE_SEARCH;
+    if (dial->search != NULL)
+        add_descriptor(&transport->sources, reach_fd(dial->search), source);
 }
 
 static enum status grow_sources(struct transport *transport, size_t needed)
 {
-    zmq_pollitem_t *item;
+    struct pollfd *item;
     struct source *source;
 
     if (needed <= transport->sources.capacity)
@@ -82,14 +98,51 @@ enum status sources_list(struct transport *transport)
     return OK;
 }
 
+void sources_stir(struct transport *transport, const void *socket)
+{
+    for (size_t i = 0; i < transport->sources.count; i++)
+        if (transport->sources.source[i].socket == socket)
+            transport->sources.source[i].stirred = true;
+}
+
+static void ask(struct source *source)
+{
+    source->stirred = false;
+    source->ready = source->socket != NULL && (socket_events(source->socket) & ZMQ_POLLIN) != 0;
+}
+
+static enum status wait_for_any(struct sources *sources, int64_t now_ms, int64_t until_ms)
+{
+    const bool all = now_ms >= sources->ask_all_ms;
+    int timeout_ms = until_ms - now_ms > INT_MAX ? INT_MAX : (int)(until_ms - now_ms);
+
+    if (all)
+        sources->ask_all_ms = now_ms + ASK_ALL_MS;
+    for (size_t i = 0; i < sources->count; i++) {
+        struct source *source = &sources->source[i];
+
+        /* The socket of a connection that has ended is looked at by its timer. */
+        if (all || source->stirred || source->ready ||
+            (source->dial != NULL && source->dial->ended))
+            ask(source);
+        if (source->ready)
+            timeout_ms = 0;
+    }
+    if (poll(sources->item, sources->count, timeout_ms) < 0)
+        return errno == EINTR ? AGAIN : status_of_zmq(errno);
+    for (size_t i = 0; i < sources->count; i++)
+        if (sources->item[i].revents != 0)
+            ask(&sources->source[i]);
+    return OK;
+}
+
 static void serve_inner(struct transport *transport)
 {
     for (size_t i = 0; i < transport->sources.count; i++) {
         const struct source *source = &transport->sources.source[i];
 
-        if (source->kind < SOURCE_INNER || transport->sources.item[i].revents == 0)
+        if (source->kind < SOURCE_INNER || !source->ready)
             continue;
-        transport->sources.item[i].revents = 0;
         if (source->kind == SOURCE_ZAP)
             zap_answer(transport);
         else if (source->kind == SOURCE_XPUB)
@@ -104,7 +157,7 @@ static bool has_messages(const struct transport *transport)
 {
     for (size_t i = 0; i < transport->sources.count; i++)
         if (transport->sources.source[i].kind < SOURCE_INNER &&
-            transport->sources.item[i].revents != 0)
+            transport->sources.source[i].ready)
             return true;
     return transport->guard.flood || dialled_has_news(transport);
 }
@@ -138,9 +191,8 @@ enum status sources_poll(struct transport *transport, int64_t deadline_ms)
         return status;
     if (dialled_has_news(transport) || until_ms < now_ms)
         until_ms = now_ms;
-    if (zmq_poll(transport->sources.item, (int)transport->sources.count,
-                 until_ms == INT64_MAX ? -1 : (long)(until_ms - now_ms)) < 0)
-        return zmq_errno() == EINTR ? AGAIN : status_of_zmq(zmq_errno());
+    if ((status = wait_for_any(&transport->sources, now_ms, until_ms)) != OK)
+        return status;
     serve_inner(transport);
     return OK;
 }

@@ -5,7 +5,7 @@
 
 #include "daemon/io/transport/dialled.h"
 
-#include <zmq.h>
+#include <poll.h>
 
 enum source_kind {
     SOURCE_ROUTER,
@@ -22,17 +22,23 @@ struct source {
     enum source_kind kind;
     struct dialled *dialled;
     struct dial *dial;
+    void *socket; /* NULL for a search */
+    bool ready;   /* until a read finds the socket empty */
+    bool stirred; /* it was used since it was asked: its descriptor may not tell */
 };
-/* item[i] belongs to source[i]; its revents stay until a read finds the socket empty. */
+/* item[i] is the descriptor of source[i]. */
 struct sources {
-    zmq_pollitem_t *item;
+    struct pollfd *item;
     struct source *source;
     size_t count;
     size_t capacity;
     size_t cursor; /* the next one to read from */
+    int64_t ask_all_ms;
 };
 /* Makes the list anew if sockets came or went.  Then none is known to be ready. */
 enum status sources_list(struct transport *transport) MUST_CHECK;
+/* Whoever sends on a socket says so. */
+void sources_stir(struct transport *transport, const void *socket);
 /* One round: timers, poll until deadline_ms at most, answers.  AGAIN if a signal came. */
 enum status sources_poll(struct transport *transport, int64_t deadline_ms) MUST_CHECK;
 
