@@ -77,6 +77,7 @@ endif()
 
 pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq>=4.2.1)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb>=0.9.24)
+pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd>=1.4)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.13)
 pkg_check_modules(SECCOMP IMPORTED_TARGET libseccomp>=2.5) # without it there is less sandbox
 pkg_check_modules(SMARTCOLS REQUIRED IMPORTED_TARGET smartcols>=2.38)

@@ -9,7 +9,7 @@ list(TRANSFORM rooms APPEND /*.c OUTPUT_VARIABLE patterns)
 # `node` calls transport.h but links no transport: the final program chooses one.
 file(GLOB sources CONFIGURE_DEPENDS *.c ${patterns})
 add_library(node STATIC ${sources})
-target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING m)
+target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING PkgConfig::ZSTD m)
 
 # What `chapterd WORD` does, apart from main, so that tests can link it.
 file(GLOB sources CONFIGURE_DEPENDS program/*.c)

@@ -14,6 +14,7 @@
 #include "daemon/sync/events.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/packed.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/trial.h"
@@ -48,6 +49,18 @@ static void on_changes(struct node *node, struct link *link, struct slice messag
         node->turn->counters.messages_malformed++;
     else if (!offers_take(node, link, &chunk))
         pull_take(node, link, &chunk, message.size);
+}
+
+/* Without memory it is as if it had been lost on its way. */
+static void on_packed(struct node *node, struct link *link, struct slice message)
+{
+    CLEANUP(packed_free) struct packed_bytes chunk = { 0 };
+    const enum status status = packed_read(message, &chunk);
+
+    if (status == OK)
+        on_changes(node, link, slice_of(chunk.data, chunk.size));
+    else if (status != NO_MEMORY)
+        node->turn->counters.messages_malformed++;
 }
 
 static void on_refusal(struct node *node, struct link *link, struct slice message)
@@ -149,7 +162,10 @@ void messages_on_peer(struct node *node, const struct transport_message *message
             transport_hang_up(node->turn->transport, message->link);
         return;
     }
-    on_message(node, link, message->data, false);
+    if (packed_is(message->data))
+        on_packed(node, link, message->data);
+    else
+        on_message(node, link, message->data, false);
     if (node->turn->counters.messages_malformed != malformed)
         allow_nonsense(node, peer, message->key);
 }

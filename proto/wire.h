@@ -46,10 +46,11 @@ struct wire_list {
  * Sent by the dialler when a link is up, answered with reply = true; again by either side
  * whenever the vectors seem to differ.  capabilities: bits, unknown ones ignored; the upper 32
  * of them are the sender's software. */
-#define WIRE_ONE_PORT 1u /* the sender cannot subscribe to the receiver */
-#define WIRE_TRIES 2u    /* it knows trial, and answers */
-#define WIRE_DAYS 16u    /* it knows days */
-#define WIRE_VOUCHES 32u /* HQ: each of its beats says that no day is due */
+#define WIRE_ONE_PORT 1u  /* the sender cannot subscribe to the receiver */
+#define WIRE_TRIES 2u     /* it knows trial, and answers */
+#define WIRE_DAYS 16u     /* it knows days */
+#define WIRE_VOUCHES 32u  /* HQ: each of its beats says that no day is due */
+#define WIRE_UNPACKS 256u /* it takes changes that are compressed */
 struct wire_hello {
     uint64_t version;
     uint32_t capabilities;

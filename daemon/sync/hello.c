@@ -174,6 +174,8 @@ static void send_hello(struct node *node, struct link *link, bool reply)
         hello.capabilities |= WIRE_ONE_PORT;
     if (midnight_vouches(node))
         hello.capabilities |= WIRE_VOUCHES;
+    if (node->self->config.packs)
+        hello.capabilities |= WIRE_UNPACKS;
     wire_write_hello_begin(writer, &hello, count);
     for (size_t i = 0; i < count; i++) {
         struct wire_hello_entry entry;
@@ -393,6 +395,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     node->turn->counters.hellos++;
     *out_first = !link->greeted;
     link->greeted = true;
+    link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
     note_ports(node, link, (hello.capabilities & WIRE_ONE_PORT) != 0);
     node->links->contacts[link->peer].software = hello.software;
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;

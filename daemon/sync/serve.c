@@ -7,6 +7,7 @@
 #include "daemon/sync/answer.h"
 #include "daemon/sync/chunk.h"
 #include "daemon/sync/evidence.h"
+#include "daemon/sync/packed.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -328,6 +329,17 @@ static enum status write_chunk(struct node *node, struct walk *walk, struct mp_w
     return OK;
 }
 
+static void send_chunk(struct node *node, transport_link handle, struct slice chunk)
+{
+    CLEANUP(packed_free) struct packed_bytes packed = { 0 };
+    const struct link *link = links_find(node, handle);
+
+    if (link != NULL && link->greeted && link->unpacks && node->self->config.packs &&
+        node->turn->writer.status == OK && packed_write(chunk, &packed))
+        chunk = slice_of(packed.data, packed.size);
+    turn_send(node, handle, chunk);
+}
+
 /* Sends the next chunk; false when the walk is over. */
 static bool walk_step(struct node *node, struct walk *walk)
 {
@@ -343,7 +355,7 @@ static bool walk_step(struct node *node, struct walk *walk)
         refuse(node, walk->link, walk->request, REFUSAL_BUSY);
         return false;
     }
-    turn_send(node, walk->link, mp_writer_bytes(writer));
+    send_chunk(node, walk->link, mp_writer_bytes(writer));
     rate_charge(&node->allowance->peers[walk->peer].bytes, &all_chunks, writer->size,
                 turn_now(node));
     walk->credit--;

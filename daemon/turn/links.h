@@ -35,6 +35,7 @@ struct link {
     char address[ADDRESS_SIZE]; /* where it is dialled, or whence it came; "" if unknown */
     bool trial;                 /* dialled because somebody asked whether a node is there */
     bool one_port; /* the other side cannot subscribe: it gets here what is published */
+    bool unpacks;  /* its hello says that it takes changes that are compressed */
     struct link_trouble trouble[2]; /* of a dialled one, by enum transport_port */
 };
 

@@ -17,7 +17,7 @@ set(bugs_sources ${node_sources} ${core_sources} ${io_sources})
 add_executable(sim_bugs ${sim_sources} ${bugs_sources})
 target_compile_definitions(sim_bugs PRIVATE CHAPTERD_BUGS)
 target_link_libraries(sim_bugs PRIVATE proto PkgConfig::LMDB PkgConfig::SODIUM
-    UNISTRING::UNISTRING m)
+    UNISTRING::UNISTRING PkgConfig::ZSTD m)
 target_link_options(sim_bugs PRIVATE ${sim_link_options})
 
 # Seeds by the program that is shipped otherwise, files that once failed, and the mistakes.
