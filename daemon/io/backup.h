@@ -19,8 +19,8 @@ struct backup_header {
 
 /* Writes path, which must not be there (EXISTS).  Until the file is whole it is called
  * path.part; if a killed daemon left one, the next backup to that path removes it.  This may
- * run in a thread of its own while others read and write the store: it sees what was durable
- * when it began.  After a failure no file is left, unless only the last step failed: making its
+ * run in a thread of its own while others read and write the store: it sees the last checkpoint
+ * then.  After a failure no file is left, unless only the last step failed: making its
  * name durable. */
 enum status backup_write(struct store *store, const struct identity *identity,
                          const struct backup_header *header, const char *path,

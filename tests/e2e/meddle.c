@@ -4,7 +4,8 @@
  *
  * hup        somebody reloads the daemon before it has done anything
  * read-only  the database can only be read
- * quota      half of what is written to the database is, and then nothing more */
+ * quota      half of what is written to the database is, and then nothing more
+ * slow-flush a flush of the database takes as long as the file says so */
 /* Both names of each call are here, because some libraries use that for 32-bit offsets. */
 #undef _FILE_OFFSET_BITS
 #undef _TIME_BITS
@@ -134,4 +135,11 @@ ssize_t writev(int fd, const struct iovec *parts, int count)
     if (written > 0)
         (void)lseek(fd, written, SEEK_CUR);
     return written;
+}
+
+int fdatasync(int fd)
+{
+    while (is_database(fd) && meddles("slow-flush"))
+        (void)usleep(1000);
+    return (int)syscall(SYS_fdatasync, fd);
 }

@@ -85,6 +85,8 @@ static inline enum status apply(struct store_txn *txn, const struct change *chan
     return store_put_row(txn, NUMBER, change);
 }
 
+static uint32_t history_log_size; /* 0: turns go without the redo log */
+
 /* The next turn; *seq is what is durable afterwards. */
 static inline enum status history_turn(struct store *store, uint64_t *seq)
 {
@@ -110,7 +112,8 @@ static inline enum status history_turn(struct store *store, uint64_t *seq)
         store_abort(&txn);
         return status;
     }
-    if ((status = store_commit_turn(&txn)) == OK)
+    if ((status = store_log_turn(&txn, history_log_size)) == OK &&
+        (status = store_flush(store)) == OK)
         *seq = at;
     return status;
 }
@@ -193,8 +196,12 @@ static inline void check_recount(struct store_txn *txn)
 static inline uint64_t history_check(struct place *place, uint64_t acknowledged)
 {
     uint64_t seq = 0;
+    bool lost = false;
 
     assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
+    if (history_log_size != 0)
+        assert_ok(store_marker_check(place->store, place->dir, &lost));
+    assert_false(lost);
     assert_ok(store_begin_read(place->store, &place->txn));
     assert_ok(store_get_meta_uint(&place->txn, "seq", &seq));
     assert_true(seq >= acknowledged);

@@ -40,6 +40,7 @@ static struct {
 /* What was recorded: a write, a sync (size 0), or an acknowledgement (seq). */
 struct call {
     enum { CALL_WRITE, CALL_SYNC, CALL_ACKNOWLEDGE } kind;
+    bool of_log;  /* else of the data file */
     bool durable; /* on return, by O_DSYNC */
     off64_t offset;
     size_t size;
@@ -65,6 +66,15 @@ static bool is_regular(int fd)
     struct stat found;
 
     return fstat(fd, &found) == 0 && (S_ISREG(found.st_mode) || S_ISDIR(found.st_mode));
+}
+
+static ino_t log_inode;
+
+static bool is_log(int fd)
+{
+    struct stat found;
+
+    return fstat(fd, &found) == 0 && found.st_ino == log_inode;
 }
 
 static void die(void)
@@ -114,6 +124,7 @@ static ssize_t write_at(int fd, const void *bytes, size_t size, off64_t offset)
     struck_after(fd);
     if (strike.mode == RECORD && is_regular(fd))
         record((struct call){ .kind = CALL_WRITE,
+                              .of_log = is_log(fd),
                               .durable = (fcntl(fd, F_GETFL) & O_DSYNC) != 0,
                               .offset = offset,
                               .size = size },
@@ -169,7 +180,7 @@ static int sync_by(long number, int fd)
     code = (int)syscall(number, fd);
     struck_after(fd);
     if (strike.mode == RECORD)
-        record((struct call){ .kind = CALL_SYNC }, NULL);
+        record((struct call){ .kind = CALL_SYNC, .of_log = is_log(fd) }, NULL);
     return code;
 }
 
@@ -466,8 +477,8 @@ static void save_image(const char *path, const struct image *image)
 
 /* The disk after the power went at call `last`: what was synced before is whole, the rest of
  * the writes came sector by sector, or not, or all of them. */
-static uint64_t build_image(const struct image *base, struct image *image, size_t last,
-                            uint32_t random)
+static uint64_t build_image(const struct image *base, struct image *image, bool of_log,
+                            size_t last, uint32_t random)
 {
     uint64_t acknowledged = 0;
     size_t synced = 0;
@@ -476,7 +487,7 @@ static uint64_t build_image(const struct image *base, struct image *image, size_
     memcpy(image->bytes, base->bytes, base->size);
     image->size = base->size;
     for (size_t i = 0; i < last; i++) {
-        if (calls[i].kind == CALL_SYNC)
+        if (calls[i].kind == CALL_SYNC && calls[i].of_log == of_log)
             synced = i;
         if (calls[i].kind == CALL_ACKNOWLEDGE)
             acknowledged = calls[i].seq;
@@ -484,7 +495,7 @@ static uint64_t build_image(const struct image *base, struct image *image, size_
     for (size_t i = 0; i <= last; i++) {
         const bool whole = i < synced || (calls[i].durable && i < last);
 
-        if (calls[i].kind != CALL_WRITE)
+        if (calls[i].kind != CALL_WRITE || calls[i].of_log != of_log)
             continue;
         if (whole || random % 4 == 0)
             put_call(image, &calls[i], 0, false);
@@ -494,13 +505,11 @@ static uint64_t build_image(const struct image *base, struct image *image, size_
     return acknowledged;
 }
 
-static void record_history(struct place *place)
+static void record_history(struct place *place, uint64_t seq)
 {
-    uint64_t seq = 0;
-
+    call_count = 0;
     calls = calloc(CALLS_MAX, sizeof *calls);
     assert_non_null(calls);
-    assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
     strike.mode = RECORD;
     for (int turn = 0; turn < 60; turn++) {
         assert_ok(history_turn(place->store, &seq));
@@ -513,29 +522,41 @@ static void record_history(struct place *place)
 static void every_image_opens_and_holds_what_was_acknowledged(void **state)
 {
     struct place *place = *state;
-    struct image base;
-    struct image image;
-    char path[256];
+    const int files = history_log_size != 0 ? 2 : 1;
+    struct image base[2];
+    struct image image[2];
+    char path[2][256];
+    struct stat found;
+    uint64_t seq = 0;
 
     assert_ok(store_create(place->dir));
-    (void)snprintf(path, sizeof path, "%s/db/data.mdb", place->dir);
-    load_image(path, &base);
-    load_image(path, &image);
-    record_history(place);
+    assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
+    if (files == 2) /* the first turn makes the log */
+        assert_ok(history_turn(place->store, &seq));
+    for (int f = 0; f < files; f++) {
+        (void)snprintf(path[f], sizeof path[f], "%s/db/%s", place->dir,
+                       f == 0 ? "data.mdb" : STORE_REDO_NAME);
+        load_image(path[f], &base[f]);
+        load_image(path[f], &image[f]);
+    }
+    log_inode = files == 2 && stat(path[1], &found) == 0 ? found.st_ino : 0;
+    record_history(place, seq);
     for (long i = 0; i < images_wanted; i++) {
-        const uint32_t random = mix((uint64_t)i + 77);
-        const size_t last = random / 4 % call_count;
-        const uint64_t acknowledged = build_image(&base, &image, last, random);
-
-        save_image(path, &image);
-        (void)history_check(place, acknowledged);
+        for (int f = 0; f < files; f++) {
+            seq = build_image(&base[f], &image[f], f == 1, (size_t)i % call_count,
+                              mix((uint64_t)(2 * i + f) + 77));
+            save_image(path[f], &image[f]);
+        }
+        (void)history_check(place, seq);
     }
     print_message("%ld images of %zu calls\n", images_wanted, call_count);
     for (size_t i = 0; i < call_count; i++)
         free(calls[i].bytes);
     free(calls);
-    free(base.bytes);
-    free(image.bytes);
+    for (int f = 0; f < files; f++) {
+        free(base[f].bytes);
+        free(image[f].bytes);
+    }
 }
 
 int main(int argc, char **argv)
@@ -553,5 +574,8 @@ int main(int argc, char **argv)
         kills_wanted = strtol(argv[1], NULL, 10);
         images_wanted = strtol(argv[2], NULL, 10);
     }
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    if (cmocka_run_group_tests_name("without a log", tests, NULL, NULL) != 0)
+        return 1;
+    history_log_size = 192 * 1024; /* for two or three turns */
+    return cmocka_run_group_tests_name("with the redo log", tests, NULL, NULL);
 }

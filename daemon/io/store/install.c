@@ -6,6 +6,7 @@
 #include "daemon/io/file.h"
 #include "daemon/io/store/entries.h"
 #include "daemon/io/store/open.h"
+#include "daemon/io/store/state.h"
 #include "daemon/io/store/status.h"
 #include "daemon/io/store/temporary.h"
 
@@ -25,8 +26,9 @@ static enum status fill_directory(const char *temporary, int fd, uint64_t size)
         (status = entries_fill(fd, size, temporary, STORE_SIZE_DEFAULT)) != OK ||
         (status = open_at(temporary, STORE_SIZE_DEFAULT, &store)) != OK)
         return status;
+    status = store->redo.state == REDO_NONE ? OK : INVALID; /* no backup names a log */
     store_close(&store);
-    return file_sync_parent(path);
+    return status == OK ? file_sync_parent(path) : status;
 }
 
 /* EXISTS if the store there has other entries than fd. */

@@ -119,7 +119,8 @@ static enum status replay_body(struct store *store, MDB_txn *txn, struct slice b
         const struct slice key = unpack_slice(&unpacker, key_size);
         const struct slice value = unpack_slice(&unpacker, size == DELETED ? 0 : size);
 
-        if (unpacker.bad || table >= TABLE_COUNT)
+        if (unpacker.bad || table >= TABLE_COUNT || key_size == 0 ||
+            key_size > (size_t)mdb_env_get_maxkeysize(store->env))
             return STORE_DAMAGED;
         code = put(store, txn, table, key, size == DELETED ? NULL : &value);
     }
@@ -150,13 +151,17 @@ enum status redo_open(struct store *store, const char *path)
     struct redo *redo = &store->redo;
     struct unpacker unpacker;
     struct slice name;
+    uint64_t format = 0;
     bool whole = false;
     enum status status;
 
     if ((status = file_path(redo->file.path, path, STORE_REDO_NAME)) != OK ||
-        (status = store_begin_snapshot(store, &txn)) != OK)
+        (status = store_begin_snapshot(store, &txn)) != OK ||
+        (status = meta_get_own(&txn, META_FORMAT, &format)) != OK)
         return status;
     status = table_get(&txn, TABLE_META, slice_of_text(META_REDO), &name);
+    if (status == (format & FORMAT_WITH_REDO ? NOT_FOUND : OK))
+        return STORE_DAMAGED;
     if (status != OK || BUG(LOG_NOT_READ))
         return status == NOT_FOUND ? OK : status;
     unpacker = unpacker_of(name);
