@@ -10,8 +10,9 @@
  * tiers live under it.  A number counts only when the feed's record points to it.  So a
  * snapshot is built under a fresh number, and then the record is changed: the *flip*.
  *
- * LMDB's commits are always flushed; small turns go by a redo log (store/redo.h).  store/state.h
- * has a map of the tables; the worked hex of each format stands beside the code that writes it. */
+ * LMDB's commits are always flushed; small turns go by a redo log (store/redo.h).
+ * store/state.h has a map of the tables; the worked hex of each format stands beside the code
+ * that writes it. */
 #ifndef CHAPTERD_STORE_H
 #define CHAPTERD_STORE_H
 

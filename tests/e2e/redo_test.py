@@ -116,7 +116,7 @@ def test_what_waits_for_the_flush():
             check(control.socket.poll(300) == 0, "acknowledged before it is durable")
             check(f.hq.feeds()["fr"] == before, "published before it is durable")
             meddle.end()
-            control.result(number)
+            check(control.receive(MENDED)[:2] == (number, 0), "it is not acknowledged")
 
         def shown_early():  # not if the same turn, or one before it, promises something
             f.agree()

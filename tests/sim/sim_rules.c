@@ -398,7 +398,8 @@ static void check_files(int index)
 
         if (op->erasure != ERASED || !is_sound(op->origin))
             continue;
-        if (bytes == NULL && (bytes = read_store(&world.nodes[index], &size)) == NULL)
+        if (bytes == NULL &&
+            (bytes = read_store(&world.nodes[index], "data.mdb", &size)) == NULL)
             return;
         if (file_tells(bytes, size, op))
             sim_fail("something is left of a member of %s at %s", world.nodes[op->origin].code,

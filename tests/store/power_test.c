@@ -576,6 +576,8 @@ int main(int argc, char **argv)
     }
     if (cmocka_run_group_tests_name("without a log", tests, NULL, NULL) != 0)
         return 1;
+    kills_wanted /= 2; /* there are fewer than half as many calls */
+    images_wanted /= 2;
     history_log_size = 192 * 1024; /* for two or three turns */
     return cmocka_run_group_tests_name("with the redo log", tests, NULL, NULL);
 }

@@ -5,7 +5,7 @@
  *   record   round 8, its own offset 4, size 4, body, checksum 16
  *
  * Each begins a block of its own, so a torn write never touches what was acknowledged.  A
- * checksum is BLAKE2b of what stands before it, keyed by the log's id, which the data file alone
+ * checksum is BLAKE2b of what precedes it, keyed by the log's id, which the data file alone
  * has: neither another log nor a member's text passes for a record.  The file is written once
  * with zeros, so that a flush has no blocks to allocate.  Each round overwrites it from the
  * start. */
