@@ -5,6 +5,7 @@
 bench.py                                 the full form: 1,000,000 members, 5 runs
 bench.py --members 20000 --runs 1        a look, in a minute
 bench.py --only write,counts             some measures alone
+bench.py --peers                         also PostgreSQL's logical replication (peers.py)
 bench.py --write                         also puts the table into tests/RESULTS.md
 
 Needs a release build (tests/run --install build; cmake --build --preset release); CHAPTERD_BIN
@@ -26,7 +27,9 @@ sys.path.insert(0, HERE)
 
 from figures import FIGURES, MEASURES, Results, as_markdown, as_text  # noqa: E402
 from measures import BIN, Federation, free_bytes, one_run  # noqa: E402
+from postgres import TOOLS  # noqa: E402
 from rows import write_rows  # noqa: E402
+import peers  # noqa: E402
 
 RESULTS_FILE = os.path.join(HERE, os.pardir, "RESULTS.md")
 BEGIN, END = "<!-- begin: written by bench.py --write -->", "<!-- end -->"
@@ -41,6 +44,7 @@ def parse_arguments():
     parser.add_argument("--writes", type=int, default=1000, help="single writes a run")
     parser.add_argument("--seconds", type=int, default=5, help="of updates; twice that of idling")
     parser.add_argument("--only", default=",".join(MEASURES), help="of: " + ", ".join(MEASURES))
+    parser.add_argument("--peers", action="store_true", help="also PostgreSQL, 15 or newer")
     parser.add_argument("--dir", default=tempfile.gettempdir(), help="where the files go")
     parser.add_argument("--json", metavar="FILE", help="also all values of all runs")
     parser.add_argument("--write", nargs="?", const=RESULTS_FILE, metavar="FILE",
@@ -55,6 +59,8 @@ def parse_arguments():
     if not os.path.exists(os.path.join(BIN, "..", "tests", "bench", "limit")):
         parser.error("%s has no programs: cmake --preset release; cmake --build --preset release"
                      % os.path.abspath(os.path.join(BIN, "..")))
+    if options.peers and not TOOLS:
+        parser.error("--peers needs PostgreSQL: apt-get install postgresql")
     need = BYTES_PER_MEMBER * options.members
     if free_bytes(options.dir) < need:
         parser.error("%s needs %.1f GB free: another --dir, or fewer --members" % (
@@ -125,15 +131,22 @@ def main():
     options = parse_arguments()
     tempfile.tempdir = options.dir
     facts = environment(options)
+    if options.peers:
+        facts.append(("peer", command_output(os.path.join(TOOLS, "postgres"), "--version")))
     for fact in facts:
         print("%-12s %s" % fact, flush=True)
     results = Results()
     with tempfile.TemporaryDirectory(prefix="chapterd-bench-") as directory:
         csv = os.path.join(directory, "members.csv")
         write_rows(csv, max(options.members, options.writes))
+        foreign_csv = os.path.join(directory, "foreign.csv")
+        if "foreign" in options.measures:
+            write_rows(foreign_csv, options.members, foreign=True)
         for run in range(options.runs):
             begun = time.monotonic()
-            one_run(options, csv, options.measures, results)
+            one_run(options, csv, foreign_csv, results)
+            if options.peers:
+                peers.one_run(options, csv, foreign_csv, results)
             print("run %d of %d: %.0f s" % (run + 1, options.runs, time.monotonic() - begun),
                   flush=True)
     facts.append(("load after", "%.2f %.2f %.2f" % os.getloadavg()))
@@ -143,7 +156,8 @@ def main():
         print("missed: %s" % figure.text)
     if options.json:
         with open(options.json, "w") as file:
-            json.dump({"facts": dict(facts), "values": results.values}, file, indent=1)
+            json.dump({"facts": dict(facts), "values": results.values, "peers": results.peers}, file,
+                      indent=1)
     if options.write:
         write_results(options.write, facts, table)
         print("written: " + options.write)

@@ -13,6 +13,7 @@ sys.path.insert(0, HERE)
 from figures import FIGURES  # noqa: E402
 from measures import SLOW, check  # noqa: E402
 from federation import main  # noqa: E402
+from postgres import TOOLS  # noqa: E402
 
 
 def test_a_small_run():
@@ -38,6 +39,17 @@ def test_a_small_run():
         check(os.listdir(directory) == ["RESULTS.md"], "left behind: %s" % os.listdir(directory))
 
 
+def test_beside_postgresql():
+    if os.geteuid() != 0 or not TOOLS or SLOW != 1:
+        print("skipped test_beside_postgresql: it needs root, postgresql and a release build")
+        return
+    run = subprocess.run(
+        [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",
+         "--writes", "10", "--peers", "--only", "write,catchup"],
+        capture_output=True, text=True, timeout=200)
+    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 3, run.stdout + run.stderr)
+
+
 def test_what_is_refused():
     for args, words in ((["--only", "speed"], "no measure speed"), (["--runs", "0"], "at least 1"),
                         (["--members", "1000000000000"], "GB free")):
@@ -47,4 +59,4 @@ def test_what_is_refused():
 
 
 if __name__ == "__main__":
-    main(test_what_is_refused, test_a_small_run)
+    main(test_what_is_refused, test_a_small_run, test_beside_postgresql)

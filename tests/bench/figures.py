@@ -5,7 +5,8 @@ import statistics
 from collections import namedtuple
 
 # ratio_of: how chapterd and the limit are set against each other, None if there is no limit
-# goal: (what, "at least" | "at most", number), what being "ratio" or "value"; None: no goal
+# goal: (what, "at least" | "at most", number), what being "ratio" (to the limit), "peer" (the ratio
+# to PostgreSQL) or "value"; None: no goal
 Figure = namedtuple("Figure", "key measure text unit digits goal")
 
 FIGURES = [
@@ -22,6 +23,14 @@ FIGURES = [
     Figure("import_memory_hq", "import", "private memory of HQ (RssAnon)", "MB", 1, None),
     Figure("import_client_memory", "import", "private memory of the import at its largest", "MB", 1,
            None),
+    Figure("foreign_rate", "foreign", "bulk import with foreign ids in no order", "members/s", 0,
+           ("peer", "at least", 0.5)),
+    Figure("foreign_memory", "foreign", "– private memory of HQ right afterwards", "MB", 1,
+           ("value", "at most", 24)),
+    Figure("foreign_sync", "foreign", "– initial sync of a new chapter", "members/s", 0,
+           ("peer", "at least", 0.7)),
+    Figure("write_one", "write", "one durable write until visible at HQ, p50", "ms", 3,
+           ("peer", "at most", 1.7)),
     Figure("write_p50", "write", "one durable write until visible at both others, p50", "ms", 3,
            ("ratio", "at most", 2)),
     Figure("write_p99", "write", "– p99", "ms", 3, ("ratio", "at most", 4)),
@@ -35,15 +44,20 @@ FIGURES = [
     Figure("update_one", "update", "sustained updates, one client pipelined", "updates/s", 0, None),
     Figure("update_one_lag", "update", "– lag elsewhere, last third of the time", "ms", 1, None),
     Figure("update_one_growth", "update", "– last third less first third", "ms", 1, None),
+    Figure("update_single", "update", "sustained updates, one at a time", "updates/s", 0,
+           ("peer", "at least", 0.35)),
     Figure("update_many", "update", "sustained updates, 32 clients, one at a time each",
-           "updates/s", 0, None),
+           "updates/s", 0, ("peer", "at least", 1.7)),
     Figure("update_many_lag", "update", "– lag elsewhere, last third of the time", "ms", 1, None),
     Figure("update_many_growth", "update", "– last third less first third", "ms", 1, None),
     Figure("sync_rate", "sync", "initial sync of a new chapter", "members/s", 0, None),
     Figure("sync_wire", "sync", "bytes a member on the wire, tier federation", "B", 0, None),
     Figure("sync_disk", "sync", "bytes a member on disk at another chapter", "B", 0, None),
     Figure("sync_memory", "sync", "private memory of the new chapter (RssAnon)", "MB", 1, None),
-    Figure("catchup_seconds", "catchup", "catch-up from the start of the daemon", "s", 2, None),
+    Figure("catchup_seconds", "catchup", "catch-up from the start of the daemon", "s", 2,
+           ("peer", "at most", 0.6)),
+    Figure("catchup_wire", "catchup", "bytes received for it, a change", "B", 0,
+           ("peer", "at most", 0.3)),
     Figure("catchup_bytes", "catchup", "bytes received for it, to the changed records' bytes",
            "ratio", 3, ("value", "at most", 1.5)),
     Figure("idle_origin", "idle", "idle: the chapter", "% of a core", 3, None),
@@ -57,38 +71,47 @@ class Results:
 
     def __init__(self):
         self.values = {}
+        self.peers = {}  # PostgreSQL's values
+
+    def add_peer(self, key, value):
+        self.peers.setdefault(key, []).append(value)
 
     def add(self, key, ours, limit=None):
         self.values.setdefault(key, []).append((ours, limit))
 
     def line(self, figure):
-        """chapterd, the limit, their ratio, the goal, whether it is met (None: there is none)."""
+        """The cells with numbers, the goal, whether it is met (None: there is none)."""
         pairs = self.values[figure.key]
         ours = [pair[0] for pair in pairs]
         limits = [pair[1] for pair in pairs if pair[1] is not None]
-        ratios = [a / b for a, b in pairs if b]
-        met = None
-        goal = ""
-        if figure.goal:
-            what, direction, bound = figure.goal
-            value = statistics.median(ratios if what == "ratio" else ours)
-            met = value >= bound if direction == "at least" else value <= bound
-            goal = "%s %g%s" % (direction, bound, " of the limit" if what == "ratio" else "")
-        return (spread(ours, figure.digits), spread(limits, figure.digits), spread(ratios, 2),
-                goal, met)
+        peers = self.peers.get(figure.key, [])
+        judged = {"value": ours, "ratio": [a / b for a, b in pairs if b],
+                  "peer": [a / b for a, b in zip(ours, peers)]}
+        cells = [spread(ours, figure.digits), spread(limits, figure.digits),
+                 spread(judged["ratio"], 2)]
+        if self.peers:
+            cells += [spread(peers, figure.digits), spread(judged["peer"], 2)]
+        if not figure.goal or not judged[figure.goal[0]]:
+            return cells, "", None
+        what, direction, bound = figure.goal
+        value = statistics.median(judged[what])
+        of = {"value": "", "ratio": " of the limit", "peer": " of PostgreSQL's"}[what]
+        return (cells, "%s %g%s" % (direction, bound, of),
+                value >= bound if direction == "at least" else value <= bound)
 
     def table(self):
         """Rows of text: a heading, then the figures that were measured."""
-        rows = [("", "unit", "chapterd", "the limit", "ratio", "goal", "")]
+        peers = ("PostgreSQL", "ratio") if self.peers else ()
+        rows = [("", "unit", "chapterd", "the limit", "ratio", *peers, "goal", "")]
         for figure in FIGURES:
             if figure.key in self.values:
-                ours, limit, ratio, goal, met = self.line(figure)
-                rows.append((figure.text, figure.unit, ours, limit, ratio, goal,
+                cells, goal, met = self.line(figure)
+                rows.append((figure.text, figure.unit, *cells, goal,
                              "" if met is None else "met" if met else "MISSED"))
         return rows
 
     def missed(self):
-        return [f for f in FIGURES if f.key in self.values and self.line(f)[4] is False]
+        return [f for f in FIGURES if f.key in self.values and self.line(f)[2] is False]
 
 
 def spread(values, digits):
@@ -106,11 +129,12 @@ def spread(values, digits):
 def as_text(rows):
     widths = [max(len(row[i]) for row in rows) for i in range(len(rows[0]))]
     return "\n".join("  ".join(
-        cell.ljust(width) if i in (0, 1, 5, 6) else cell.rjust(width)
+        cell.rjust(width) if 2 <= i < len(row) - 2 else cell.ljust(width)
         for i, (cell, width) in enumerate(zip(row, widths))).rstrip() for row in rows)
 
 
 def as_markdown(rows):
-    lines = ["| " + " | ".join(rows[0]) + " |", "|---|---|---:|---:|---:|---|---|"]
+    lines = ["| " + " | ".join(rows[0]) + " |",
+             "|---|---|" + "---:|" * (len(rows[0]) - 4) + "---|---|"]
     lines += ["| " + " | ".join(row) + " |" for row in rows[1:]]
     return "\n".join(lines)

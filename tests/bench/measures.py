@@ -81,7 +81,7 @@ class Loaded:
     def __init__(self, options, csv, results):
         self.options, self.csv, self.results = options, csv, results
         self.federation = Federation("Benchmark Society")
-        self.fr = self.lu = None
+        self.fr = self.lu = self.import_seconds = None
 
     def __enter__(self):
         self.federation.__enter__()
@@ -101,12 +101,11 @@ class Loaded:
 
     def standing(self, node):
         """Where a node stands in fr's feed: epoch, seq, digest."""
-        feed = node.json("status", "fr")["feeds"][0]
-        return feed["epoch"], feed["seq"], feed["digest"]
+        return self.federation.views([node]).get(node.code, {}).get("fr")
 
     def wait_for(self, node):
         """Until the node has verified what fr has now."""
-        target = self.standing(self.fr)
+        target = wait_until(lambda: self.standing(self.fr), LONG, "fr answers")
         wait_until(lambda: self.standing(node) == target, LONG, node.code + " follows", 0.01)
 
     def load(self, report):
@@ -130,6 +129,7 @@ class Loaded:
         wait_until(lambda: self.hq.json("counts")["persons"] == active_of(members), LONG,
                    "HQ has counted the persons", 0.05)
         persons = time.monotonic() - begun - seconds
+        self.import_seconds = seconds
         if not report:
             return
         self.add("import_rate", members / seconds, members / ceiling["seconds"])
@@ -174,16 +174,24 @@ class Loaded:
             self.add(key, 1e3 * (task_seconds(pid) - before) / result["requests"])
             self.add(key + "_elapsed", 1e3 * result["seconds"] / result["requests"])
 
+    def sync_seconds(self):
+        self.lu = self.federation.join("lu", start=False)
+        begun = time.monotonic()
+        self.lu.start()
+        self.wait_for(self.lu)
+        return time.monotonic() - begun
+
+    def foreign(self):
+        self.load(False)
+        self.add("foreign_rate", self.options.members / self.import_seconds)
+        self.add("foreign_memory", self.hq.private_memory() / 1e6)
+        self.add("foreign_sync", self.options.members / self.sync_seconds())
+
     def sync(self):
         """A new chapter takes the whole feed over."""
         members = self.options.members
         ceiling = limit("sync", self.csv, members, 1)
-        token = self.federation.invite("lu")
-        self.lu = self.federation.join("lu", token=token, start=False)
-        begun = time.monotonic()
-        self.lu.start()
-        self.wait_for(self.lu)
-        self.add("sync_rate", members / (time.monotonic() - begun), members / ceiling["seconds"])
+        self.add("sync_rate", members / self.sync_seconds(), members / ceiling["seconds"])
         self.add("sync_wire", received_bytes(self.lu.process.pid) / members,
                  ceiling["sent_bytes"] / members)
         self.add("sync_disk", disk_bytes(os.path.join(self.lu.dir, "db")) / members,
@@ -194,7 +202,8 @@ class Loaded:
         """Changes of random members for some seconds; HQ's lag while they go on."""
         seconds = self.options.seconds
         ceiling = None
-        for key, clients, window, ops in (("update_one", 1, 8, 128), ("update_many", 32, 1, 1)):
+        for key, clients, window, ops in (("update_one", 1, 8, 128), ("update_single", 1, 1, 1),
+                                          ("update_many", 32, 1, 1)):
             result = program("probe", "update", self.fr.socket, "fr", seconds, clients, window, ops,
                              self.hq.socket)
             rate = result["updates"] / result["seconds"]
@@ -224,10 +233,12 @@ class Loaded:
         done = self.fr.apply([{"op": "put", "id": m["id"], "fields": {"country": m["country"]}}
                               for m in members])
         check(len(done) == changes and all(line["ok"] for line in done), "changes at fr")
+        self.wait_for(self.hq)
         begun = time.monotonic()
         self.lu.start()
         self.wait_for(self.lu)
         self.add("catchup_seconds", time.monotonic() - begun)
+        self.add("catchup_wire", received_bytes(self.lu.process.pid) / changes)
         size = sum(ID_SIZE + federation_value_size(member) for member in members)
         self.add("catchup_bytes", received_bytes(self.lu.process.pid) / size)
 
@@ -255,19 +266,24 @@ def federation_value_size(member):
 def write(options, csv, results):
     ceiling = limit("write", csv, options.writes, 2)["latency_ns"]
     with Federation("Benchmark Society") as federation:
-        fr, lu = federation.join("fr"), federation.join("lu")
+        fr = federation.join("fr")
+        federation.agree()
+        alone = program("probe", "write", fr.socket, "fr", options.writes, federation.hq.socket)
+        lu = federation.join("lu")
         federation.agree()
         ours = program("probe", "write", fr.socket, "fr", options.writes, federation.hq.socket,
                        lu.socket)
         federation.agree()
     everywhere = [max(pair) for pair in zip(*ours["visible_ns"])]
     least = [max(pair) for pair in zip(*ceiling)]
+    results.add("write_one", quantile(alone["visible_ns"][0], 0.5) / 1e6)
     results.add("write_p50", quantile(everywhere, 0.5) / 1e6, quantile(least, 0.5) / 1e6)
     results.add("write_p99", quantile(everywhere, 0.99) / 1e6, quantile(least, 0.99) / 1e6)
     results.add("write_ack_p50", quantile(ours["acknowledged_ns"], 0.5) / 1e6)
 
 
-def one_run(options, csv, measures, results):
+def one_run(options, csv, foreign_csv, results):
+    measures = options.measures
     if "write" in measures:
         write(options, csv, results)
     loaded_measures = [m for m in ("counts", "sync", "update", "catchup", "idle") if m in measures]
@@ -276,6 +292,9 @@ def one_run(options, csv, measures, results):
             loaded.load("import" in measures)
             for measure in loaded_measures:
                 getattr(loaded, measure)()
+    if "foreign" in measures:
+        with Loaded(options, foreign_csv, results) as loaded:
+            loaded.foreign()
 
 
 def free_bytes(directory):

@@ -4,6 +4,9 @@
 What real members look like is the business of tests/samples; here every row has all ten fields,
 names in several scripts, and no comma or quote, so that limit.c reads them as fast as can be."""
 
+import hashlib
+import uuid
+
 COLUMNS = "external_id,kind,name,email,country,city,language,phone,joined,status"
 COUNTRIES = """
 AF AI AM AQ AR AS AT AU AX AZ BB BE BF BG BH BI BJ BL BM BO BR BS BT BY CA CC CF CG CH CK
@@ -20,12 +23,18 @@ STATUSES = ["active"] * 27 + ["pending", "lapsed", "suspended"]
 CITIES = "Paris;Luxembourg;Montréal;Köln;Zürich;Dakar;São Paulo;東京;Kraków;თბილისი".split(";")
 
 
-def write_rows(path, count):
-    """A CSV of so many individuals, nine in ten of them active."""
+def write_rows(path, count, foreign=False):
+    """A CSV of so many individuals, nine in ten of them active; foreign: with ids in no order."""
     with open(path, "w", encoding="utf-8", newline="") as file:
-        file.write(COLUMNS + "\n")
+        file.write("id," * foreign + COLUMNS + "\n")
         for start in range(0, count, 10000):
-            file.write("".join(map(row, range(start, min(start + 10000, count)))))
+            file.write("".join(map(foreign_row if foreign else row,
+                                   range(start, min(start + 10000, count)))))
+
+
+def foreign_row(n):
+    drawn = hashlib.blake2b(b"%d" % n, digest_size=16).digest()
+    return "%s,%s" % (uuid.UUID(bytes=drawn, version=4), row(n))
 
 
 def row(n):

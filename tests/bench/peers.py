@@ -1,0 +1,197 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The same work done by PostgreSQL's logical replication, which neither signs nor encrypts.
+
+Three servers stand for the chapter, HQ and another chapter; each subscriber gets the columns of
+its tiers, over TCP on 127.0.0.1.  Durability is PostgreSQL's default, and that of chapterd: the
+publisher flushes before it answers, a subscriber shows a change before it flushes."""
+
+import contextlib
+import ctypes
+import ctypes.util
+import os
+import re
+import secrets
+import select
+import statistics
+import time
+
+from measures import LONG, check, wait_until
+from federation import free_port_pair
+from postgres import Server
+from rows import COLUMNS
+from wire import received_bytes
+
+FEDERATION = "id, kind, country, joined, status"
+SCHEMA = """
+CREATE TABLE members (id %s PRIMARY KEY, external_id text, kind text, name text, email text,
+    country text, city text, language text, phone text, joined date, status text);
+CREATE TABLE marks (id bigserial PRIMARY KEY, name text, email text, country text, joined date);
+CREATE FUNCTION tell() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN NOTIFY marked; RETURN NULL; END'"""
+MARK = ("INSERT INTO marks (name, email, country, joined)"
+        " VALUES ('Probe', 'probe@example.org', 'FR', '2001-02-03')")
+COMMAND_OK, TUPLES_OK = 1, 2
+
+
+class Site(Server):
+    """A server, and one connection to it by libpq: psql would cost more than what is measured."""
+
+    def __init__(self):
+        self.port = free_port_pair()
+        super().__init__(("listen_addresses=127.0.0.1", "wal_level=logical", "shared_buffers=512MB",
+                          "max_wal_size=4GB", "wal_retrieve_retry_interval=10ms"))
+        self.env["PGPORT"] = str(self.port)
+        self.connection = None
+        self.pq = ctypes.CDLL(ctypes.util.find_library("pq"))
+        self.pq.PQconnectdb.restype = self.pq.PQexec.restype = ctypes.c_void_p
+        self.pq.PQnotifies.restype = ctypes.c_void_p
+        self.pq.PQgetvalue.restype = self.pq.PQerrorMessage.restype = ctypes.c_char_p
+
+    def start(self):
+        with open(os.path.join(self.data, "pg_hba.conf"), "a") as file:
+            file.write("host all postgres 127.0.0.1/32 scram-sha-256\n")
+        super().start()
+        self.connection = ctypes.c_void_p(self.pq.PQconnectdb(
+            b"host='%s' port=%d user=postgres dbname=postgres" % (self.dir.encode(), self.port)))
+
+    def stop(self):
+        self.pq.PQfinish(self.connection)
+        self.process.terminate()
+        self.process.wait()
+
+    def sql(self, text):
+        """The first value of the answer, if it has one."""
+        result = ctypes.c_void_p(self.pq.PQexec(self.connection, text.encode()))
+        check(self.pq.PQresultStatus(result) in (COMMAND_OK, TUPLES_OK),
+              self.pq.PQerrorMessage(self.connection))
+        value = self.pq.PQgetvalue(result, 0, 0).decode() if self.pq.PQntuples(result) else None
+        self.pq.PQclear(result)
+        return value
+
+    def wait(self, question):
+        wait_until(lambda: self.sql(question) == "t", LONG, question, 0.01)
+
+    def wait_notified(self):
+        while not (notice := self.pq.PQnotifies(self.connection)):
+            check(select.select([self.pq.PQsocket(self.connection)], [], [], LONG)[0] and
+                  self.pq.PQconsumeInput(self.connection), "the change does not arrive")
+        self.pq.PQfreemem(ctypes.c_void_p(notice))
+
+    def received(self):
+        return received_bytes(int(self.sql("SELECT pid FROM pg_stat_subscription")))
+
+
+class Peers(contextlib.ExitStack):
+    """As measures.Loaded.  Ids ascend, or they are the CSV's (foreign)."""
+
+    def __init__(self, options, results, foreign=False):
+        super().__init__()
+        self.options, self.add, self.foreign = options, results.add_peer, foreign
+        self.password = secrets.token_hex(16)
+        self.fr = self.hq = self.lu = None
+
+    def site(self):
+        site = self.enter_context(Site())
+        site.sql(SCHEMA % ("uuid" if self.foreign else "bigserial"))
+        os.sync()  # what initdb wrote is not part of the work
+        return site
+
+    def subscribe(self, site, name, columns):
+        self.fr.sql("CREATE PUBLICATION %s FOR TABLE members (%s), marks" % (name, columns))
+        site.sql("CREATE SUBSCRIPTION %s CONNECTION 'host=127.0.0.1 port=%d user=postgres password=%s'"
+                 " PUBLICATION %s" % (name, self.fr.port, self.password, name))
+
+    def begin(self):
+        self.fr, self.hq = self.site(), self.site()
+        self.fr.sql("ALTER USER postgres PASSWORD '%s'" % self.password)
+        self.subscribe(self.hq, "hq", FEDERATION + ", name, email, language")
+        self.settle(self.hq)
+
+    def marked(self):
+        """A question that is true at whoever has all that was written so far."""
+        return "SELECT max(id) >= %s FROM marks" % self.fr.sql(MARK + " RETURNING id")
+
+    def settle(self, site):
+        site.wait(self.marked())
+        site.wait("SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel")
+
+    def write(self):
+        self.hq.sql("CREATE TRIGGER tell AFTER INSERT ON marks FOR EACH ROW EXECUTE FUNCTION tell();"
+                    "ALTER TABLE marks ENABLE ALWAYS TRIGGER tell; LISTEN marked")
+        self.fr.sql("PREPARE mark AS " + MARK)
+        times = []
+        for _ in range(self.options.writes):
+            time.sleep(0.002)
+            begun = time.perf_counter()
+            self.fr.sql("EXECUTE mark")
+            self.hq.wait_notified()
+            times.append(time.perf_counter() - begun)
+        self.hq.sql("DROP TRIGGER tell ON marks")
+        self.add("write_one", 1e3 * statistics.median(times))
+
+    def load(self, csv):
+        members = self.options.members
+        before = self.hq.received()
+        begun = time.monotonic()
+        with open(csv, "rb") as file:
+            self.fr.tool("psql", "-Xc", "COPY members (%s) FROM STDIN (FORMAT csv, HEADER)" % (
+                "id," * self.foreign + COLUMNS), stdin=file)
+        self.hq.wait(self.marked())
+        self.add("foreign_rate" if self.foreign else "import_rate",
+                 members / (time.monotonic() - begun))
+        if not self.foreign:
+            self.add("import_wire", (self.hq.received() - before) / members)
+        check(int(self.hq.sql("SELECT count(*) FROM members")) >= members, "members are missing")
+
+    def sync(self):
+        self.lu = self.site()
+        begun = time.monotonic()
+        self.subscribe(self.lu, "lu", FEDERATION)
+        self.lu.wait("SELECT srsubstate IN ('f', 's', 'r') FROM pg_subscription_rel"
+                     " WHERE srrelid = 'members'::regclass")
+        self.add("foreign_sync" if self.foreign else "sync_rate",
+                 self.options.members / (time.monotonic() - begun))
+
+    def update(self):
+        script = ("\\set id random(1, %d)\nUPDATE members SET name = 'Probe ' || random()"
+                  " WHERE id = :id;\n" % self.options.members)
+        if self.lu is not None:
+            self.settle(self.lu)
+        for key, clients in (("update_single", 1), ("update_many", 32)):
+            said = self.fr.tool("pgbench", "-nf-", "-Mprepared", "-c%d" % clients,
+                                "-T%d" % self.options.seconds, input=script).stdout
+            self.add(key, float(re.search(r"tps = ([0-9.]+)", said).group(1)))
+            self.hq.wait(self.marked())
+
+    def catchup(self):
+        changes = min(10000, self.options.members)
+        if self.lu is None:
+            self.sync()
+        self.settle(self.lu)
+        self.lu.stop()
+        self.fr.sql("UPDATE members SET country = CASE country WHEN 'FR' THEN 'LU' ELSE 'FR' END"
+                    " WHERE id <= %d" % changes)
+        there = self.marked()
+        self.hq.wait(there)
+        begun = time.monotonic()
+        self.lu.start()
+        self.lu.wait(there)
+        self.add("catchup_seconds", time.monotonic() - begun)
+        self.add("catchup_wire", self.lu.received() / changes)
+
+
+def one_run(options, csv, foreign_csv, results):
+    for name in [name for name in os.environ if name.startswith("PG")]:
+        del os.environ[name]  # libpq would follow them to another server
+    with Peers(options, results) as peers:
+        peers.begin()
+        if "write" in options.measures:
+            peers.write()
+        peers.load(csv)
+        for measure in ("sync", "update", "catchup"):
+            if measure in options.measures:
+                getattr(peers, measure)()
+    if "foreign" in options.measures:
+        with Peers(options, results, foreign=True) as peers:
+            peers.begin()
+            peers.load(foreign_csv)
+            peers.sync()
