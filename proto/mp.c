@@ -168,8 +168,10 @@ enum mp_type mp_peek(const struct mp_reader *reader)
     return read_lead(reader).type;
 }
 
-/* The lead of the next value if it is of that type; consumed. */
-static bool take(struct mp_reader *reader, enum mp_type type, struct lead *out_lead)
+/* The lead of the next value if it is of that type; consumed.  Inlined, since each caller
+ * then tests for its own type alone. */
+__attribute__((always_inline)) static inline bool take(struct mp_reader *reader,
+                                                       enum mp_type type, struct lead *out_lead)
 {
     if (reader->status == OK && reader->at < reader->end) {
         *out_lead = read_lead(reader);
@@ -226,7 +228,8 @@ int64_t mp_read_int(struct mp_reader *reader)
     return take(reader, MP_INT, &lead) ? (int64_t)lead.number : 0;
 }
 
-static struct slice take_bytes(struct mp_reader *reader, enum mp_type type, size_t size_max)
+static inline struct slice take_bytes(struct mp_reader *reader, enum mp_type type,
+                                      size_t size_max)
 {
     struct slice bytes;
     struct lead lead;
@@ -383,10 +386,10 @@ size_t mp_read_map(struct mp_reader *reader, size_t count_max)
 static int compare_keys(struct slice a, struct slice b)
 {
     const size_t size = a.size < b.size ? a.size : b.size;
-    const int order = size == 0 ? 0 : memcmp(a.data, b.data, size);
 
-    if (order != 0)
-        return order;
+    for (size_t i = 0; i < size; i++) /* mostly the first byte decides */
+        if (a.data[i] != b.data[i])
+            return a.data[i] - b.data[i];
     return a.size < b.size ? -1 : a.size > b.size;
 }
 

@@ -6,24 +6,37 @@
 #include "daemon/turn/node.h"
 #include "daemon/turn/turn.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 void census_drop(struct node *node)
 {
-    memset(node->census->slots, 0, sizeof node->census->slots);
+    for (size_t i = 0; i < node->census->used; i++)
+        node->census->places[node->census->slots[i].place] = 0;
     node->census->used = 0;
 }
 
+static int compare_slots(const void *left, const void *right)
+{
+    const struct census_slot *a = left;
+    const struct census_slot *b = right;
+
+    if (a->number != b->number)
+        return a->number < b->number ? -1 : 1;
+    return memcmp(a->key, b->key, CENSUS_KEY_SIZE);
+}
+
+/* In the store's order, so that the next counter mostly lies in the same page. */
 enum status census_flush(struct node *node)
 {
     enum status status = OK;
 
-    if (node->census->used == 0)
-        return OK;
-    for (size_t i = 0; i < CENSUS_SLOTS && status == OK; i++) {
+    qsort(node->census->slots, node->census->used, sizeof node->census->slots[0],
+          compare_slots);
+    for (size_t i = 0; i < node->census->used && status == OK; i++) {
         const struct census_slot *slot = &node->census->slots[i];
 
-        if (slot->used && slot->delta != 0)
+        if (slot->delta != 0)
             status = store_census_add(&node->turn->txn, slot->number, slot->key, slot->delta);
     }
     census_drop(node);
@@ -32,27 +45,28 @@ enum status census_flush(struct node *node)
 
 enum status census_add(struct node *node, uint32_t number, const struct census_delta *delta)
 {
+    struct census *census = node->census;
     uint32_t hash = number * 2654435761u;
     enum status status;
 
-    if (node->census->used > CENSUS_SLOTS / 2 && (status = census_flush(node)) != OK)
+    if (census->used == CENSUS_SLOTS && (status = census_flush(node)) != OK)
         return status;
     for (size_t i = 0; i < CENSUS_KEY_SIZE; i++)
         hash = (hash ^ delta->key[i]) * 16777619u;
-    for (size_t i = hash % CENSUS_SLOTS;; i = (i + 1) % CENSUS_SLOTS) {
-        struct census_slot *slot = &node->census->slots[i];
+    for (uint16_t place = hash % CENSUS_PLACES;; place = (place + 1) % CENSUS_PLACES) {
+        struct census_slot *slot;
 
-        if (!slot->used) {
-            slot->used = true;
-            slot->number = number;
+        if (census->places[place] == 0) {
+            slot = &census->slots[census->used++];
+            *slot = (struct census_slot){ .number = number, .place = place };
             memcpy(slot->key, delta->key, CENSUS_KEY_SIZE);
-            node->census->used++;
-        } else if (slot->number != number ||
-                   memcmp(slot->key, delta->key, CENSUS_KEY_SIZE) != 0) {
-            continue;
+            census->places[place] = (uint16_t)census->used;
         }
-        slot->delta += delta->delta;
-        return OK;
+        slot = &census->slots[census->places[place] - 1];
+        if (slot->number == number && memcmp(slot->key, delta->key, CENSUS_KEY_SIZE) == 0) {
+            slot->delta += delta->delta;
+            return OK;
+        }
     }
 }
 

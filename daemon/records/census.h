@@ -12,15 +12,18 @@ struct node_feed;
 struct census_slot {
     uint32_t number;
     uint8_t key[CENSUS_KEY_SIZE];
-    bool used;
+    uint16_t place; /* that leads to it */
     int64_t delta;
 };
 
-#define CENSUS_SLOTS 1024
+/* Enough for all countries and months of a large import, for its feed and for the view. */
+#define CENSUS_SLOTS 8192
+#define CENSUS_PLACES (2 * CENSUS_SLOTS)
 
 struct census {
     struct census_slot slots[CENSUS_SLOTS];
     size_t used;
+    uint16_t places[CENSUS_PLACES]; /* by hash: a slot, from 1; 0: free */
 };
 
 /* Lets a counter go up or down; number 0: that of all feeds. */
