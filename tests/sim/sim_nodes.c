@@ -143,8 +143,10 @@ enum status sim_turn(struct sim_node *sim)
     world.inside_node = true;
     status = node_turn(sim->node, -1);
     world.inside_node = false;
-    if (status == OK)
+    if (status == OK) {
         sim->crashed = crashed;
+        sim_check_logged(sim);
+    }
     return status;
 }
 
@@ -165,6 +167,7 @@ void sim_stop(int index)
     sim->crash_in = 0;
     world.active = index;
     add_counters(&sim->node->turn->counters);
+    sim_check_log_whole(sim);
     node_close(&sim->node);
     sim_network_node_down(index);
     for (size_t i = 0; i < SIM_REQUESTS_MAX; i++)

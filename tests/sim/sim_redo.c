@@ -28,3 +28,25 @@ void sim_check_flushed(int from, struct slice message)
         sim_fail("%s sends a message of type %u before its log is flushed", sim->code,
                  wire_type_of(message));
 }
+
+void sim_check_logged(const struct sim_node *sim)
+{
+    const struct store *store = sim->node->turn->store;
+
+    if (store->redo.unflushed ||
+        (store->writer.handle != NULL && !store_checkpoint_is_due(store)))
+        sim_fail("%s ends a turn with something that is not durable", sim->code);
+}
+
+/* Else its next start would recover without need. */
+void sim_check_log_whole(const struct sim_node *sim)
+{
+    struct store *store = sim->node->turn->store;
+    bool whole = false;
+
+    if (store == NULL || store->redo.state == REDO_NONE)
+        return;
+    redo_file_close(&store->redo.file);
+    if (redo_file_open(&store->redo.file, &whole) != 0 || !whole)
+        sim_fail("%s leaves a log that looks lost", sim->code);
+}
