@@ -13,6 +13,7 @@
 #include "proto/wire.h"
 
 #define CHECKPOINT_AFTER_MS 1000
+#define CHECKPOINT_AGAIN_MS (10 * FULL_PAUSE_MS) /* other work pauses after each that fails */
 
 bool commit_promises_nothing(struct node *node)
 {
@@ -65,7 +66,8 @@ enum status commit_checkpoint_if_due(struct node *node)
     if (!store_checkpoint_is_due(turn->store))
         turn->checkpoint_at_ms = 0;
     else if (turn->checkpoint_at_ms == 0)
-        turn->checkpoint_at_ms = now + CHECKPOINT_AFTER_MS;
+        turn->checkpoint_at_ms =
+            now + (status == OK ? CHECKPOINT_AFTER_MS : CHECKPOINT_AGAIN_MS);
     if (status == NO_SPACE || status == STORE_DAMAGED)
         full_note(node, status);
     return status == IO ? IO : OK;

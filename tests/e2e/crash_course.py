@@ -450,6 +450,8 @@ class Course:
         ready = self.count_in_log("event=ready")
         self.go(stage, lambda: victim.strike.arm(nth, FAIL, FAILURES[error]))
         self.settle()
+        victim.strike.disarm()  # a checkpoint comes by the clock, perhaps just now
+        self.settle()
         struck = victim.strike.struck
         where = "%s: %s at call %d (%s)" % (stage, error, nth, struck)
         self.cycles += 1
