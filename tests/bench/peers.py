@@ -38,7 +38,8 @@ class Site(Server):
     def __init__(self):
         self.port = free_port_pair()
         super().__init__(("listen_addresses=127.0.0.1", "wal_level=logical", "shared_buffers=512MB",
-                          "max_wal_size=4GB", "wal_retrieve_retry_interval=10ms"))
+                          "max_wal_size=4GB", "wal_retrieve_retry_interval=10ms",
+                          "client_min_messages=warning"))
         self.env["PGPORT"] = str(self.port)
         self.connection = None
         self.pq = ctypes.CDLL(ctypes.util.find_library("pq"))
@@ -159,7 +160,9 @@ class Peers(contextlib.ExitStack):
         for key, clients in (("update_single", 1), ("update_many", 32)):
             said = self.fr.tool("pgbench", "-nf-", "-Mprepared", "-c%d" % clients,
                                 "-T%d" % self.options.seconds, input=script).stdout
-            self.add(key, float(re.search(r"tps = ([0-9.]+)", said).group(1)))
+            rate = re.search(r"tps = ([0-9.]+)", said)
+            check(rate, "pgbench has not begun in that time: more --seconds, or a quiet machine")
+            self.add(key, float(rate.group(1)))
             self.hq.wait(self.marked())
 
     def catchup(self):
