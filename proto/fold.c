@@ -9,7 +9,7 @@
 #include <uninorm.h>
 #include <unistr.h>
 
-#define PIECE_SIZE 40 /* fits when it is folded: a Hangul syllable becomes three letters */
+#define KNOWN_MAX 4096 /* characters whose folding is remembered */
 
 /* False if it is not ASCII. */
 static bool fold_ascii(struct slice text, char out[FOLD_SIZE])
@@ -71,42 +71,49 @@ void fold_text(struct slice text, char out_folded[FOLD_SIZE])
 }
 
 /* Unicode does not take these letters apart; who lacks their keys types the plain ones. */
-static const char *plain_of(const char *letter)
+static void make_plain(char folded[FOLD_SIZE])
 {
     static const char letters[][2][3] = { { "æ", "ae" }, { "ð", "d" }, { "ø", "o" },
                                           { "þ", "th" }, { "đ", "d" }, { "ħ", "h" },
                                           { "ı", "i" },  { "ł", "l" }, { "œ", "oe" } };
 
-    for (size_t i = 0; (uint8_t)letter[0] >= 0xc0 && i < sizeof letters / sizeof letters[0];
-         i++)
-        if (memcmp(letters[i][0], letter, 2) == 0)
-            return letters[i][1];
-    return NULL;
+    for (size_t i = 0; i < sizeof letters / sizeof letters[0]; i++)
+        if (strcmp(letters[i][0], folded) == 0)
+            memcpy(folded, letters[i][1], sizeof letters[i][1]);
+}
+
+/* libunistring takes microseconds for a name, and a million names have few characters. */
+static const char *fold_character(ucs4_t character, struct slice bytes)
+{
+    static struct known {
+        ucs4_t character;
+        char folded[36]; /* U+FDFA becomes 30 bytes */
+    } all[KNOWN_MAX];
+    struct known *known = &all[character % KNOWN_MAX];
+
+    if (known->character != character) {
+        char folded[FOLD_SIZE] = "";
+
+        fold_text(bytes, folded);
+        make_plain(folded);
+        known->character = character;
+        (void)slice_copy_text(slice_of_text(folded), known->folded, sizeof known->folded);
+    }
+    return known->folded;
 }
 
 size_t fold_for_search(struct slice text, char *out, size_t capacity)
 {
     size_t used = 0;
 
-    while (text.size > 0 && used + FOLD_SIZE < capacity) {
-        size_t size = text.size < PIECE_SIZE ? text.size : PIECE_SIZE;
-        char piece[FOLD_SIZE] = "";
+    for (size_t at = 0; at < text.size && used + FOLD_SIZE < capacity;) {
+        ucs4_t character;
+        const size_t size = (size_t)u8_mbtouc(&character, text.data + at, text.size - at);
 
-        while (size < text.size && size > 1 && (text.data[size] & 0xc0) == 0x80)
-            size--;
-        fold_text(slice_of(text.data, size), piece);
-        for (const char *at = piece; *at != '\0'; at++) {
-            const char *plain = plain_of(at);
-
-            if (plain == NULL) {
-                out[used++] = *at;
-                continue;
-            }
-            while (*plain != '\0')
-                out[used++] = *plain++;
-            at++;
-        }
-        text = slice_of(text.data + size, text.size - size);
+        for (const char *byte = fold_character(character, slice_of(text.data + at, size));
+             *byte != '\0'; byte++)
+            out[used++] = *byte;
+        at += size;
     }
     out[used] = '\0';
     return used;

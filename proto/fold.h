@@ -13,7 +13,7 @@
  * than out_folded holds. */
 void fold_text(struct slice text, char out_folded[FOLD_SIZE]);
 /* The same of a text of any length, with "ł" as "l" and the like; returns the length.  It ends
- * early where less than FOLD_SIZE bytes of capacity are left. */
+ * early where less than FOLD_SIZE bytes of capacity are left.  For one thread. */
 size_t fold_for_search(struct slice text, char *out, size_t capacity);
 
 #endif

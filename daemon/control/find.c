@@ -14,6 +14,7 @@
 
 #define WORDS_MAX 8
 #define LIMIT_DEFAULT 50
+#define CARDS_AHEAD 16 /* fetched early: a search mostly waits for memory */
 #define DAY_SECONDS 86400
 
 struct search {
@@ -107,6 +108,8 @@ static void look_through(struct search *search, const struct cards *cards, uint3
     for (size_t i = 0; i < cards->count; i++) {
         const struct card *card = cards->list[i];
 
+        if (i + CARDS_AHEAD < cards->count)
+            __builtin_prefetch(cards->list[i + CARDS_AHEAD]->text);
         if (!is_meant(search, card))
             continue;
         search->found++;

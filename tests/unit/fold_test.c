@@ -17,7 +17,7 @@ static void test_for_search(void **state)
         { "ZOÉ Straße", "zoestrasse" },
         { "Łukasz Ærø Işık", "lukaszaeroisik" },
         { "Ἀθηνᾶ", "αθηνα" },
-        { "xéééééééééééééééééééééééé", "xeeeeeeeeeeeeeeeeeeeeeeee" } /* two pieces */
+        { "éჩé", "eჩe" } /* these share a place among the remembered ones */
     };
     char out[2 * FOLD_SIZE];
 
