@@ -10,6 +10,7 @@
 #include "client/base/language.h"
 #include "client/import/text.h"
 #include "client/import/values/fold.h"
+#include "proto/country.h"
 #include "proto/record.h"
 
 static struct slice take_line(struct slice *rest)
@@ -83,6 +84,7 @@ enum status map_read(struct slice text, struct column_map *out_map,
     struct slice column;
 
     out_map->size = 0;
+    out_map->has_countries = false;
     out_map->dates = DATES_UNDECIDED;
     if (text.size >= 3 && memcmp(text.data, mark, 3) == 0)
         text = slice_of(text.data + 3, text.size - 3);
@@ -104,7 +106,9 @@ enum status map_read(struct slice text, struct column_map *out_map,
                            number);
             return INVALID;
         }
-        if (!header_holds_of(field, &holds) && !take_dates(field, column, out_map)) {
+        if (country_valid(slice_of_text(field))) {
+            out_map->has_countries = true;
+        } else if (!header_holds_of(field, &holds) && !take_dates(field, column, out_map)) {
             (void)snprintf(out_reason, MAP_REASON_SIZE,
                            strcmp(field, "dates") == 0 ? _("line %d: %s is dmy or mdy")
                                                        : _("line %d: there is no field %s"),
@@ -118,23 +122,41 @@ enum status map_read(struct slice text, struct column_map *out_map,
     return OK;
 }
 
-bool map_find(const struct column_map *map, struct slice header, enum column_holds *out_holds)
+/* What stands before that text, among the lines about countries or among the others. */
+static bool find_line(const struct column_map *map, struct slice header, bool of_country,
+                      char field[FIELD_NAME_MAX + 1])
 {
     struct slice rest = slice_of(map->text, map->size);
-    char field[FIELD_NAME_MAX + 1];
     char wanted[FOLD_SIZE];
     char folded[FOLD_SIZE];
     struct slice column;
 
     fold_text(header, wanted);
     while (rest.size > 0) {
-        if (!split(take_line(&rest), field, &column))
+        if (!split(take_line(&rest), field, &column) ||
+            country_valid(slice_of_text(field)) != of_country)
             continue;
         fold_text(column, folded);
         if (!slice_equal(column, text_trim(header)) &&
             (folded[0] == '\0' || strcmp(folded, wanted) != 0))
             continue;
-        return header_holds_of(field, out_holds);
+        return true;
     }
     return false;
+}
+
+bool map_find(const struct column_map *map, struct slice header, enum column_holds *out_holds)
+{
+    char field[FIELD_NAME_MAX + 1];
+
+    return find_line(map, header, false, field) && header_holds_of(field, out_holds);
+}
+
+bool map_country(const struct column_map *map, struct slice cell,
+                 char out_code[NAMES_CODE_SIZE])
+{
+    char field[FIELD_NAME_MAX + 1];
+
+    return map != NULL && map->has_countries && find_line(map, cell, true, field) &&
+           slice_copy_text(slice_of_text(field), out_code, NAMES_CODE_SIZE);
 }

@@ -28,6 +28,7 @@ struct kept {
 
 struct values {
     const struct csv_row *header;
+    const struct column_map *map;
     struct notices *notices;
     struct survey survey;
     struct stray_rows rows;
@@ -58,6 +59,7 @@ enum status values_new(const struct csv_row *header, const struct column_map *ma
     if (values == NULL)
         return NO_MEMORY;
     values->header = header;
+    values->map = map;
     values->notices = notices;
     values->rules.dates = dates;
     (void)gmtime_r(&now, &today);
@@ -360,10 +362,13 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
     const struct slice cell = from < row->count ? row->cells[from] : SLICE_NONE;
     const struct slice text = columns_cell(row, from);
     uint8_t buffer[CELL_SIZE];
+    char country[NAMES_CODE_SIZE];
     struct slice value;
 
     if (text.size == 0)
         return cell;
+    if (known->holds == HOLDS_COUNTRY && map_country(values->map, text, country))
+        return keep(values, slice_of_text(country));
     if (is_lost(values, column, text))
         return SLICE_NONE;
     value = read_value(values, column, text, buffer);

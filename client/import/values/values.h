@@ -15,7 +15,7 @@
 
 struct values;
 
-/* header must stay as it is; map may be NULL, and is not needed afterwards.  NO_MEMORY. */
+/* header and map must stay as they are; map may be NULL.  NO_MEMORY. */
 enum status values_new(const struct csv_row *header, const struct column_map *map,
                        enum date_order dates, struct notices *notices,
                        struct values **out_values) MUST_CHECK;
