@@ -5,6 +5,7 @@ import argparse
 import contextlib
 import os
 import signal
+import subprocess
 import sys
 import time
 
@@ -13,7 +14,7 @@ import first_act
 import seats
 import second_act
 from screen import Screen
-from society import Failed, Society, read_chapters
+from society import Failed, Society, check, die_with_parent, read_chapters
 
 CHAPTERS_MIN = 3  # France, Luxembourg, Québec: the second act is theirs
 MEMBERS = 28000
@@ -72,10 +73,23 @@ def summary(screen, figures, begun):
 def stay(screen, society):
     with contextlib.suppress(Interrupted):
         show_what_to_try(screen, society)
+        show_pages(screen, society)
         while True:
             time.sleep(1)
     on_signals(interrupt)
     screen.line()
+
+
+def show_pages(screen, society):
+    screen.heading("or open in a browser")
+    for node in (society.hq, society.nodes["fr"]):
+        server = society.begin(node.argv("-q", "web", "--listen", "127.0.0.1:%d" % society.ports.take()),
+                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
+                               preexec_fn=die_with_parent)
+        address = server.stdout.readline().strip()
+        check(address, "the page of %s is not served" % node.place)
+        screen.line("  %s:" % node.place)
+        print("  " + address, flush=True)  # in one piece, however narrow the terminal
 
 
 def show_what_to_try(screen, society):

@@ -2,6 +2,7 @@
 """The demo's short form: it says what is so, fails where it is not so, and leaves nothing."""
 
 import contextlib
+import http.client
 import os
 import resource
 import signal
@@ -10,6 +11,7 @@ import subprocess
 import sys
 import tempfile
 import time
+from urllib.parse import urlsplit
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 PARTS = os.path.join(HERE, "..", "demo.d")
@@ -122,7 +124,13 @@ def test_stay():
                                 "lu/control.sock", "status"], cwd=directory, capture_output=True,
                                text=True, timeout=30 * SLOW)
         check(shown.returncode == 0 and "current" in shown.stdout, shown)
-        check(len(run.processes()) == 4, "four daemons stay")
+        for _ in ("HQ", "France"):
+            run.until("  http://127.0.0.1:")
+            address = urlsplit(run.output.split()[-1])
+            with contextlib.closing(http.client.HTTPConnection(address.netloc)) as page:
+                page.request("GET", "/?" + address.query)
+                check(page.getresponse().status == 303, "the address does not open the page")
+        check(len(run.processes()) == 6, "four daemons and two pages stay")
         run.process.send_signal(signal.SIGINT)
         status = run.end()
         check(status == 0, "exit status %d:\n%s" % (status, run.output))
