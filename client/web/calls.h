@@ -11,22 +11,36 @@
 #define CALL_TABLE(X)                                                                          \
     X("chapters.list", "", false)                                                              \
     X("counts", "by", false)                                                                   \
+    X("days.certificate", "date", false)                                                       \
+    X("days.close", "date without", true)                                                      \
+    X("days.declare", "date purpose currency rates", true)                                     \
+    X("days.list", "", false)                                                                  \
+    X("days.show", "date", false)                                                              \
+    X("dues", "date chapter", false)                                                           \
     X("explain", "chapter", false)                                                             \
+    X("health", "chapter", false)                                                              \
     X("import.list", "", false)                                                                \
     X("import.undo", "import cursor", true)                                                    \
     X("invite", "chapter name country approve", true)                                          \
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \
-    X("log", "after chapter limit newest", false)                                              \
+    X("log", "after", false)                                                                   \
     X("members.apply", "ops", true)                                                            \
     X("members.find", "search chapter status days limit", false)                               \
     X("members.get", "id", false)                                                              \
     X("members.restore", "id", true)                                                           \
+    X("members.transfer", "id to", true)                                                       \
     X("members.who_sees", "id", false)                                                         \
+    X("offices.add", "fields", true)                                                           \
+    X("offices.end", "id", true)                                                               \
+    X("offices.list", "chapter cursor", false)                                                 \
     X("review.answer", "id answer", true)                                                      \
     X("review.list", "cursor", false)                                                          \
-    X("status", "", false)
+    X("status", "chapter", false)                                                              \
+    X("transfers.answer", "id answer", true)                                                   \
+    X("transfers.list", "", false)                                                             \
+    X("trend", "", false)
 
 struct call {
     const char *command;

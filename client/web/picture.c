@@ -10,10 +10,12 @@
 #include "client/csv/write.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
+#include "proto/country.h"
 
 #define ROWS_MAX 300 /* of each sort */
 #define NOTICES_MAX 100
-#define EXAMPLE_ROWS 100 /* among which a cell is looked for that holds anything */
+#define SPELLINGS_MAX 300 /* of countries */
+#define EXAMPLE_ROWS 100  /* among which a cell is looked for that holds anything */
 
 static json_t *text_of(struct slice text)
 {
@@ -71,6 +73,31 @@ static json_t *draw_map(const struct column_map *map)
         at = newline + 1;
     }
     return lines;
+}
+
+/* How the list writes countries, other than by their codes, and what each is taken for. */
+static json_t *draw_countries(struct import *import, size_t column)
+{
+    json_t *countries = json_object();
+    const struct csv_row *row;
+
+    if (csv_reader_rewind(import->reader) != OK)
+        return countries;
+    while (json_object_size(countries) < SPELLINGS_MAX &&
+           csv_reader_next(import->reader, &row) == OK) {
+        const struct slice cell = columns_cell(row, column);
+        char text[FIELD_NAME_MAX + 1];
+        char code[NAMES_CODE_SIZE];
+        bool known;
+
+        if (row->broken[0] != '\0' || cell.size == 0 || country_valid(cell) ||
+            !slice_copy_text(cell, text, sizeof text) || strchr(text, '\n') != NULL ||
+            json_object_get(countries, text) != NULL)
+            continue;
+        known = map_country(import->map, cell, code) || names_country(cell, code);
+        (void)json_object_set_new(countries, text, json_string(known ? code : ""));
+    }
+    return countries;
 }
 
 /* Reads the rows from their beginning, so no walk over them may be under way. */
@@ -222,6 +249,9 @@ static void on_finished(void *context, struct import *import)
 
     on_notices(context, import);
     draw_columns(picture, import);
+    for (size_t i = 0; i < csv_reader_header(import->reader)->count; i++)
+        if (values_holds(import->row_values, i) == HOLDS_COUNTRY)
+            (void)json_object_set_new(object, "countries", draw_countries(import, i));
     set_count(object, "read", counts->rows);
     set_count(object, "added", counts->added);
     set_count(object, "changed", counts->changed);

@@ -9,6 +9,7 @@
 #include "client/import/import.h"
 
 /* columns: [{name, holds, example}], and map: [line], what was chosen for them;
+ * countries: {as the list writes it: its code, or ""};
  * rows: [{action: add|change|ask|reject, line, id, name, reason, fields: [{field, old, new}]}],
  * refused: [{line, reason}] by the daemon, and notices: [{line, column, code, text}], of each
  * sort so many as people look at;

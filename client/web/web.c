@@ -8,7 +8,9 @@
 
 #include "chapterd/version.h"
 #include "client/base/language.h"
+#include "client/base/money.h"
 #include "client/import/export.h"
+#include "client/output/json.h"
 #include "client/web/calls.h"
 #include "client/web/reply.h"
 #include "client/web/upload.h"
@@ -239,6 +241,16 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_failed(reply, exit_code, NULL, out);
 }
 
+/* So that the page and the commands agree on a currency's smallest unit. */
+static void answer_currency(const json_t *args, struct http_answer *out)
+{
+    char zero[MONEY_TEXT_SIZE];
+    const char *point = strchr(money_format(0, json_text(args, "currency"), zero), '.');
+
+    reply_json(out, 200,
+               json_pack("{s:i}", "decimals", point == NULL ? 0 : (int)strlen(point + 1)));
+}
+
 static void answer_json(const struct visitor *visitor, struct reply *reply,
                         const struct http_request *request, struct http_answer *out)
 {
@@ -252,6 +264,8 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
         reply_error(out, 403, "this page is for reading", "");
     else if (call != NULL)
         answer_call(reply, call, args, out);
+    else if (strcmp(name, "currency") == 0)
+        answer_currency(args, out);
     else if (strcmp(name, "page") == 0)
         reply_json(out, 200,
                    json_pack("{s:s, s:b, s:s}", "who", visitor->name, "read_only",

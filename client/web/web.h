@@ -23,6 +23,7 @@ struct web {
  *   POST /api/import          a list of members: a line of JSON with what was chosen for it,
  *                             {file, apply, map: [line], dates, encoding, rejects}, then its
  *                             bytes
+ *   POST /api/currency        {currency}: its {decimals}
  *   POST /api/page            what the page must know of its server
  * What fails has {error, remedy}, in the browser's first language that there is.
  * web_prepare must be called once, before files are taken from the process. */

@@ -43,9 +43,8 @@ def read_rings(path: Path, codes: dict[str, str]) -> Iterator[tuple[str, list[Po
     """Each outline of a TopoJSON file, with its country."""
     atlas = json.loads(path.read_text())
     (sx, sy), (tx, ty) = atlas["transform"]["scale"], atlas["transform"]["translate"]
-    arcs = [[(x * sx + tx, y * sy + ty) for x, y in
-             itertools.accumulate(arc, lambda a, b: (a[0] + b[0], a[1] + b[1]))]
-            for arc in atlas["arcs"]]
+    arcs = [[(x * sx + tx, y * sy + ty) for x, y in zip(*map(itertools.accumulate, zip(*arc)))]
+            for arc in atlas["arcs"]]  # each point is a step from the one before
     for shape in atlas["objects"]["countries"]["geometries"]:
         code = codes.get(shape.get("id")) or WITHOUT_NUMBER.get(shape["properties"]["name"])
         if code is None or code in PLACES:

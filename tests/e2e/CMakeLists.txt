@@ -53,7 +53,7 @@ endif()
 set_tests_properties(e2e_size_test e2e_churn_test PROPERTIES TIMEOUT 900)
 foreach(name check claims commands completion config days demo doctor epoch erase explain export feeds
         group idle input keys lists metrics moves operator readme rejects removals report review
-        spreadsheet terminal tiers trouble trust undo unreachable watchdog web)
+        spreadsheet terminal tiers trouble trust undo unreachable watchdog web browser)
     set_tests_properties(e2e_${name}_test PROPERTIES RUN_SERIAL FALSE)
 endforeach()
 set_tests_properties(e2e_pg_test e2e_pg_once_test PROPERTIES RUN_SERIAL FALSE)

@@ -1,28 +1,16 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The page in a real browser: Debian's chromium, driven by python3-selenium; skipped where they are
-missing.  With CHAPTERD_PICTURES=DIR it leaves pictures of what it sees there."""
+"""The page in a real browser, against real daemons; skipped where the browser is missing."""
 
-import base64
 import contextlib
 import os
-import shutil
-import tempfile
 import time
 
+from browser import AXE, MISSING, Browser, start_driver
+from dated import Dated
 from federation import Federation, check, main, wait_until
 from page_server import page_of
 
-try:
-    from selenium import webdriver
-    from selenium.webdriver.chrome.service import Service
-    from selenium.webdriver.common.by import By
-    from selenium.webdriver.common.keys import Keys
-except ImportError:
-    webdriver = None
-
-DRIVER = shutil.which("chromedriver")
 shared = []  # the driver: a browser takes long to start
-PICTURES = os.environ.get("CHAPTERD_PICTURES")
 NAME = "<script>alert(1)</script>"
 LIST = """Name;E-Mail;Member since;Town
 Zoé New;zoe@example.org;03/04/2024;Nîmes
@@ -30,90 +18,25 @@ Ann Known;ann@example.org;05/04/2024;Dublin
 Rob Known;other@example.org;;
 Bad;nowhere;;
 """
-DROP = """const [name, data] = arguments;
-const bytes = Uint8Array.from(atob(data), (c) => c.charCodeAt(0));
-const dropped = new DataTransfer();
-dropped.items.add(new File([bytes], name));
-document.querySelector(".drop").dispatchEvent(
-    new DragEvent("drop", { dataTransfer: dropped, bubbles: true, cancelable: true }));"""
+EXPORTS = {
+    "header-civicrm.csv": """\
+Internal Contact ID,External Identifier,First Name,Last Name,Email,Country,\
+Membership Type,Member Since,Membership Expiration Date,Status
+1041,FR-0007,Nora,Petit,nora@example.org,FR,General,2018-04-02,2027-04-01,Current
+""",
+    "header-mailchimp.csv": """\
+Email Address,First Name,Last Name,OPTIN_TIME,CC
+nora@example.org,Nora,Petit,2021-05-04 09:12:33,fr
+""",
+    "header-french.csv": """\
+Nom,Prénom,Courriel,Pays
+Petit,Nora,nora@example.org,FR
+""",
+}
 
 
-class Browser:
-    def __init__(self, driver, page):
-        self.driver = driver
-        self.host = page.host
-        self.driver.get(page.address)
-        self.sees("h1", "member")
-
-    def all(self, selector, text=""):
-        """All in one step: between two of them the page may be drawn anew."""
-        return self.driver.execute_script(
-            "return [...document.querySelectorAll(arguments[0])]"
-            ".filter((x) => x.innerText.includes(arguments[1]))", selector, text)
-
-    def sees(self, selector, text=""):
-        """The first element that has the text, once there is one."""
-        return wait_until(lambda: self.all(selector, text), 60,
-                          "%s with \"%s\"" % (selector, text), 0.05)[0]
-
-    def press(self, text):
-        self.sees("button:enabled, a, summary", text).click()
-
-    def type(self, selector, text):
-        field = self.sees(selector)
-        field.send_keys(Keys.CONTROL + "a")
-        field.send_keys(text)
-
-    def drop(self, name, data):
-        self.sees(".drop")
-        self.driver.execute_script(DROP, name, base64.b64encode(data).decode())
-
-    def speak(self, languages):
-        agent = self.driver.execute_script("return navigator.userAgent")
-        self.driver.execute_cdp_cmd("Network.setUserAgentOverride",
-                                    {"userAgent": agent, "acceptLanguage": languages})
-        self.driver.get("http://%s/" % self.host)
-
-    def resize(self, width, height=900, scheme="light"):
-        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
-            "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600})
-        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
-            "features": [{"name": "prefers-color-scheme", "value": scheme}]})
-
-    def fits(self, name):
-        """Nothing is wider than a phone, or than a screen whose letters are twice as large."""
-        for width in (360, 640, 1280):
-            for scheme in ("light", "dark") if PICTURES else ():
-                self.resize(width, scheme=scheme)
-                time.sleep(0.3)  # colours change gently
-                self.driver.save_screenshot(
-                    os.path.join(PICTURES, "%s-%d-%s.png" % (name, width, scheme)))
-            self.resize(width)
-            wide = self.driver.execute_script("return document.documentElement.scrollWidth")
-            check(wide <= width, "%s is %d wide on a screen of %d" % (name, wide, width))
-
-    def is_well(self):
-        """No script failed, nothing was refused by the page's own policy.  Questions that the server
-        answers with an error are told to the reader."""
-        said = [x["message"] for x in self.driver.get_log("browser")
-                if x["level"] == "SEVERE" and "/api/" not in x["message"]]
-        check(not said, "the browser says: %s" % said)
-
-
-@contextlib.contextmanager
-def start_driver():
-    wishes = webdriver.ChromeOptions()
-    for wish in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-                 "--lang=en", "--hide-scrollbars"):
-        wishes.add_argument(wish)
-    wishes.set_capability("goog:loggingPrefs", {"browser": "ALL"})
-    with tempfile.TemporaryDirectory(prefix="chapterd-browser-", ignore_cleanup_errors=True) as home:
-        driver = webdriver.Chrome(options=wishes, service=Service(
-            DRIVER, env={**os.environ, "TMPDIR": home, "HOME": home}))
-        try:
-            yield driver
-        finally:
-            driver.quit()
+def days_from_now(days):
+    return time.strftime("%Y-%m-%d", time.gmtime(time.time() + 86400 * days))
 
 
 @contextlib.contextmanager
@@ -122,6 +45,7 @@ def browser_of(node, *options):
         browser = Browser(shared[0], page)
         yield browser
         browser.is_well()
+        shared[0].get("about:blank")  # or it would go on asking a server that has ended
 
 
 def test_members():
@@ -129,8 +53,7 @@ def test_members():
     with Federation() as f:
         fr = f.join("fr")
         added = fr.add(name=NAME, email="script@example.org", country="FR")["id"]
-        fr.add(name="محمد بن علي", email="m@example.org", expires=time.strftime(
-            "%Y-%m-%d", time.gmtime(time.time() + 86400 * 9)))
+        fr.add(name="محمد بن علي", email="m@example.org", expires=days_from_now(9))
         f.agree()
         f.hq_has_all()
         with browser_of(fr) as browser:
@@ -140,7 +63,7 @@ def test_members():
             browser.fits("home")
             browser.type("#search", "SCRIPT alert")
             browser.sees(".count", "1 found")
-            browser.sees(".people a", NAME).click()
+            browser.press(NAME, ".people a")
             browser.sees("h1", NAME)
             browser.sees(".fields tr", "This chapter and headquarters")
             browser.fits("member")
@@ -162,9 +85,16 @@ def test_members():
             browser.press("Members")
             browser.press("Add a member")
             browser.type("#field-name", "Zoé Durand")
-            browser.sees("#field-name").send_keys(Keys.ENTER)
+            browser.sees("#field-name").send_keys("\n")
             browser.sees("h1", "Zoé Durand")
             check(fr.ask("counts")["memberships"] == 3, "she is a member")
+            f.hq.stop()
+            fr.add(name="Unheard")
+            browser.press("Members")
+            browser.sees(".waiting", "Headquarters has not confirmed")
+            browser.press("Why, and what to do")
+            browser.sees("h1", "Testing Society")
+            browser.sees(".alarms .remedy")
 
 
 def test_lists():
@@ -173,7 +103,7 @@ def test_lists():
         known = f.hq.add(name="Ann Known", email="ann@example.org", city="Cork")["id"]
         f.hq.add(name="Rob Known", email="rob@example.org")
         with browser_of(f.hq) as browser:
-            browser.press("Import a list")
+            browser.press("Import")
             browser.drop("list.csv", LIST.encode("cp1252"))
             browser.sees("h2", "Does the day or the month come first")
             browser.press("The day first")
@@ -199,26 +129,199 @@ def test_lists():
             check(f.hq.ask("members.get", id=known)["member"]["city"] == "Cork", "it is as before")
 
 
+def test_lists_of_other_programs():
+    with Federation() as f, browser_of(f.hq) as browser:
+        browser.press("Import")
+        for name, text in EXPORTS.items():
+            browser.drop(name, text.encode())
+            browser.press("Import 1 change")
+            browser.sees("h2", name + " was imported")
+            member, = f.hq.json("members", "list")
+            check((member["name"], member["email"], member["country"]) ==
+                  ("Nora Petit", "nora@example.org", "FR"), member)
+            browser.press("Undo")
+            browser.sees(".pasts li:first-child", "Taken back")
+            check(not f.hq.json("members", "list"), "it is taken back")
+            browser.press("Another file")
+        browser.drop("typed.csv", "Name,Country\nAnn,Congo\nRob,Hexagone\nZoé,Suisse\n".encode())
+        browser.sees(".sums", "to mend")
+        for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
+            choice = "select[aria-label=%s]" % spelling
+            browser.sees(choice).send_keys("")
+            browser.press("", "%s option[value=%s]" % (choice, code))
+            browser.sees("%s option[value=%s][selected]" % (choice, code))
+        browser.press("Import 3 changes")
+        browser.sees("h2", "typed.csv was imported")
+        check([x["country"] for x in f.hq.json("members", "list")] == ["CD", "FR", "CH"], "countries")
+
+
+def test_federation():
+    """HQ's figures are those of `counts`, and follow what happens at the chapters."""
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu", token=f.invite("lu", "--name", NAME))
+        fr.apply({"op": "put", "fields": {"name": "N%d" % n, "email": "%d@example.org" % n,
+                                          "country": ("FR", "BE", "SG")[n % 3],
+                                          "joined": days_from_now(-60 - 50 * n)}} for n in range(9))
+        lu.add(name="N0", email="0@example.org", country="LU")
+        lu.add(name="Firm", kind="organization", country="LU")
+        f.agree()
+        f.hq_has_all()
+        counts = f.hq.json("counts", "--by", "country")
+        with browser_of(f.hq) as browser:
+            browser.sees("h1", "%d members" % counts["memberships"])
+            for label, key in (("Persons", "persons"), ("Organisations", "organizations"),
+                               ("Countries", "countries"), ("Chapters", "chapters_total")):
+                browser.sees(".figures div", "%s\n%d" % (label, counts[key]))
+            for row in counts["rows"]:
+                browser.sees(".ranks li", "%s\n%d" % (row["name"], row["memberships"]))
+            browser.sees(".chart[aria-label*='11']")
+            browser.sees(".doubling", "in %d months" % f.hq.json("counts", "--trend")["doubling_months"])
+            browser.sees("[data-country=XK].shade-0")
+            added = fr.add(name="Arta Gashi", country="XK")["id"]
+            browser.sees(".news a", "Arta Gashi")
+            browser.sees("h1", "12 members")
+            browser.sees("[data-country=XK]:not(.shade-0)")
+            fr.ask("members.erase", id=added)
+            f.hq.ask("chapters.revoke", chapter="lu")
+            wait_until(lambda: not browser.all("main", "Arta"), 60, "who is erased leaves the page")
+            browser.sees("tr", NAME + "\tRevoked")
+            browser.fits("federation")
+            browser.press(NAME, "th a")
+            browser.sees(".alarms", "revoked")
+            browser.fits("chapter")
+            browser.press("Members")
+            browser.type("#search", "n7")
+            browser.sees(".count", "1 found")
+        with browser_of(lu) as browser:  # who is shut out still has its members, and is told
+            browser.sees(".people a", "Firm")
+            browser.sees(".alarms")
+
+
+def test_invitation():
+    """A chapter joins by the text that the page gives."""
+    with Federation() as f, browser_of(f.hq) as browser:
+        browser.press("Invite a chapter")
+        browser.type("#field-name", "Belgique")
+        browser.type("#field-chapter", "be")
+        browser.press("Ask me before", "label")
+        browser.press("Invite a chapter")
+        token = browser.sees("#letter").get_property("value").split("chapterd join ")[1].split()[0]
+        f.daemon("join", token, "--dir", os.path.join(f.dir, "be"), "--dial-only", check=False)
+        browser.sees(".pasts code", f.hq.json("invite", "list")[0]["key"])
+        browser.fits("invitations")
+        browser.press("Approve")
+        browser.sees(".pasts", "Has joined")
+        f.join("be", listen=False, token=token)
+        browser.press("Chapters")
+        browser.sees("tr", "Belgique\tUp to date")
+
+
+def test_seats_health_and_moves():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        year = time.gmtime().tm_year
+        for holder, years in (("Later", 3), (NAME, 1)):
+            f.hq.ctl("offices", "add", "seat=trustee %d" % years, "holder=" + holder,
+                     "appointed_by=IETF", "ends=%d-06-30" % (year + years))
+        f.hq.ctl("health", "rules", "set", "offices=treasurer")
+        moving = fr.add(name="Nora Petit", email="nora@example.org")["id"]
+        f.agree()
+        fr.ctl("members", "transfer", moving, "--to", "lu")
+        with browser_of(lu) as browser:
+            browser.sees(".health", "Nobody holds: treasurer")
+            browser.sees(".moves", "Nora Petit would like to move here from Chapter fr")
+            browser.fits("moves")
+            browser.press("Accept")
+            browser.sees(".state h1", "1 member")
+            browser.press("Nora Petit", ".people a")
+            browser.press("Move to another chapter")
+            browser.choose("#field-to", "fr")
+            browser.press("Ask that chapter")
+            browser.sees(".moves", "Nora Petit waits for an answer from Chapter fr")
+            browser.press("Seats")
+            browser.sees(".next", NAME + "; the successor is appointed by IETF")
+            check(not browser.all(".next", "Later"), "who leaves later is named")
+            browser.press("Enter a seat")
+            browser.type("#field-seat", "treasurer")
+            browser.type("#field-holder", "محمد بن علي\n")
+            browser.sees(".health", "Good")
+            browser.fits("seats")
+            browser.press("End now")
+            browser.driver.switch_to.alert.accept()
+            browser.sees(".health", "Nobody holds")
+            browser.press("Federation")
+            browser.sees("tr", "At risk")
+
+
+def test_a_day():
+    """Declared with its rates, closed without a silent chapter; its dues, and its certificate."""
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        for node in (fr, fr, fr, lu):
+            node.add(name="N")
+        with browser_of(f.hq) as browser:
+            browser.press("Days")
+            browser.press("Declare a day")
+            browser.choose("#field-date", "2031-07-01")
+            browser.type("#field-currency", "iqd")  # three decimals, of which browsers know none
+            browser.type("#field-individual", "1.2345\n")
+            browser.sees("[role=alert]", "is no amount")
+            browser.fits("days")
+            browser.type("#field-individual", "12,35\n")
+            browser.sees(".dues", "12.350")
+            f.agree()
+            lu.stop()
+            f.pass_to("2031-07-01")
+            f.signed("2031-07-01", missing=["lu"])
+            browser.sees(".mark", "Missing: 1")
+            browser.sees("tr", "Chapter fr\tSigned and compared\t3")
+            browser.press("Close this day")
+            browser.driver.switch_to.alert.accept()
+            browser.sees(".dues tr", "37.050")
+            browser.sees(".dues", "49.400")
+            check(f.hq.json("dues", "2031-07-01")["total"] == 49400, "the command says the same")
+            browser.driver.execute_cdp_cmd("Browser.setDownloadBehavior",
+                                           {"behavior": "allow", "downloadPath": f.dir})
+            browser.fits("day")
+            f.agree()
+            browser.press("Save the certificate")
+            _, command, name, *options = browser.sees(".card code").text.split()
+            wait_until(lambda: fr.ctl(command, os.path.join(f.dir, name), *options, check=False)[0] == 0,
+                       30, "the saved certificate is valid")
+        with browser_of(fr) as browser:
+            browser.press("Days")
+            browser.press("Jul 1, 2031")
+            browser.sees(".dues .apart", "37.050")
+
+
 def test_reading():
     with Federation() as f:
         f.hq.add(name="Ann", email="ann@example.org")
+        f.join("fr")
         with browser_of(f.hq, "--read-only") as browser:
+            browser.press("Members")
             browser.sees(".people a", "Ann").click()
             browser.sees("h1", "Ann")
             check(not browser.all("main button"), "a button that would change something")
             browser.speak("fr-CA,fr,en")
             browser.sees("h1 + .well", "Tous les chapitres sont à jour.")
+            browser.sees(".news a", "Ann")
+            check(browser.weight() < 300000, "the page has %d bytes" % browser.weight())
+            browser.speak("es")
+            browser.sees("h2", "Miembros por país")
             browser.speak("en")
-            browser.sees(".people a", "Ann")
+            browser.sees(".news a", "Ann")
             f.hq.stop()
-            browser.press("Members")
             browser.sees("[role=alert]", "no answer from a daemon")
 
 
 if __name__ == "__main__":
-    if webdriver is None or DRIVER is None:
+    if MISSING:
         print("skipped: needs the packages chromium-driver and python3-selenium")
     else:
+        if not os.path.exists(AXE):
+            print("axe is skipped: npm install --prefix build/axe axe-core")
         with start_driver() as started:
             shared.append(started)
-            main(test_members, test_lists, test_reading)
+            main(test_members, test_lists, test_lists_of_other_programs, test_federation,
+                 test_invitation, test_seats_health_and_moves, test_a_day, test_reading)

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The page's server: whom it lets in, what it asks the daemon for them, and lists of members."""
 
+import gzip
 import io
 import json
 import os
@@ -257,6 +258,17 @@ def test_lists():
             check(page.request("POST", "/api/import", b"name\nZoe\n")[0] == 400, "no choices")
 
 
+def test_the_map_has_every_country():
+    with open(os.path.join(os.path.dirname(__file__), "../../proto/country.c"), encoding="utf-8") as file:
+        codes = set(re.findall(r'{ "([A-Z]{2})",', file.read()))
+    with Federation() as f, page_of(f.hq) as page:
+        world = json.loads(gzip.decompress(page.request("GET", "/world.json", Accept_Encoding="gzip")[2]))
+    width, height = world["size"]
+    drawn = ({code for code, path in world["shapes"].items() if path} |
+             {code for code, (x, y) in world["dots"].items() if 0 < x < width and 0 < y < height})
+    check("XK" in codes and drawn == codes, "the map differs in %s" % (drawn ^ codes))
+
+
 def test_where_it_listens():
     with Federation() as f:
         def refused(*options):
@@ -281,4 +293,5 @@ def test_where_it_listens():
 
 if __name__ == "__main__":
     main(test_who_is_let_in, test_sizes, test_what_it_asks, test_finding, test_lists,
-         test_finding_follows, test_personal_links, test_menu_entry, test_where_it_listens)
+         test_finding_follows, test_personal_links, test_menu_entry,
+         test_the_map_has_every_country, test_where_it_listens)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* columns.js - how a list was read: its columns, dates and letters, each to be corrected. */
+/* columns.js - how a list was read: its columns, countries, dates and letters, each to be corrected. */
 import { el } from "./dom.js";
 import { fieldName } from "./fields.js";
-import { _ } from "./language.js";
+import { _, countries, country } from "./language.js";
 
 /* What a column can hold, in the words of the import's own table (headers.h). */
 const meanings = {
@@ -60,6 +60,31 @@ export function drawColumns(list, picture) {
                       column.holds,
                       (holds) => list.choose({ map: mapWith(picture, column, holds) },
                                              `#column-${at}`)))))));
+}
+
+/* A list of all countries is long: each choice gets its own only when somebody comes to it. */
+function drawCountry(list, picture, [name, code], at) {
+    const id = `country-${at}`;
+    const select = drawSelect(id, name, [[code, code ? country(code) : _("not known")]], code,
+        (chosen) => list.choose({ map: mapWith(picture, { name }, chosen) }, `#${id}`));
+    const offerAll = () => select.length === 1 && select.append(
+        ...countries().map(([value, text]) => el("option", { value }, text)));
+
+    select.addEventListener("focus", offerAll);
+    select.addEventListener("pointerdown", offerAll);
+    return el("tr", {}, el("th", { scope: "row" }, el("bdi", {}, name)), el("td", {}, select));
+}
+
+export function drawCountries(list, picture) {
+    const spellings = Object.entries(picture.countries ?? {});
+
+    return spellings.length > 0 && el("details", {
+        open: list.correcting ?? spellings.some(([, code]) => code === ""),
+        ontoggle: (event) => { list.correcting = event.target.open; },
+    }, el("summary", {}, _("Countries")), el("table", { class: "spellings" },
+        el("thead", {}, el("tr", {}, el("th", { scope: "col" }, _("In the list")),
+                           el("th", { scope: "col" }, _("Is read as")))),
+        el("tbody", {}, spellings.map((spelling, at) => drawCountry(list, picture, spelling, at)))));
 }
 
 export function drawReading(list, picture) {

@@ -12,8 +12,15 @@ function append(parent, children) {
 /* el("a", { href: "#/", class: "way", onclick: f }, "text", otherElement): functions are
  * listeners, true and false set and leave out an attribute. */
 export function el(tag, attributes, ...children) {
-    const element = document.createElement(tag);
+    return furnish(document.createElement(tag), attributes, children);
+}
 
+/* The same for drawings. */
+export function svg(tag, attributes, ...children) {
+    return furnish(document.createElementNS("http://www.w3.org/2000/svg", tag), attributes, children);
+}
+
+function furnish(element, attributes, children) {
     for (const [name, value] of Object.entries(attributes ?? {})) {
         if (typeof value === "function") {
             element.addEventListener(name.slice(2), value);
@@ -29,6 +36,29 @@ export function replace(parent, ...children) {
     parent.replaceChildren();
     append(parent, children);
     return parent;
+}
+
+/* As replace, for what is drawn again and again: if nothing differs it stays as it is, and else the
+ * reader keeps the place.  An element whose listeners are about one thing must have its id. */
+export function update(parent, ...children) {
+    const fresh = replace(parent.cloneNode(), children);
+    const focused = document.activeElement;
+    const scrolled = [...parent.querySelectorAll(".scrolls")].map((old) => old.scrollLeft);
+    const opened = [...parent.querySelectorAll("details")].map((old) => old.open);
+
+    fresh.querySelectorAll("details").forEach((one, at) => { one.open = opened[at] ?? false; });
+    if (fresh.isEqualNode(parent)) {
+        return;
+    }
+    const keyOf = (one) => [one.closest("li[id]")?.id, one.href ?? one.ariaLabel ?? one.textContent].join();
+    const twin = parent.contains(focused) &&
+        [...fresh.querySelectorAll(focused.localName)].find((one) => keyOf(one) === keyOf(focused));
+
+    parent.replaceChildren(...fresh.childNodes);
+    parent.querySelectorAll(".scrolls").forEach((one, at) => { one.scrollLeft = scrolled[at] ?? 0; });
+    if (twin) {
+        twin.focus({ preventScroll: true });
+    }
 }
 
 /* "{name} was removed" with values for its places: pieces for el.  A text of somebody's own may

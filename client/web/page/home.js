@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* home.js - how many members there are, whether headquarters has them, and the members. */
-import { el, fill, replace } from "./dom.js";
-import { drawPeople } from "./people.js";
+import { el, fill, replace, update } from "./dom.js";
+import { askOwnHealth, drawHealth } from "./health.js";
 import { _, n_, number } from "./language.js";
-import { remedyOf, trouble } from "./message.js";
+import { follow } from "./live.js";
+import { explanationOf } from "./message.js";
+import { drawMoves } from "./moves.js";
+import { drawPeople } from "./people.js";
+import { drawAlarms, headline, verdict } from "./pieces.js";
 import { ask } from "./server.js";
-
-const LOOK_MS = 10000;
 
 function atHeadquarters({ at_hq: there }) {
     if (there.behind_changes === 0) {
@@ -23,64 +25,37 @@ function atHeadquarters({ at_hq: there }) {
     };
 }
 
-function atChapters(counts) {
-    const all = counts.chapters_current === counts.chapters_total;
+async function drawState(place, page) {
+    const [status, counts, health] = await Promise.all([
+        ask("status", { chapter: page.chapter }), ask("counts", { by: "chapter" }),
+        askOwnHealth(page)]);
+    const { well, text } = atHeadquarters(status.node);
 
-    return {
-        well: all,
-        text: all ? _("All chapters are up to date.")
-                  : fill(_("{current} of {total} chapters are up to date."),
-                         { current: number(counts.chapters_current),
-                           total: number(counts.chapters_total) }),
-    };
-}
-
-function drawState(place, page, status, counts) {
-    const own = counts.rows.find((row) => row.key === page.chapter);
-    const members = page.isHq ? counts.memberships : own?.memberships ?? 0;
-    const { well, text } = page.isHq ? atChapters(counts) : atHeadquarters(status.node);
-    const alarms = status.alarms;
-
-    replace(place,
-            el("h1", {}, el("strong", {}, number(members)), " ",
-               n_("member", "members", members)),
-            el("p", { class: well ? "well" : "waiting" }, el("span", {}, text)),
-            alarms.length > 0 && el("ul", { class: "alarms" }, alarms.map(
-                (alarm) => el("li", { class: alarm.level }, el("p", {}, alarm.text),
-                              remedyOf(alarm.remedy)))));
-}
-
-/* Draws it anew while one looks, when something has changed. */
-async function follow(place, page) {
-    let last = "";
-    const look = async () => {
-        const [status, counts] = await Promise.all([ask("status"), ask("counts", { by: "chapter" })]);
-        const now = JSON.stringify([status.alarms, status.node.at_hq?.behind_changes,
-                                    counts.rows, counts.chapters_current]);
-
-        if (now !== last) {
-            drawState(place, page, status, counts);
-        }
-        last = now;
-    };
-
-    await look();
-    const timer = setInterval(() => {
-        if (!document.hidden) {
-            look().catch((error) => {
-                last = "";
-                replace(place, el("h1", {}, _("The members cannot be shown")), trouble(error));
-            });
-        }
-    }, LOOK_MS);
-    page.signal.addEventListener("abort", () => clearInterval(timer));
+    update(place, headline(counts.rows.find((row) => row.key === page.chapter)?.memberships ?? 0),
+           verdict(well, [text, !well && [" ", explanationOf("hq")]]), drawAlarms(status.alarms),
+           health.filter((own) => own.state !== "good").map(drawHealth));
 }
 
 export async function showHome(main, page) {
-    const state = el("section", { class: "state" });
+    const state = page.isHq ? el("h1", {}, _("Members of all chapters"))
+                            : el("section", { class: "state" });
+    const moves = el("section", {});
     const people = el("section", { "aria-label": _("Members") });
+    const counted = () => state.querySelector("h1")?.textContent;
+    let findAgain = null;
+    let listed = null;
 
-    await follow(state, page);
-    replace(main, state, people);
-    await drawPeople(people, page);
+    await follow(state, page, async () => {
+        const before = counted();
+
+        await Promise.all([!page.isHq && drawState(state, page), drawMoves(moves, page)]);
+        /* The list follows once the number stands still: not all through an import. */
+        if (findAgain !== null && counted() === before && listed !== before) {
+            listed = before;
+            await findAgain();
+        }
+    });
+    listed = counted();
+    replace(main, state, moves, people);
+    findAgain = await drawPeople(people, page);
 }

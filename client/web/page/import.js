@@ -2,10 +2,11 @@
 /* import.js - a list is looked at first: what was recognised can be corrected, and each change
  * is shown.  Nothing changes before the one button is pressed. */
 import { busy, button, el, fill, replace } from "./dom.js";
-import { drawColumns, drawReading } from "./columns.js";
+import { drawColumns, drawCountries, drawReading } from "./columns.js";
 import { fieldName, fieldValue } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { trouble } from "./message.js";
+import { save } from "./pieces.js";
 import { sendList } from "./server.js";
 
 const SIZE_MAX = 64 * 1024 * 1024;
@@ -139,6 +140,7 @@ class List {
                 changes + picture.rejected === 0 && el("p", {}, _("All of it is here already.")),
                 this.drawEnd(go),
                 drawReading(this, picture),
+                drawCountries(this, picture),
                 drawNotices(picture),
                 drawChanges(picture, "ask", _("Questions: {count}"), picture.doubtful,
                             el("p", {}, _("You are asked when the others are imported."))),
@@ -153,10 +155,8 @@ class List {
                              + " that."), " ",
                   button(_("Save these rows"), async () => {
                       const rows = await (await this.send({ rejects: true })).blob();
-                      const href = URL.createObjectURL(rows);
 
-                      el("a", { href, download: `${this.file.name}.rejects.csv` }).click();
-                      setTimeout(() => URL.revokeObjectURL(href), 60000); /* when it is saved */
+                      save(`${this.file.name}.rejects.csv`, rows);
                   }, "quiet"));
     }
 

@@ -32,26 +32,53 @@ export function n_(one, many, count) {
     return (texts.get(one) ?? [one, many])[plurals.select(count) === "one" ? 0 : 1];
 }
 
-const numbers = new Intl.NumberFormat(locale);
-const dates = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeZone: "UTC" });
-const times = new Intl.DateTimeFormat(locale, { dateStyle: "medium", timeStyle: "short" });
-const regions = new Intl.DisplayNames(locale, { type: "region", fallback: "code" });
+/* The browser takes long to make a format: each is made when it is first needed. */
+function format(Kind, options) {
+    let made = null;
 
-export const number = (value) => numbers.format(value);
+    return () => (made ??= new Kind(locale, options));
+}
+
+const numbers = format(Intl.NumberFormat, { maximumFractionDigits: 1 });
+const dates = format(Intl.DateTimeFormat, { dateStyle: "medium", timeZone: "UTC" });
+const times = format(Intl.DateTimeFormat, { dateStyle: "medium", timeStyle: "short" });
+const spans = format(Intl.RelativeTimeFormat, { numeric: "auto" });
+const regions = format(Intl.DisplayNames, { type: "region", fallback: "code" });
+
+export const number = (value) => numbers().format(value);
 
 /* "2026-12-31" as a person writes it; anything else as it is. */
 export function date(text) {
-    return /^\d{4}-\d\d-\d\d$/.test(text) ? dates.format(new Date(text)) : text;
+    return /^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(Date.parse(text))
+        ? dates().format(new Date(text)) : text;
 }
 
 export function time(text) {
     const value = new Date(text);
 
-    return Number.isNaN(value.getTime()) ? text : times.format(value);
+    return Number.isNaN(value.getTime()) ? text : times().format(value);
+}
+
+/* "5 minutes ago".  Both times are the daemon's: the reader's clock may be wrong. */
+export function ago(then, now) {
+    const seconds = (Date.parse(now) - Date.parse(then)) / 1000;
+    const [unit, length] = [["day", 86400], ["hour", 3600], ["minute", 60]]
+        .find(([, least]) => seconds >= least) ?? [];
+
+    return unit === undefined ? _("just now") : spans().format(-Math.floor(seconds / length), unit);
+}
+
+/* amount: in the currency's smallest unit.  Browsers differ from ISO 4217 in how many decimals
+ * that is, so the server says it. */
+export function moneyIn(currency, decimals) {
+    const amounts = new Intl.NumberFormat(locale, { style: "currency", currency,
+        minimumFractionDigits: decimals, maximumFractionDigits: decimals });
+
+    return (amount) => amounts.format(`${amount}e-${decimals}`);
 }
 
 export function country(code) {
-    return /^[A-Z]{2}$/.test(code) ? regions.of(code) : code;
+    return /^[A-Z]{2}$/.test(code) ? regions().of(code) : code;
 }
 
 /* [code, name] of every country, by name.  The browser knows them: of all codes those are left
@@ -62,8 +89,8 @@ export function countries() {
                           "XB", "ZZ"]);
 
     return letters.flatMap((a) => letters.map((b) => a + b))
-        .filter((code) => !none.has(code) && regions.of(code) !== code &&
+        .filter((code) => !none.has(code) && country(code) !== code &&
                           new Intl.Locale(`und-${code}`).region === code)
-        .map((code) => [code, regions.of(code)])
+        .map((code) => [code, country(code)])
         .sort((a, b) => a[1].localeCompare(b[1], locale));
 }

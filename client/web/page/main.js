@@ -1,56 +1,77 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* main.js - the frame, and which part of the page an address means.  A part is a function that
- * fills <main>; a further one is a row in the table. */
-import { button, el, fillText, replace } from "./dom.js";
-import { showLists } from "./lists.js";
+ * fills an element; a further one is a row in the table. */
+import { button, el, fill, fillText, replace } from "./dom.js";
 import { _ } from "./language.js";
-import { showMember } from "./member.js";
-import { showForm } from "./form.js";
-import { showHome } from "./home.js";
+import { drawPause } from "./live.js";
 import { hush, trouble } from "./message.js";
 import { ask } from "./server.js";
 
 const main = document.getElementById("main");
 
-/* Address, what fills the page, and whether it changes anything. */
+/* Address, the file and the function that fill the page, where the header shows it to be, and
+ * whether it changes anything.  A file is fetched when it is needed. */
 const parts = [
-    [/^#?\/?$/, showHome, false],
-    [/^#\/member\/([0-9a-f-]{36})$/, showMember, false],
-    [/^#\/member\/([0-9a-f-]{36})\/edit$/, showForm, true],
-    [/^#\/add$/, showForm, true],
-    [/^#\/lists$/, showLists, false],
+    [/^federation$/, "federation", "showFederation", "federation"],
+    [/^chapters$/, "chapters", "showChapters", "chapters"],
+    [/^chapter\/([a-z0-9-]+)$/, "chapter", "showChapter", "chapters"],
+    [/^invitations$/, "invitations", "showInvitations", "chapters"],
+    [/^members$/, "home", "showHome", "members"],
+    [/^member\/([0-9a-f-]{36})$/, "member", "showMember", "members"],
+    [/^member\/([0-9a-f-]{36})\/edit$/, "form", "showForm", "members", true],
+    [/^add$/, "form", "showForm", "members", true],
+    [/^lists$/, "lists", "showLists", "lists"],
+    [/^days$/, "days", "showDays", "days"],
+    [/^day\/(\d{4}-\d\d-\d\d)$/, "day", "showDay", "days"],
+    [/^seats$/, "seats", "showSeats", "seats"],
 ];
+
+/* The first is where the page opens. */
+const waysOf = (page) => page.isHq
+    ? [["federation", _("Federation")], ["chapters", _("Chapters")], ["members", _("Members")],
+       ["days", _("Days")], ["seats", _("Seats")], ["lists", _("Import")]]
+    : [["members", _("Members")], ["lists", _("Import")], ["days", _("Days")],
+       ["seats", _("Seats")], ["federation", _("Federation")]];
 
 let ending = new AbortController();
 
-function drawHeader(page) {
-    const here = location.hash || "#/";
-    const link = (href, text) => el("a", { href, "aria-current": here === href && "page" }, text);
-
+function drawHeader(page, here) {
     replace(document.querySelector("header"),
             el("a", { href: "#/", class: "name" }, el("img", { src: "icon.svg", alt: "" }),
                el("bdi", {}, page.name)),
-            el("nav", { "aria-label": _("Parts of this page") }, link("#/", _("Members")),
-               link("#/lists", _("Import"))));
+            el("nav", { "aria-label": _("Parts of this page") }, waysOf(page).map(([way, text]) =>
+                el("a", { href: `#/${way}`, "aria-current": here === way && "page" }, text))));
+}
+
+function drawFooter(about) {
+    replace(document.querySelector("footer"),
+            el("span", {}, `chapterd ${about.version}`),
+            about.who !== "" && el("span", {}, fill(_("The link of {name}"), { name: about.who })),
+            about.read_only && el("span", {}, _("For reading only")),
+            drawPause());
 }
 
 async function show(page) {
-    let found = null;
+    const here = location.hash.slice(2) || waysOf(page)[0][0];
+    const [address, file, name, way] = parts.find(
+        ([pattern, , , , writes]) => pattern.test(here) && !(writes && page.readOnly)) ?? [];
+    const view = el("div", {}); /* its own: a part that is late must not draw over the next */
 
     ending.abort();
     ending = new AbortController();
-    for (const [address, part, writes] of parts) {
-        const match = location.hash.match(address);
+    const { signal } = ending;
 
-        if (match !== null && !(writes && page.readOnly)) {
-            found = () => part(main, { ...page, signal: ending.signal }, match[1]);
-        }
-    }
-    drawHeader(page);
+    drawHeader(page, way);
+    replace(main, view);
     try {
-        await (found ?? (() => replace(main, el("h1", {}, _("There is no such page")))))();
+        if (address === undefined) {
+            replace(view, el("h1", {}, _("There is no such page")));
+        } else {
+            await (await import(`./${file}.js`))[name](view, { ...page, signal }, here.match(address)[1]);
+        }
     } catch (error) {
-        replace(main, el("h1", {}, _("That did not work")), trouble(error));
+        replace(view, el("h1", {}, _("That did not work")), trouble(error),
+                button(_("Try again"), () => location.reload()));
     }
     document.title = fillText("{title} - {name}", {
         title: main.querySelector("h1")?.textContent ?? "", name: page.name,
@@ -66,16 +87,16 @@ async function begin() {
         main.focus();
     });
     try {
-        const about = await ask("page");
-        const { node } = await ask("status");
+        const [about, { node }] = await Promise.all([ask("page"), ask("status", { chapter: "hq" })]);
         const page = { readOnly: about.read_only, chapter: node.chapter, name: node.name,
-                       isHq: node.role === "hq" };
+                       isHq: node.role === "hq", federation: node.federation };
 
-        addEventListener("hashchange", async () => {
-            await show(page);
+        addEventListener("hashchange", () => {
+            show(page);
             main.focus(); /* so that a screen reader goes on here */
             scrollTo(0, 0);
         });
+        drawFooter(about);
         await show(page);
     } catch (error) {
         hush();

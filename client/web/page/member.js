@@ -4,6 +4,7 @@ import { busy, button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldsOf, fieldValue, tiers } from "./fields.js";
 import { _ } from "./language.js";
 import { say, trouble } from "./message.js";
+import { drawOffer } from "./moves.js";
 import { ask, change } from "./server.js";
 
 function drawValue(field, value) {
@@ -40,24 +41,29 @@ async function remove(member, place) {
         await change({ op: "remove", id: member.id });
         say(fill(_("{name} was removed."), { name: member.name ?? "" }),
             button(_("Put back"), (event) => busy(event.target, () => putBack(member))));
-        location.hash = "#/";
+        location.hash = "#/members";
     } catch (error) {
         replace(place, trouble(error));
     }
 }
 
 export async function showMember(main, page, id) {
-    const [{ member }, seen] = await Promise.all([ask("members.get", { id }),
-                                                  ask("members.who_sees", { id })]);
+    const [{ member }, seen, { chapters }] = await Promise.all([
+        ask("members.get", { id }), ask("members.who_sees", { id }), ask("chapters.list")]);
+    const home = chapters.find(({ chapter }) => chapter === member.chapter);
     const problems = el("div", {});
     const own = member.chapter === page.chapter && !page.readOnly;
 
     replace(main,
             el("h1", {}, el("bdi", {}, member.name ?? _("(without a name)"))),
+            member.chapter !== page.chapter && el("p", { class: "detail" },
+                fill(_("A member of {chapter}, which alone can change this."),
+                     { chapter: home?.name || member.chapter })),
             own && el("div", { class: "tools" },
                       el("a", { class: "button main", href: `#/member/${id}/edit` }, _("Change")),
                       button(_("Remove"), (event) => busy(event.target,
                                                           () => remove(member, problems)))),
             problems,
-            drawFields(member, seen));
+            drawFields(member, seen),
+            own && drawOffer(member, chapters));
 }

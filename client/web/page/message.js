@@ -20,9 +20,16 @@ function isCommand(remedy) {
     return /(^|: )(chapter(ctl|d)|df) |(^| )--\w/.test(remedy);
 }
 
+export const explanationOf = (code) => el("a", { href: `#/chapter/${code}` }, _("Why, and what to do"));
+
 export function remedyOf(remedy) {
     if (!remedy) {
         return null;
+    }
+    const [, explained] = remedy.match(/^chapterctl explain ([a-z0-9-]+)$/) ?? [];
+
+    if (explained !== undefined) {
+        return el("p", { class: "remedy" }, explanationOf(explained));
     }
     return isCommand(remedy)
         ? el("p", { class: "remedy" }, _("What to do, in a terminal:"), " ", el("code", {}, remedy))

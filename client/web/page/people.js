@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* people.js - finds members while one types, and says whose membership ends soon. */
-import { button, el, fill, replace } from "./dom.js";
+import { button, el, fill, replace, update } from "./dom.js";
 import { fieldValue, statuses } from "./fields.js";
 import { _, country, date, n_, number } from "./language.js";
 import { action, trouble } from "./message.js";
@@ -68,7 +68,7 @@ function makeFinder(page, search, status, result) {
         again ||= !complete && !page.signal.aborted;
         replace(count, !complete ? _("Still looking.") : found === 0 ? _("Nobody was found.")
             : fill(sum, { count: number(found), active: number(active) }));
-        replace(list,
+        update(list,
                 el("ul", { class: "people" },
                    members.map((member) => drawRow(member, drawStatus(member)))),
                 left > 0 && (limit < SHOWN_MAX
@@ -98,6 +98,7 @@ function makeFinder(page, search, status, result) {
     return find;
 }
 
+/* Returns what searches anew. */
 export async function drawPeople(place, page) {
     const search = el("input", { type: "search", id: "search", autocomplete: "off",
                                  spellcheck: "false", enterkeyhint: "search" });
@@ -122,8 +123,9 @@ export async function drawPeople(place, page) {
                !page.readOnly && el("a", { class: "button main", href: "#/add" }, _("Add a member")),
                !page.readOnly && el("a", { class: "button spare", href: "#/lists" }, _("Import a list")),
                el("a", { class: "button", href: "members.xlsx", download: "members.xlsx" },
-                  _("Export for Excel"))),
+                  page.isHq ? _("Export direct members for Excel") : _("Export for Excel"))),
             soon, result);
     await find();
     await drawSoon(soon, page).catch((error) => replace(soon, trouble(error)));
+    return find;
 }

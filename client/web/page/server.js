@@ -58,3 +58,10 @@ export async function change(operation) {
     }
     return result.id;
 }
+
+/* code -> name, of every chapter. */
+export async function chapterNames() {
+    const { chapters } = await ask("chapters.list");
+
+    return (code) => chapters.find(({ chapter }) => chapter === code)?.name || code;
+}

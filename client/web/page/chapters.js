@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* chapters.js - the chapters with their state, size, health and last sign of life. */
+import { el, fill, replace, update } from "./dom.js";
+import { markHealth } from "./health.js";
+import { _, ago, number } from "./language.js";
+import { follow } from "./live.js";
+import { mark, table, verdict } from "./pieces.js";
+import { ask } from "./server.js";
+
+/* The colour, the word, and how much attention it needs. */
+const states = {
+    current: ["good", _("Up to date"), 0],
+    behind: ["warn", _("Catching up"), 0],
+    stale: ["warn", _("Not heard"), 2],
+    suspended: ["warn", _("Suspended"), 2],
+    forked: ["bad", _("Frozen"), 4],
+    revoked: ["off", _("Revoked"), -2],
+};
+const stateOf = (chapter) => states[chapter.hold_reason] ?? states[chapter.state] ??
+                             ["warn", chapter.state, 2];
+const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? "good") !== "good");
+
+export const markState = (chapter) => mark(...stateOf(chapter));
+
+/* chapters: who needs attention first, then by size.  nodes: with headquarters. */
+export async function askChapters() {
+    const [status, counts, { health }] = await Promise.all([
+        ask("status"), ask("counts", { by: "chapter" }), ask("health")]);
+    const nodes = status.feeds.map((feed) => ({
+        ...feed,
+        name: feed.name || feed.chapter,
+        members: counts.rows.find((row) => row.key === feed.chapter)?.memberships ?? 0,
+        health: health.find((row) => row.chapter === feed.chapter),
+        heard: feed.head_time === null ? _("not known") : ago(feed.head_time, counts.as_of),
+    }));
+
+    nodes.sort((a, b) => attention(b) - attention(a) || b.members - a.members);
+    return { status, counts, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
+}
+
+export function inStep({ chapters_current: current, chapters_total: total }) {
+    return total > 0 && verdict(current === total, current === total
+        ? _("All chapters are up to date.")
+        : fill(_("{current} of {total} chapters are up to date."),
+               { current: number(current), total: number(total) }));
+}
+
+export function drawChapters(chapters) {
+    return chapters.length === 0 ? el("p", { class: "detail" }, _("No chapter has joined yet."))
+        : table(_("Chapters"), [
+            [_("Chapter"), ({ chapter, name }) => el("a", { href: `#/chapter/${chapter}` },
+                                                     el("bdi", {}, name))],
+            [_("State"), markState],
+            [_("Members"), ({ members }) => number(members), "figure"],
+            [_("Health"), ({ health }) => health && markHealth(health)],
+            [_("Last sign of life"), ({ heard }) => heard, "detail"],
+        ], chapters);
+}
+
+export async function showChapters(main, page) {
+    const list = el("div", {});
+
+    await follow(list, page, async () => {
+        const { counts, chapters } = await askChapters();
+
+        update(list, inStep(counts), drawChapters(chapters));
+    });
+    replace(main,
+            el("div", { class: "apart" }, el("h1", {}, _("Chapters")),
+               page.isHq && el("a", { class: "button main", href: "#/invitations" }, _("Invitations"))),
+            list);
+}

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* days.js - the days that count: those to come, those that were signed; HQ declares further ones. */
+import { el, fill, fillText, replace, update } from "./dom.js";
+import { kinds } from "./fields.js";
+import { _, date, number } from "./language.js";
+import { follow } from "./live.js";
+import { field, form, mark, table } from "./pieces.js";
+import { ask } from "./server.js";
+
+const LOOK_MS = 10000;
+
+const purposes = { dues: _("Dues"), election: _("Election"), report: _("Report") };
+
+export const purposeOf = (day) => purposes[day.for] ?? (day.date.endsWith("-01") ? _("Monthly count") : "");
+
+export function markDay(day) {
+    if (day.closed) {
+        return day.closed_twice ? mark("bad", _("Closed twice")) : mark("good", _("Closed"));
+    }
+    if (!day.opened) {
+        return mark("off", _("To come"));
+    }
+    return day.missing.length === 0 ? mark("good", _("All have signed"))
+        : mark("warn", fill(_("Missing: {count}"), { count: number(day.missing.length) }));
+}
+
+/* "12.50" or "12,50" in the smallest unit, by its digits: nothing is rounded. */
+function readAmount(text, decimals) {
+    const [, whole, part = ""] = text.match(/^(-?\d{1,9})(?:[.,](\d+))?$/) ?? [];
+
+    if (whole === undefined || part.length > decimals) {
+        throw new Error(fillText(_("{text} is no amount: write it like {example}"),
+                                 { text, example: (1250).toFixed(decimals) }));
+    }
+    return Number(whole + part.padEnd(decimals, "0"));
+}
+
+async function declare({ date: day, purpose, currency: typed, ...amounts }) {
+    const currency = typed?.toUpperCase();
+    const { decimals } = await ask("currency", { currency });
+    const rates = Object.entries(amounts).map(([kind, text]) => [kind, readAmount(text, decimals)]);
+
+    await ask("days.declare", { date: day, purpose, currency,
+                                rates: rates.length > 0 ? Object.fromEntries(rates) : undefined });
+    location.hash = `#/day/${day}`;
+}
+
+function drawForm() {
+    return el("details", {}, el("summary", {}, _("Declare a day")),
+        el("p", {}, _("At least a week ahead. For dues, give the currency and what a chapter owes for"
+                      + " each member of a kind.")),
+        form([field("date", _("Day"), { type: "date", required: true }),
+              field("purpose", _("What for"), {}, Object.entries(purposes)),
+              field("currency", _("Currency, such as EUR"), { maxlength: 3 }),
+              Object.entries(kinds).map(([kind, text]) => field(kind, text, { inputmode: "decimal" }))],
+             _("Declare this day"), declare));
+}
+
+export async function showDays(main, page) {
+    const list = el("div", {});
+
+    await follow(list, page, async () => update(list, table(_("Days"), [
+        [_("Day"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date))],
+        [_("State"), markDay],
+        [_("What for"), purposeOf],
+        [_("Members"), (day) => day.opened && number(day.memberships), "figure"],
+    ], (await ask("days.list")).days.reverse())), LOOK_MS);
+    replace(main, el("h1", {}, _("Days")),
+            el("p", { class: "lead" },
+               _("When one of these days begins, at 00:00 UTC, each chapter counts its members and signs"
+                 + " the figure. Dues, elections and reports rest on it.")),
+            list, page.isHq && !page.readOnly && drawForm());
+}

@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: MPL-2.0
+"""A real browser at the page: Debian's chromium, driven by python3-selenium.  With
+CHAPTERD_PICTURES=DIR it leaves pictures of what it sees there."""
+
+import base64
+import contextlib
+import os
+import shutil
+import tempfile
+
+from federation import check, wait_until
+
+try:
+    from selenium import webdriver
+    from selenium.common.exceptions import StaleElementReferenceException
+    from selenium.webdriver.chrome.service import Service
+    from selenium.webdriver.common.keys import Keys
+except ImportError:
+    webdriver = None
+
+DRIVER = shutil.which("chromedriver")
+MISSING = webdriver is None or DRIVER is None
+PICTURES = os.environ.get("CHAPTERD_PICTURES")
+AXE = os.path.join(os.path.dirname(__file__), "../../build/axe/node_modules/axe-core/axe.min.js")
+RUN_AXE = """axe.run({ resultTypes: ["violations"], rules: { "target-size": { enabled: true } } }).then(
+    (result) => arguments[0](result.violations.map((x) => [x.id, x.nodes[0].html])));"""
+DROP = """const [name, data] = arguments;
+const bytes = Uint8Array.from(atob(data), (c) => c.charCodeAt(0));
+const dropped = new DataTransfer();
+dropped.items.add(new File([bytes], name));
+document.querySelector(".drop").dispatchEvent(
+    new DragEvent("drop", { dataTransfer: dropped, bubbles: true, cancelable: true }));"""
+
+
+class Browser:
+    def __init__(self, driver, page):
+        self.driver = driver
+        self.host = page.host
+        self.driver.get(page.address)
+        self.sees("h1", "member")
+
+    def all(self, selector, text=""):
+        """All in one step: between two of them the page may be drawn anew."""
+        return self.driver.execute_script(
+            "return [...document.querySelectorAll(arguments[0])]"
+            ".filter((x) => (x.innerText ?? '').includes(arguments[1]))", selector, text)
+
+    def sees(self, selector, text=""):
+        """The first element that has the text, once there is one."""
+        return wait_until(lambda: self.all(selector, text), 60,
+                          "%s with \"%s\"" % (selector, text), 0.05)[0]
+
+    def press(self, text, selector="button:enabled, a, summary"):
+        def pressed():
+            with contextlib.suppress(StaleElementReferenceException):  # it was drawn anew
+                found = self.sees(selector, text)
+                self.driver.execute_script("arguments[0].scrollIntoView({ block: 'center' })", found)
+                found.click()
+                return True
+
+        wait_until(pressed, 60, "pressing " + text)
+
+    def choose(self, selector, value):
+        """Of a list or a calendar."""
+        self.driver.execute_script("arguments[0].value = arguments[1]", self.sees(selector), value)
+
+    def type(self, selector, text):
+        field = self.sees(selector)
+        field.send_keys(Keys.CONTROL + "a")
+        field.send_keys(text)
+
+    def drop(self, name, data):
+        self.sees(".drop")
+        self.driver.execute_script(DROP, name, base64.b64encode(data).decode())
+
+    def speak(self, languages):
+        agent = self.driver.execute_script("return navigator.userAgent")
+        self.driver.execute_cdp_cmd("Network.setUserAgentOverride",
+                                    {"userAgent": agent, "acceptLanguage": languages})
+        self.driver.get("http://%s/" % self.host)
+
+    def resize(self, width, height=900, scheme="light"):
+        self.driver.execute_cdp_cmd("Emulation.setDeviceMetricsOverride", {
+            "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600})
+        self.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {
+            "features": [{"name": "prefers-color-scheme", "value": scheme},
+                         {"name": "prefers-reduced-motion", "value": "reduce"}]})
+
+    def photograph(self, path, width, scheme="light", down_to="body"):
+        self.resize(width, scheme=scheme)
+        height = self.driver.execute_script("scrollTo(0, 0); return document.querySelector("
+                                            "arguments[0]).getBoundingClientRect().bottom", down_to)
+        self.resize(width, min(int(height) + 24, 2400), scheme)
+        self.driver.save_screenshot(path)
+
+    def fits(self, name):
+        """Nothing is wider than a phone, or than a screen whose letters are twice as large; axe finds
+        nothing, light or dark."""
+        for width in (360, 1280, 1920) if PICTURES else ():
+            for scheme in ("light", "dark"):
+                self.photograph(os.path.join(PICTURES, "%s-%d-%s.png" % (name, width, scheme)), width,
+                                scheme)
+        for width, scheme in ((360, "dark"), (640, "dark"), (1280, "light")):
+            self.resize(width, scheme=scheme)
+            wide = self.driver.execute_script("return document.documentElement.scrollWidth")
+            check(wide <= width, "%s is %d wide on a screen of %d" % (name, wide, width))
+            if width != 640 and os.path.exists(AXE):
+                found = self.ask_axe()
+                check(not found, "axe finds in %s, %s: %s" % (name, scheme, found))
+
+    def ask_axe(self):
+        if not self.driver.execute_script("return 'axe' in window"):
+            with open(AXE) as file:
+                self.driver.execute_cdp_cmd("Runtime.evaluate", {"expression": file.read()})
+        return self.driver.execute_async_script(RUN_AXE)
+
+    def weight(self):
+        """Bytes that came over the line since the page was opened, without repeated questions."""
+        return self.driver.execute_script(
+            "return [...new Map(performance.getEntries().reverse().map("
+            "(x) => [x.name, x.transferSize ?? 0])).values()].reduce((a, b) => a + b)")
+
+    def is_well(self):
+        """No script failed, nothing was refused by the page's own policy.  Questions that the server
+        answers with an error are told to the reader."""
+        said = [x["message"] for x in self.driver.get_log("browser")
+                if x["level"] == "SEVERE" and "/api/" not in x["message"]]
+        check(not said, "the browser says: %s" % said)
+
+
+@contextlib.contextmanager
+def start_driver():
+    wishes = webdriver.ChromeOptions()
+    for wish in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
+                 "--lang=en", "--hide-scrollbars"):
+        wishes.add_argument(wish)
+    wishes.set_capability("goog:loggingPrefs", {"browser": "ALL"})
+    with tempfile.TemporaryDirectory(prefix="chapterd-browser-", ignore_cleanup_errors=True) as home:
+        driver = webdriver.Chrome(options=wishes, service=Service(
+            DRIVER, env={**os.environ, "TMPDIR": home, "HOME": home}))
+        try:
+            yield driver
+        finally:
+            driver.quit()
