@@ -175,10 +175,11 @@ static enum status read_without(struct request *request, const struct day *day,
     return OK;
 }
 
-/* R23.15: the operator names exactly those whom HQ counts itself. */
-static enum status check_without(struct request *request, const struct day *day)
+/* R23.15: the operator names all who have no good tally, and none whose tally HQ's rows bear
+ * out. */
+static enum status check_without(struct request *request, const struct day *day,
+                                 bool without[ORIGINS_MAX])
 {
-    bool without[ORIGINS_MAX] = { false };
     char remedy[CONTROL_TEXT_SIZE];
     char codes[CONTROL_TEXT_SIZE / 2] = "";
     char text[DATE_TEXT_SIZE];
@@ -199,7 +200,10 @@ static enum status check_without(struct request *request, const struct day *day)
             return request_error(request, REFUSED, "declare another day",
                                  "HQ has neither a good tally nor a count of its own of %s",
                                  code);
-        if (slot == LEDGER_FIRST && without[i])
+        if (slot == LEDGER_FIRST && without[i] &&
+            (entry.comparison.verdict != VERDICT_NOT_HELD ||
+             ledger_get(request->node, day->result.terms.date, code, LEDGER_HQ_DRAFT, &entry) !=
+                 OK))
             return request_error(request, REFUSED, remedy,
                                  "%s has signed its figures: it can't be left out", code);
         named &= slot == LEDGER_FIRST || without[i];
@@ -222,6 +226,7 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
 {
     struct node *node = request->node;
     const struct feed_mark *mine = feeds_own_mark(node);
+    bool without[ORIGINS_MAX] = { false };
     struct ledger_day held;
     enum status status;
 
@@ -239,7 +244,7 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
                KEY_SIZE) != 0)
         return request_error(request, REFUSED, "try again in a second",
                              "the signing key is just being changed");
-    if ((status = check_without(request, &held.day)) != OK)
+    if ((status = check_without(request, &held.day, without)) != OK)
         return status;
-    return answer(request, result_close(node, &held.day), writer);
+    return answer(request, result_close(node, &held.day, without), writer);
 }

@@ -56,7 +56,7 @@ static void begin_count(struct node *node)
     const bool sure = calendar_is_opened(node->calendar, date) ||
                       (midnight_is_due(node) && date == midnight_coming(node));
 
-    if (date == 0 || !(sure || node->midnight->wanted)) {
+    if (date == 0 || !(node->midnight->wanted || (sure && !days_await_surplus(node)))) {
         end_count(node);
         return;
     }
@@ -64,7 +64,8 @@ static void begin_count(struct node *node)
         return;
     /* Else a clock that is a year ahead would lapse all, month by month, and never ask. */
     if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date,
-                        sure ? date : midnight_today(), DRAFT_WRITER, lapsed) != OK)
+                        sure ? date : midnight_today(), draft_writer(date, node->days->writer),
+                        lapsed) != OK)
         return;
     node->days->date = date;
     node->days->phase = DAYS_LAPSING;

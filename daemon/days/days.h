@@ -3,15 +3,15 @@
 #ifndef CHAPTERD_DAYS_DAYS_H
 #define CHAPTERD_DAYS_DAYS_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "daemon/days/draft.h"
 
 struct node;
 
 struct days {
     enum { DAYS_RESTING, DAYS_LAPSING, DAYS_LAPSED } phase;
-    int32_t date;      /* that is being counted */
-    uint64_t waiting;  /* its expired members that are not lapsed */
+    int32_t date;     /* that is being counted */
+    uint64_t waiting; /* its expired members that are not lapsed */
+    char writer[DRAFT_WRITER_SIZE];
     bool no_drafts;    /* it is known that there are none */
     bool vouched;      /* HQ: as its last hellos said */
     int32_t denied;    /* the day that HQ last denied, */

@@ -11,6 +11,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/midnight.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
@@ -21,6 +22,7 @@
 #include "proto/date.h"
 #include "proto/tally.h"
 
+#include <stdio.h>
 #include <string.h>
 
 #define CLOCK_BEHIND_S 3600
@@ -41,34 +43,62 @@ uint64_t draft_recovered_s(struct node *node)
     return time_s;
 }
 
+const char *draft_writer(int32_t date, char out[DRAFT_WRITER_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, DRAFT_WRITER_SIZE, DRAFT_WRITER "%s", date_format(date, text));
+    return out;
+}
+
+/* Lapses for this day or an earlier one belong before its midnight, whenever they were made. */
 static enum status note_change(void *context, uint64_t number, uint64_t time_s,
                                struct slice value)
 {
     struct history_entry entry;
-    uint64_t *at = context;
+    struct tally *tally = context;
+    const size_t lead = strlen(DRAFT_WRITER);
+    int32_t date;
 
     (void)number;
-    if (history_read(value, &entry) && slice_is_text(entry.who, DRAFT_WRITER))
+    if (history_read(value, &entry) && slice_begins(entry.who, slice_of_text(DRAFT_WRITER)) &&
+        date_parse(slice_of(entry.who.data + lead, entry.who.size - lead), &date) &&
+        date <= tally->date)
         return OK;
-    if (time_s > *at)
-        *at = time_s;
+    if (time_s > tally->at)
+        tally->at = time_s;
     return AGAIN;
 }
 
 /* R23.3: midnight, or the newest change in the figures.  What a recovery brought is of any
  * age. */
-static enum status find_moment(struct node *node, int32_t date, uint64_t *out_at)
+static enum status find_moment(struct node *node, struct tally *tally)
 {
-    const uint64_t midnight = (uint64_t)date_midnight(date);
+    const uint64_t midnight = (uint64_t)date_midnight(tally->date);
     const uint64_t recovered = draft_recovered_s(node);
 
-    *out_at = recovered > midnight ? recovered : midnight;
-    return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, out_at);
+    tally->at = recovered > midnight ? recovered : midnight;
+    return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, tally);
+}
+
+/* R23.19.  Who hears of the election after its count has a roll if no member changed since. */
+static enum status add_roll(struct node *node, struct tally_record *record)
+{
+    const struct calendar_day *day = calendar_find(calendar_of(node), record->tally.date);
+    struct comparison now;
+    enum status status;
+
+    if (record->tally.has_roll || day == NULL || day->purpose != FOR_ELECTION)
+        return OK;
+    if ((status = compare_tally(node, node->feeds->own, record, &now)) != OK ||
+        now.verdict != VERDICT_SAME)
+        return status;
+    record->tally.has_roll = true;
+    return turn_write(node) == NULL ? node->turn->error : rolls_freeze(node, record);
 }
 
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s)
 {
-    const struct calendar_day *day = calendar_find(calendar_of(node), date);
     char name[META_NAME_SIZE];
     struct tally_record record;
     struct mp_writer *writer;
@@ -78,15 +108,14 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
         return node->turn->error;
     if ((status = batch_seal(node)) != OK ||
         (status = compare_count(node, node->feeds->own, date, &record)) != OK ||
-        (status = find_moment(node, date, &record.tally.at)) != OK)
+        (status = find_moment(node, &record.tally)) != OK)
         return status;
     if (record.tally.at > at_most_s)
         record.tally.at = at_most_s;
     if (clock_is_before(date))
         record.tally.at = 0;
     record.waiting = waiting;
-    record.tally.has_roll = day != NULL && day->purpose == FOR_ELECTION;
-    if (record.tally.has_roll && (status = rolls_freeze(node, &record)) != OK)
+    if ((status = add_roll(node, &record)) != OK)
         return status;
     writer = turn_writer(node);
     tally_record_write(writer, &record, NULL);
@@ -126,6 +155,9 @@ enum status draft_sign(struct node *node, int32_t date)
         return status;
     if (tally_record_read(draft, &record) != OK)
         return STORE_DAMAGED;
+    if ((status = publish_make_room(node, 1, draft.size + HASH_SIZE + 1)) != OK ||
+        (status = add_roll(node, &record)) != OK)
+        return status;
     if (node->self->is_hq) {
         struct mp_writer *chapters = turn_writer(node);
 
@@ -157,6 +189,17 @@ static bool was_early(struct node *node, int32_t date)
            (midnight_today() != 0 && clock_is_before(date));
 }
 
+/* R23.10: a machine that was set back, or a clone, has counted what was not the chapter's
+ * state.  A directory that knows itself for a copy counts nothing: its drafts are the
+ * original's. */
+static bool counted_another_history(const struct node *node)
+{
+    const enum epoch_reason reason = node->signing->own_epoch.reason;
+
+    return node->signing->recovering &&
+           (reason == EPOCH_BEHIND || reason == EPOCH_FORKED || reason == EPOCH_SUPERSEDED);
+}
+
 enum status draft_sweep(struct node *node, bool *out_left)
 {
     char name[META_NAME_SIZE] = "";
@@ -170,11 +213,12 @@ enum status draft_sweep(struct node *node, bool *out_left)
     while ((status = store_next_meta(&node->turn->txn, META_DRAFT, name, name, &value)) == OK) {
         if (!date_parse(slice_of_text(name + strlen(META_DRAFT)), &date))
             return STORE_DAMAGED;
-        if (date > node->midnight->last && !was_early(node, date)) {
+        if (date > node->midnight->last && !was_early(node, date) &&
+            !counted_another_history(node)) {
             *out_left = true;
             continue;
         }
-        if (date > node->midnight->last)
+        if (was_early(node, date))
             log_event(LOG_NOTICE,
                       "event=count_was_early date=%s remedy=\"it is counted again when HQ "
                       "opens it; check this computer's clock\"",

@@ -7,7 +7,11 @@
 
 struct node;
 
-#define DRAFT_WRITER "day's count" /* in the history, of its lapses */
+#define DRAFT_WRITER "count of "
+#define DRAFT_WRITER_SIZE (sizeof DRAFT_WRITER + DATE_TEXT_SIZE)
+
+/* Who made a day's lapses, for the history; returns out. */
+const char *draft_writer(int32_t date, char out[DRAFT_WRITER_SIZE]);
 
 /* Counts the own feed as it stands.  waiting: expired members that are not lapsed.  at_most_s:
  * the figures are known to be of no later moment, whatever the own clock says. */

@@ -48,7 +48,14 @@ enum status result_declare(struct node *node, const struct day_terms *terms)
     return turn_check(node, status == OK ? put_day(node, &day) : status);
 }
 
-static enum status make_room(struct node *node, const struct day *day)
+static enum status get_tally(struct node *node, const struct day *day, size_t index, bool by_hq,
+                             struct ledger_entry *out)
+{
+    return ledger_get(node, day->result.terms.date, day->tallies[index].code,
+                      by_hq ? LEDGER_HQ_DRAFT : LEDGER_FIRST, out);
+}
+
+static enum status make_room(struct node *node, const struct day *day, const bool *without)
 {
     size_t bytes = RESULT_SIZE(day->result.count);
     size_t records = 1;
@@ -56,13 +63,12 @@ static enum status make_room(struct node *node, const struct day *day)
 
     for (size_t i = 0; i < day->result.count; i++) {
         struct ledger_entry entry;
-        enum ledger_slot slot;
-        const enum status status = ledger_get_counting(node, day, i, &entry, &slot);
+        const enum status status = get_tally(node, day, i, without[i], &entry);
 
         if (status != OK)
             return status;
         members += kinds_sum(entry.record.tally.active);
-        if (slot == LEDGER_HQ_DRAFT) {
+        if (without[i]) {
             records++;
             bytes += entry.value.size;
         }
@@ -70,17 +76,16 @@ static enum status make_room(struct node *node, const struct day *day)
     return members > UINT32_MAX ? TOO_LARGE : publish_make_room(node, records, bytes);
 }
 
-static enum status take_tally(struct node *node, struct day *day, size_t index,
+static enum status take_tally(struct node *node, struct day *day, size_t index, bool by_hq,
                               crypto_hash_sha256_state *list)
 {
     uint8_t value[RECORD_SIZE_MAX];
     uint8_t hash[HASH_SIZE];
     struct ledger_entry entry;
     struct mp_writer writer;
-    enum ledger_slot slot;
-    enum status status = ledger_get_counting(node, day, index, &entry, &slot);
+    enum status status = get_tally(node, day, index, by_hq, &entry);
 
-    if (status == OK && slot == LEDGER_HQ_DRAFT) {
+    if (status == OK && by_hq) {
         mp_writer_init(&writer, value, sizeof value);
         tally_record_write(&writer, &entry.record, &node->self->identity.sign);
         if ((status = tally_record_read(mp_writer_bytes(&writer), &entry.record)) == OK)
@@ -97,17 +102,17 @@ static enum status take_tally(struct node *node, struct day *day, size_t index,
     return OK;
 }
 
-enum status result_close(struct node *node, struct day *day)
+enum status result_close(struct node *node, struct day *day, const bool *without)
 {
     struct day_result *result = &day->result;
     crypto_hash_sha256_state list;
-    enum status status = make_room(node, day);
+    enum status status = make_room(node, day, without);
 
     if (status == TOO_LARGE)
         return status;
     crypto_hash_sha256_init(&list);
     for (size_t i = 0; i < result->count && status == OK; i++)
-        status = take_tally(node, day, i, &list);
+        status = take_tally(node, day, i, without[i], &list);
     crypto_hash_sha256_final(&list, result->list);
     memcpy(result->federation, node->self->federation, HASH_SIZE);
     result->epoch = feeds_own_mark(node)->epoch;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* daily.c - what is due every day: lapses, old invitations, old history, old removals. */
 #include "daemon/erasure/daily.h"
+#include "daemon/days/days.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/authors.h"
@@ -76,6 +77,8 @@ void daily_turn(struct node *node)
         return;
     node->daily->at_ms = now + DAILY_RETRY_MS;
     if ((today = midnight_today()) == 0 || signing_ready(node, &error, &remedy) != OK)
+        return;
+    if (midnight_uncounted(node) != 0 && days_await_surplus(node))
         return;
     if (midnight_holds_lapses(node, midnight_lapse_date(node, today))) {
         node->daily->at_ms = now + MIDNIGHT_RETRY_MS;

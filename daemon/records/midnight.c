@@ -200,6 +200,14 @@ static bool is_counted(struct node *node, int32_t date)
            store_get_meta(&node->turn->txn, midnight_draft_name(date, name), &value) == OK;
 }
 
+/* The last date that the own clock may begin.  Lapses for a later day than the coming one would
+ * spoil that one: HQ makes none by a clock that it saw jump. */
+static int32_t last_by_clock(struct node *node)
+{
+    return node->self->is_hq && has_jumped(node) ? midnight_coming(node)
+                                                 : base_of(node) + DRAFTED_DAYS;
+}
+
 /* R23.6 */
 int32_t midnight_uncounted(struct node *node)
 {
@@ -213,7 +221,7 @@ int32_t midnight_uncounted(struct node *node)
         date = base;
     do {
         date = calendar_next(calendar, date);
-        if (date > calendar->newest && (date > midnight_today() || date > base + DRAFTED_DAYS ||
+        if (date > calendar->newest && (date > midnight_today() || date > last_by_clock(node) ||
                                         midnight_is_denied(node, date)))
             return 0;
     } while (is_counted(node, date));
@@ -245,10 +253,11 @@ int32_t midnight_lapse_date(struct node *node, int32_t today)
 {
     const int32_t coming = midnight_coming(node);
 
-    return hq_heard(node) != NULL && node->midnight->beat.vouches && coming != 0 &&
-                   coming <= today
-               ? coming - 1
-               : today;
+    if (coming == 0 || coming > today)
+        return today;
+    if (node->self->is_hq)
+        return has_jumped(node) ? coming - 1 : today;
+    return hq_heard(node) != NULL && node->midnight->beat.vouches ? coming - 1 : today;
 }
 
 /* --- HQ's clock --------------------------------------------------------------------------- */

@@ -7,6 +7,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/kept.h"
 #include "daemon/records/rows.h"
@@ -362,6 +363,7 @@ enum status rejoin_begin(struct node *node)
         status = put_own_entry(node);
     if (status == OK)
         status = batch_epoch_head(node);
+    calendar_note(node, node->feeds->own, RECORD_TALLY); /* R23.14 waited for this */
     free(rejoin.ids);
     return status;
 }

@@ -6,12 +6,13 @@ import hashlib
 import json
 import os
 import re
+import shutil
 import subprocess
 import sys
 import uuid
 
 from dated import Dated
-from federation import BIN, CLEARED, HEARD, Node, check, main, wait_until
+from federation import BIN, CLEARED, HEARD, Node, check, fit_marker, main, wait_until
 
 CHECKER = os.path.join(os.path.dirname(__file__), "..", "..", "proto", "check_certificate.py")
 JULY, AUGUST, SEPTEMBER = "2031-07-01", "2031-08-01", "2031-09-01"
@@ -162,12 +163,14 @@ def test_wrong_clocks():
         fill(ahead, 2)
         fill(behind, 2)
 
-        f.set_wrong("hq", 7200)
+        fill(f.hq, 1, expires="2031-07-10")
+        f.set_wrong("hq", 35 * DAY_S)
+        equal(f.hq.json("members", "lapse")["lapsed"], 0)
         check("jumped" in alarms(f.hq), alarms(f.hq))
         equal(f.hq.ask("days.show", date=JULY)["opened"], None)
         f.set_wrong("hq", 300)
         day = f.signed(JULY)
-        equal(column(day, "memberships"), {"fr": 6, "hq": 0, "lu": 2})
+        equal(column(day, "memberships"), {"fr": 6, "hq": 1, "lu": 2})
         equal(column(day, "at"), {"fr": day["opened"], "hq": day["opened"], "lu": None})
         check("was HQ's clock ahead" in f.hq.ctl("days", "close", JULY)[2], "no warning")
         f.check_logs()
@@ -198,6 +201,46 @@ def test_a_false_tally_is_seen_everywhere():
         f.hq.ctl("days", "close", JULY, "--without", "fr")
         equal([row["key"] for row in f.hq.json("counts", "--at", JULY, "--by", "country")["rows"]],
               ["FR"])
+
+
+def test_who_hears_of_days_after_they_were():
+    with Dated() as f:
+        fr = f.join("fr")
+        member, = fill(fr, 1)
+        fill(fr, 1, expires="2031-06-29")
+        f.agree()
+        fr.stop()
+        f.hq.ctl("days", "declare", "2031-06-28")
+        f.hq.ctl("days", "declare", JULY, "--for", "election")
+        f.hq.stop()
+        f.pass_to(JULY)
+        fr.start().ctl("members", "lapse")  # counts the first, and lapses one
+        f.hq.start()
+        check(column(f.signed("2031-06-28"), "at")["fr"] > JULY, "it is not said to be late")
+        f.signed(JULY)
+        f.hq.ctl("roll", "check", fr.ctl("roll", "prove", JULY, member)[1])
+
+
+def test_a_machine_that_was_set_back_counts_again():
+    with Dated() as f:
+        fr = f.join("fr")
+        fill(fr, 2)
+        fr.stop()
+        shutil.copytree(fr.dir, fr.dir + ".old", ignore=shutil.ignore_patterns("*.sock"))
+        fill(fr.start(), 3)
+        f.agree()
+        fr.stop()
+        f.hq.stop()
+        shutil.rmtree(fr.dir)
+        os.rename(fr.dir + ".old", fr.dir)
+        fit_marker(fr.dir)
+        f.pass_to(JULY)
+        fr.start().ctl("members", "lapse")  # counts two
+        f.hq.start()
+        wait_until(lambda: fr.feeds()["fr"][0] == 2, HEARD, "it has recovered")
+        f.pass_to(JULY + " 00:30")
+        fr.ask("version")
+        equal(f.signed(JULY)["memberships"], 5)
 
 
 def test_a_full_chapter_signs_and_a_revoked_one_is_left_out():
@@ -284,6 +327,7 @@ def test_with_a_version_that_knows_no_days():
 
 if __name__ == "__main__":
     main(test_a_day_with_dues, test_three_months_without_hq, test_wrong_clocks,
-         test_a_false_tally_is_seen_everywhere,
+         test_a_false_tally_is_seen_everywhere, test_who_hears_of_days_after_they_were,
+         test_a_machine_that_was_set_back_counts_again,
          test_a_full_chapter_signs_and_a_revoked_one_is_left_out, test_a_roll,
          test_with_a_version_that_knows_no_days)
