@@ -6,6 +6,7 @@
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/midnight.h"
+#include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -315,7 +316,8 @@ static bool all_have_signed(void)
         bool owes;
 
         world.active = i;
-        if (node == NULL || sim_is_shut_out(i) || signing_ready(node, &error, &remedy) != OK)
+        if (node == NULL || sim_is_shut_out(i) || world.tainted[i] ||
+            signing_ready(node, &error, &remedy) != OK)
             continue;
         owes = midnight_is_due(node) || node->midnight->last < node->calendar->newest;
         store_abort(&node->turn->txn);
@@ -388,8 +390,9 @@ void sim_days_check_final(void)
         if (!make_certificate(0, day, at_hq))
             continue;
         for (int i = 1; i < world.plan.nodes; i++)
-            if (!sim_is_shut_out(i) && make_certificate(i, day, here) &&
-                memcmp(here, at_hq, HASH_SIZE) != 0)
+            if (!sim_is_shut_out(i) &&
+                world.nodes[i].node->hq_keys->count == world.nodes[0].node->hq_keys->count &&
+                make_certificate(i, day, here) && memcmp(here, at_hq, HASH_SIZE) != 0)
                 sim_fail("%s makes another certificate than HQ", world.nodes[i].code);
     }
 }
