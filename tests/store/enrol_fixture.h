@@ -33,6 +33,11 @@ int64_t clock_monotonic_ms(void)
     return monotonic_ms;
 }
 
+int64_t clock_boot_ms(void)
+{
+    return monotonic_ms;
+}
+
 int64_t clock_wall_ms(void)
 {
     return wall_ms;

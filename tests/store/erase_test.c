@@ -4,6 +4,7 @@
 #include "tests/store/node_fixture.h"
 
 #include "daemon/erasure/cleared.h"
+#include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/kept.h"
 #include "daemon/turn/feeds.h"
@@ -95,7 +96,8 @@ static void test_removals_are_forgotten_by_age(void **state)
     remove_one_member(hq, ids[1]); /* a younger one stays */
     pass_days(hq, 4);
     assert_true(own(hq)->horizon != 0);
-    assert_int_equal(own_rows(hq), rows - 1);
+    assert_int_equal(hq->node->calendar->count, 1); /* the tally of 1 February is a row */
+    assert_int_equal(own_rows(hq) - 1, rows - 1);
     assert_int_equal(
         hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].horizon,
         own(hq)->horizon);
