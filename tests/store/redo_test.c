@@ -166,7 +166,8 @@ static void an_old_data_file_gets_no_newer_records(void **state)
     struct place *place = *state;
 
     assert_ok(store_checkpoint(place->store));
-    turn(place, 5);
+    for (uint64_t number = 5; number <= 7; number++) /* over all of the round before */
+        turn(place, number);
     store_close(&place->store);
     put_back(place, "data.mdb", &data);
     assert_start(place, 1, true);
@@ -270,12 +271,19 @@ static void compacting_leaves_no_log(void **state)
 static void memory_goes_back_when_nobody_uses_it(void **state)
 {
     struct place *place = *state;
+    struct rlimit limit;
 
     assert_status(store_give_memory_back(place->store), AGAIN);
     assert_ok(store_checkpoint(place->store));
     assert_ok(store_begin_snapshot(place->store, &place->txn));
     assert_status(store_give_memory_back(place->store), AGAIN);
     store_abort(&place->txn);
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){ 64, limit.rlim_max }), 0);
+    assert_int_equal(dup2(STDERR_FILENO, 32), 32);
+    assert_status(store_give_memory_back(place->store), AGAIN);
+    close(32);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
     assert_ok(store_give_memory_back(place->store));
     turn(place, 5);
     assert_start(place, 5, false);

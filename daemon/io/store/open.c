@@ -162,6 +162,13 @@ static bool is_at(const struct store *store, const char *path)
            named.st_dev == held.st_dev && named.st_ino == held.st_ino;
 }
 
+/* In a wave of connections they would take the descriptors that LMDB gives up for a moment.
+ * The lowest free number is given out first. */
+static bool descriptors_are_short(void)
+{
+    return fcntl((int)(sysconf(_SC_OPEN_MAX) / 2), F_GETFD) >= 0;
+}
+
 /* LMDB frees the buffers of pages that it has written only with its environment. */
 enum status store_give_memory_back(struct store *store)
 {
@@ -170,7 +177,8 @@ enum status store_give_memory_back(struct store *store)
 
     (void)mdb_env_get_path(store->env, &known);
     if (store->failed || store->writer.handle != NULL || store->snapshots != 0 ||
-        !slice_copy_text(slice_of_text(known), path, sizeof path) || !is_at(store, path))
+        descriptors_are_short() || !slice_copy_text(slice_of_text(known), path, sizeof path) ||
+        !is_at(store, path))
         return AGAIN;
     env_close(&store->env);
     store->failed = env_open(path, store->map_pages * store->page_size, &store->env) != OK ||
