@@ -39,6 +39,7 @@
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/packed.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/story.h"
@@ -400,7 +401,8 @@ static void drain(struct node *node)
             midnight_note_drained(node);
             return;
         }
-        bytes += message.data.size;
+        /* What is compressed may be as large as any chunk. */
+        bytes += packed_is(message.data) ? EVENT_SIZE_MAX : message.data.size;
         dispatch(node, &message);
     }
 }
@@ -417,6 +419,10 @@ static void forget_derived(struct node *node)
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
     node->agenda->beat_at_ms = now;
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].doubt_known_ms >
+            now) /* its hello may have been in that turn */
+            node->links->list[i].vouched = true;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
             node->feeds->list[i]->replica.tier[tier].retry_at_ms = now + RETRY_MS_MIN;

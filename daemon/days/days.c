@@ -13,7 +13,6 @@
 #include "daemon/own/lapse.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/midnight.h"
-#include "daemon/sync/hello.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
@@ -146,17 +145,6 @@ static bool sign(struct node *node)
 
 /* --- the turn ----------------------------------------------------------------------------- */
 
-/* R23.5 */
-static void tell_doubt(struct node *node)
-{
-    const bool vouches = midnight_vouches(node);
-
-    for (size_t i = 0; i < node->links->count && vouches != node->days->vouched; i++)
-        if (node->links->list[i].greeted)
-            hello_send(node, &node->links->list[i]);
-    node->days->vouched = vouches;
-}
-
 static enum status forget_early(struct node *node)
 {
     const int32_t coming = midnight_coming(node);
@@ -202,15 +190,11 @@ static bool count_and_sign(struct node *node)
 
 bool days_turn(struct node *node)
 {
-    bool more;
-
     if (node->turn->failed || turn_check(node, midnight_turn(node)) != OK ||
         turn_check(node, collect_turn(node)) != OK ||
         turn_check(node, forget_early(node)) != OK)
         return false;
-    more = count_and_sign(node);
-    tell_doubt(node);
-    return more || node->agenda->tallies_due;
+    return count_and_sign(node) || node->agenda->tallies_due;
 }
 
 int64_t days_next_ms(struct node *node)

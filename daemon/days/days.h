@@ -13,7 +13,6 @@ struct days {
     uint64_t waiting; /* its expired members that are not lapsed */
     char writer[DRAFT_WRITER_SIZE];
     bool no_drafts;    /* it is known that there are none */
-    bool vouched;      /* HQ: as its last hellos said */
     int32_t denied;    /* the day that HQ last denied, */
     int64_t denied_ms; /* and when, by clock_boot_ms */
 };

@@ -25,6 +25,7 @@
 #include <string.h>
 
 #define OWN_BEAT_SPACING_MS 1000
+#define DOUBT_AHEAD_MS 3000 /* of the beat, which goes another way than the hello */
 #define TROUBLE_LOG_MS 60000
 
 /* --- links -------------------------------------------------------------------------------- */
@@ -172,7 +173,10 @@ static void send_hello(struct node *node, struct link *link, bool reply)
     memcpy(hello.code, node->self->code, CODE_SIZE);
     if (link->dialled && link->trouble[PORT_XPUB].kind != TROUBLE_NONE)
         hello.capabilities |= WIRE_ONE_PORT;
-    if (midnight_vouches(node))
+    if (link->vouched)
+        link->doubt_known_ms = turn_now(node) + DOUBT_AHEAD_MS;
+    link->vouched = midnight_vouches(node);
+    if (link->vouched)
         hello.capabilities |= WIRE_VOUCHES;
     if (node->self->config.packs)
         hello.capabilities |= WIRE_UNPACKS;
@@ -422,6 +426,25 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
 
 /* --- timers ------------------------------------------------------------------------------- */
 
+/* R23.5: before a beat of HQ, all must know what it says of days.  While it would be a false
+ * denial that is said each time, since a hello may be lost.  False: the beat must wait. */
+static bool tell_doubt(struct node *node)
+{
+    const bool vouches = midnight_vouches(node);
+    const bool overdue = !vouches && midnight_coming(node) <= midnight_today();
+    bool known = true;
+
+    for (size_t i = 0; i < node->links->count; i++) {
+        struct link *link = &node->links->list[i];
+
+        if (!link->greeted || (link->vouched == vouches && !overdue))
+            continue;
+        send_hello(node, link, true);
+        known &= !overdue || turn_now(node) >= link->doubt_known_ms;
+    }
+    return known;
+}
+
 void hello_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -430,6 +453,8 @@ void hello_turn(struct node *node)
         dial_cut(node);
     if (node->agenda->dial_due)
         dial_follow(node);
+    if (now >= node->agenda->beat_at_ms && node->self->is_hq && !tell_doubt(node))
+        node->agenda->beat_at_ms = now + DOUBT_AHEAD_MS;
     if (now >= node->agenda->beat_at_ms)
         beats_send_own(node);
     if (now >= node->agenda->vector_at_ms) {

@@ -33,6 +33,8 @@ struct link {
     uint64_t asks_as;           /* the instance for which it asks an epoch; 0: it does not */
     uint8_t vector[HASH_SIZE];  /* the newest it told */
     char address[ADDRESS_SIZE]; /* where it is dialled, or whence it came; "" if unknown */
+    bool vouched;               /* HQ: in its last hello on it */
+    int64_t doubt_known_ms;     /* the first after that has arrived by then */
     bool trial;                 /* dialled because somebody asked whether a node is there */
     bool one_port; /* the other side cannot subscribe: it gets here what is published */
     bool unpacks;  /* its hello says that it takes changes that are compressed */
