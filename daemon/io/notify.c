@@ -17,8 +17,8 @@
 #define FEEDS_IN_TIMEOUT 4 /* a turn may be late, and a datagram may be lost */
 
 static int notify_fd = -1;
-static int64_t interval_ms; /* 0: nobody watches */
-static bool ready;          /* nobody watches before */
+static int64_t interval_ms;      /* 0: nobody watches */
+static _Thread_local bool ready; /* nobody watches before */
 static int64_t fed_ms;
 
 static void send_text(const char *text)

@@ -191,6 +191,14 @@ static int turn_until_stopped(struct run *run, struct node *node)
     }
     notify_stopping();
     store_abort(&node->turn->txn);
+    if (store_end_log(node->turn->store) != OK) {
+        log_event(LOG_ERROR,
+                  "event=log_left remedy=\"%s/db/" STORE_REDO_NAME
+                  " has changes that the database could not take: keep it, make room, then "
+                  "start and stop chapterd again\"",
+                  node->self->dir);
+        return COMMAND_FAILED;
+    }
     /* So a copy of the store that was made while this daemon ran is known as one when it is put
      * back. */
     if (store_marker_renew(node->turn->store, node->self->dir) != OK)

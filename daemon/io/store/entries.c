@@ -8,6 +8,7 @@
 #include "daemon/io/store/entries.h"
 
 #include "daemon/io/file.h"
+#include "daemon/io/notify.h"
 #include "daemon/io/store/filler.h"
 #include "daemon/io/store/pack.h"
 #include "daemon/io/store/table.h"
@@ -32,6 +33,7 @@ static enum status write_entry(entries_put *put, void *context, struct slice key
 
     if (key.size == 0 || key.size > KEY_SIZE_MAX || value.size > VALUE_SIZE_MAX)
         return TOO_LARGE;
+    notify_alive(); /* on a full disk this is the turn's thread; others say nothing */
     pack_u16(&packer, (uint16_t)key.size);
     pack_u32(&packer, (uint32_t)value.size);
     if ((status = put(context, slice_of(sizes, sizeof sizes))) != OK ||
