@@ -17,8 +17,19 @@
 #define LONG_MS 5000   /* after a round that took longer, the log says how far behind it is */
 #define PAUSE_MS_MIN 50
 #define PAUSE_MS_MAX 5000
+#define RESTS_MAX 32 /* where more feeds fail, the fault is hardly theirs */
+
+/* A feed that has failed, and is not tried for a while. */
+struct rest {
+    char chapter[CODE_SIZE];
+    int64_t pause_ms;
+    int64_t due_ms;
+    char told[PG_TEXT_SIZE];
+};
 
 struct run {
+    struct rest rests[RESTS_MAX];
+    size_t rest_count;
     struct heads node;
     struct heads positions;
     struct heads heard;
@@ -99,20 +110,70 @@ static void tell_behind(const struct pg *pg, const struct run *run)
                changes, changes == 1 ? "" : "s", feeds, run->node.count);
 }
 
+static int64_t longer(int64_t pause_ms)
+{
+    return 2 * pause_ms < PAUSE_MS_MAX ? 2 * pause_ms : PAUSE_MS_MAX;
+}
+
+static void report_once(const struct pg *pg, char told[PG_TEXT_SIZE])
+{
+    if (strcmp(told, pg->error) != 0)
+        (void)pg_report(pg);
+    memcpy(told, pg->error, PG_TEXT_SIZE);
+}
+
+static struct rest rest_of(const struct run *run, const char *chapter)
+{
+    struct rest first = { .pause_ms = PAUSE_MS_MIN };
+
+    for (size_t i = 0; i < run->rest_count; i++)
+        if (strcmp(run->rests[i].chapter, chapter) == 0)
+            return run->rests[i];
+    (void)slice_copy_text(slice_of_text(chapter), first.chapter, CODE_SIZE);
+    return first;
+}
+
 /* A feed that fails does not keep the others waiting. */
 static bool follow_all(struct pg *pg, struct run *run)
 {
+    struct rest rests[RESTS_MAX];
+    size_t count = 0;
     bool ok = true;
 
     for (const char *chapter = "";
          (chapter = next_different(run, &run->positions, chapter)) != NULL;) {
-        if (feed_follow(pg, chapter, heads_find(&run->node, chapter), false))
-            continue;
-        if (pg->failure == FAILURE_NODE_AWAY || PQstatus(pg->connection) != CONNECTION_OK)
-            return false;
-        ok = false;
+        struct rest rest = rest_of(run, chapter);
+
+        if (pg_now_ms() >= rest.due_ms) {
+            if (feed_follow(pg, chapter, heads_find(&run->node, chapter), false))
+                continue;
+            if (pg->failure == FAILURE_NODE_AWAY || PQstatus(pg->connection) != CONNECTION_OK)
+                return false;
+            if (count < RESTS_MAX)
+                report_once(pg, rest.told);
+            rest.due_ms = pg_now_ms() + rest.pause_ms;
+            rest.pause_ms = longer(rest.pause_ms);
+        }
+        if (count < RESTS_MAX)
+            rests[count++] = rest;
+        else
+            ok = false;
     }
+    memcpy(run->rests, rests, count * sizeof rests[0]);
+    run->rest_count = count;
     return ok;
+}
+
+/* How long to wait for the node's news. */
+static int patience_ms(const struct run *run)
+{
+    const int64_t now_ms = pg_now_ms();
+    int64_t wait_ms = run->in_step || run->rest_count != 0 ? IDLE_MS : 0;
+
+    for (size_t i = 0; i < run->rest_count; i++)
+        if (run->rests[i].due_ms - now_ms < wait_ms)
+            wait_ms = run->rests[i].due_ms - now_ms;
+    return wait_ms > 0 ? (int)wait_ms : 0;
 }
 
 static bool confirm(struct pg *pg, struct run *run)
@@ -138,19 +199,20 @@ static bool one_round(struct pg *pg, struct run *run)
 
     if (PQstatus(pg->connection) != CONNECTION_OK && !connect_and_lead(pg))
         return false;
-    if (!heads_of_node(pg, run->in_step ? IDLE_MS : 0, &run->node))
+    if (!heads_of_node(pg, patience_ms(run), &run->node))
         return false;
     begun_ms = pg_now_ms();
     /* The node knows of the database before that holds anybody, and that it was set back. */
     if (!schema_check(pg) || !note_heard(pg, run) || !confirm(pg, run))
         return false;
     run->has_begun = true;
-    if (!run->in_step)
+    if (!run->in_step && run->rest_count == 0)
         tell_behind(pg, run);
-    if (next_different(run, &run->positions, "") != NULL &&
-        (!follow_all(pg, run) || !confirm(pg, run)))
+    if (next_different(run, &run->positions, "") == NULL)
+        run->rest_count = 0;
+    else if (!follow_all(pg, run) || !confirm(pg, run))
         return false;
-    if (pg_now_ms() > begun_ms + LONG_MS) {
+    if (run->rest_count != 0 || pg_now_ms() > begun_ms + LONG_MS) {
         run->in_step = false;
     } else if (!run->in_step) {
         pg_log(pg, "%s is in step with %s", pg->name, pg->node);
@@ -176,13 +238,11 @@ enum exit_code pg_run(struct pg *pg)
         /* Later on the same may be a restore or a migration, which pass. */
         if (pg->failure == FAILURE_SETUP && !run.has_begun)
             return pg_report(pg);
-        if (strcmp(run.told, pg->error) != 0)
-            (void)pg_report(pg);
-        memcpy(run.told, pg->error, sizeof run.told);
+        report_once(pg, run.told);
         run.in_step = false;
         if (pg->failure != FAILURE_NODE_AWAY) /* the server may have become a standby */
             sql_disconnect(pg);
         pg_pause_ms(pause_ms);
-        pause_ms = 2 * pause_ms < PAUSE_MS_MAX ? 2 * pause_ms : PAUSE_MS_MAX;
+        pause_ms = longer(pause_ms);
     }
 }

@@ -196,6 +196,24 @@ def test_erasure():
         f.check_logs()
 
 
+def test_one_feed_fails():
+    with Federation() as f, postgres.Server() as server:
+        fr = f.join("fr")
+        settle(f)
+        db = server.database("view", f.hq).start().in_step()
+        leader = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"
+        before = db.column(leader)
+        db.psql("ALTER TABLE member ADD CONSTRAINT in_the_way CHECK (chapter <> 'fr')")
+        fr.add(name="Held")
+        db.logs("in_the_way")
+        f.hq.add(name="Passes")
+        wait_until(lambda: db.column("SELECT name FROM member") == ["Passes"], MENDED, "others go on")
+        db.psql("ALTER TABLE member DROP CONSTRAINT in_the_way")
+        settle(f)
+        equal_to_node(db)
+        check(before and db.column(leader) == before, "it has disconnected")
+
+
 def node_refuses(node):
     for i in range(16 - len(node.ask("databases.list")["databases"])):
         node.ask("databases.confirm", name="db%d" % i, after={})
@@ -299,4 +317,4 @@ def test_migration():
 
 
 if __name__ == "__main__" and postgres.available():
-    main(test_tables_and_proof, test_erasure, test_operator, test_migration)
+    main(test_tables_and_proof, test_erasure, test_one_feed_fails, test_operator, test_migration)
