@@ -493,16 +493,12 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
 /* --- flipping ----------------------------------------------------------------------------- */
 
 /* A list that replaces all rows does not say who went.  The counts say how many, at least. */
-static void note_shrinking(struct node *node, uint32_t index, const struct head *head)
+static void note_shrinking(struct node *node, uint32_t index, uint64_t before)
 {
-    const struct signed_head *envelope =
-        &node->feeds->list[index]->stored.tier[TIER_FEDERATION].head;
-    struct head was;
+    const uint64_t now = census_members(node, node->feeds->list[index], MEMBER_NONE);
 
-    if (envelope->size != 0 && head_read(signed_head_bytes(envelope), &was) == OK &&
-        was.count[TIER_FEDERATION] > head->count[TIER_FEDERATION])
-        removals_note(node, index,
-                      (int64_t)(was.count[TIER_FEDERATION] - head->count[TIER_FEDERATION]));
+    if (before > now)
+        removals_note(node, index, (int64_t)(before - now));
 }
 
 static enum status flip_tier(struct node *node, uint32_t index, int tier, uint32_t number,
@@ -531,17 +527,19 @@ enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32
     struct node_feed *feed = node->feeds->list[index];
     const struct feed_mark was = feed->replica.feed.tier[TIER_FEDERATION];
     const uint32_t former = feed->stored.tier[TIER_FEDERATION].number;
+    uint64_t members;
     enum status status;
 
     if (turn_write(node) == NULL)
         return node->turn->error;
     if ((status = census_flush(node)) != OK)
         return turn_check(node, status);
+    members = census_members(node, feed, MEMBER_NONE);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (tiers & (1u << tier))
             status = flip_tier(node, index, tier, number, head);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
-        note_shrinking(node, index, head);
+        note_shrinking(node, index, members);
     /* If tier hq came in the same list, it has just been replaced, too. */
     if (status == OK && feed->replica.feed.replacing && tiers == TIERS_FEDERATION)
         status = kept_leave_hq(node, index, head);

@@ -2,14 +2,14 @@
 /* removals.c - more removals within a day than a mistake should make.  The chapter that makes
  * them must confirm them; HQ raises an alarm for every feed.
  *
- * Each feed has a window of a day, which begins with a removal: how many records there were,
+ * Each feed has a window of a day, which begins with a removal: how many members there were,
  * and how many of them are gone.  It is stored with the changes themselves:
  *
  *   "removals.fr" -> [began, records, removed, told, told records, told removed]
  *                    times in seconds since 1970 */
 #include "daemon/records/removals.h"
 #include "daemon/io/clock.h"
-#include "daemon/trust/roster.h"
+#include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/node.h"
@@ -32,21 +32,6 @@ static void key_of(const struct node_feed *feed, char out[sizeof META_REMOVALS +
 
 /* --- the window --------------------------------------------------------------------------- */
 
-/* As the head of the feed counts them, but without the roster, which is in HQ's feed. */
-static uint64_t records_of(const struct node *node, const struct node_feed *feed)
-{
-    const struct signed_head *envelope = &feed->stored.tier[TIER_FEDERATION].head;
-    struct head head = { .seq = 0 };
-    uint64_t others = 0;
-
-    if (envelope->size == 0 || head_read(signed_head_bytes(envelope), &head) != OK)
-        return 0;
-    if (strcmp(feed->replica.feed.origin, "hq") == 0)
-        for (size_t i = 0; i < node->roster->count; i++)
-            others += node->roster->list[i]->present;
-    return head.count[TIER_FEDERATION] > others ? head.count[TIER_FEDERATION] - others : 0;
-}
-
 /* A clock that was set back ends the window, too. */
 static bool is_over(const struct removal_window *window, uint64_t now_s)
 {
@@ -59,13 +44,14 @@ static bool are_many(uint64_t removed, uint64_t records)
     return removed > REMOVALS_ALWAYS_ALLOWED && removed * 100 > records * REMOVALS_PERCENT_MAX;
 }
 
-bool removals_need_confirm(const struct node *node, uint64_t more)
+bool removals_need_confirm(struct node *node, uint64_t more)
 {
     const struct node_feed *own = feeds_own(node);
     const struct removal_window *window = &node->removals->windows[node->feeds->own];
 
-    return is_over(window, clock_wall_s()) ? are_many(more, records_of(node, own))
-                                           : are_many(window->removed + more, window->records);
+    if (!is_over(window, clock_wall_s()))
+        return are_many(window->removed + more, window->records);
+    return more != 0 && are_many(more, census_members(node, own, MEMBER_NONE));
 }
 
 void removals_confirmed(struct node *node)
@@ -110,7 +96,8 @@ void removals_note(struct node *node, uint32_t index, int64_t removed)
         if (removed <= 0)
             return;
         window->began_s = now_s;
-        window->records = records_of(node, feed);
+        /* The census has them no more. */
+        window->records = census_members(node, feed, MEMBER_NONE) + (uint64_t)removed;
         window->removed = 0;
     }
     if (removed >= 0)

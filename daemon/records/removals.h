@@ -29,7 +29,7 @@ struct removals {
 };
 
 /* If so many more are removed, must the operator confirm that? */
-bool removals_need_confirm(const struct node *node, uint64_t more);
+bool removals_need_confirm(struct node *node, uint64_t more);
 /* The operator has confirmed them: from now on removals are counted anew. */
 void removals_confirmed(struct node *node);
 /* Members of the feed were removed, or (less than 0) put again, in this turn. */

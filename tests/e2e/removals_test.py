@@ -77,6 +77,15 @@ def test_hq_is_told_of_what_happened_in_its_absence():
         wait_until(lambda: alarms(f.hq, "fr removed 500 of its 2000 members"), MENDED, "HQ is told")
 
 
+def test_only_members_count():
+    with Federation() as f:
+        for i in range(60):
+            f.hq.ctl("offices", "add", "seat=seat %d" % i, "holder=Ana")
+        ids = [f.hq.add(name="M%d" % i)["id"] for i in range(6)]
+        codes = [f.hq.ctl("members", "remove", x, check=False)[0] for x in ids]
+        check(codes == [0] * 5 + [1], codes)
+
+
 if __name__ == "__main__":
-    main(test_many_removals_are_asked_about_and_told,
+    main(test_many_removals_are_asked_about_and_told, test_only_members_count,
          test_hq_is_told_of_what_happened_in_its_absence)
