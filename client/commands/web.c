@@ -73,7 +73,8 @@ static void print_address(const struct options *options, const char *place, cons
 /* So that personal links lead here.  The page is served without a daemon, too, and says so. */
 static void tell_daemon(const struct web *web, const char *place)
 {
-    json_auto_t *args = json_pack("{s:s}", "address", place);
+    json_auto_t *args =
+        json_pack("{s:s, s:b}", "address", place, "confirm", web->guard.origin[0] != '\0');
     json_auto_t *result = NULL;
     struct reply reply;
 

@@ -85,7 +85,7 @@
       TAKES(name) | TAKES(secret), ACTS)                                                       \
     X("web.list", control_web_list, TAKES(secret), 0, READS)                                   \
     X("web.revoke", control_web_revoke, TAKES(name), TAKES(name), ACTS)                        \
-    X("web.serve", control_web_serve, TAKES(address), TAKES(address), ACTS)                    \
+    X("web.serve", control_web_serve, TAKES(address) | TAKES(confirm), TAKES(address), ACTS)   \
     X("invite", control_invite,                                                                \
       TAKES(chapter) | TAKES(name) | TAKES(country) | TAKES(ttl_s) | TAKES(records_max) |      \
           TAKES(bytes_max) | TAKES(approve),                                                   \

@@ -7,6 +7,7 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/authors.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/node.h"
@@ -14,6 +15,17 @@
 #include "daemon/turn/turn.h"
 
 #define TTL_S_MAX (366ull * 86400)
+
+static void log_invitation(const struct request *request, const char *event, const char *code)
+{
+    char who[AUTHOR_SIZE];
+
+    request_name_writer(request, who, sizeof who);
+    for (char *quote = who; (quote = strchr(quote, '"')) != NULL;)
+        *quote = '\''; /* it would end the value */
+    log_event(LOG_NOTICE, "event=%s chapter=%s uid=%lld who=\"%s\"", event, code,
+              (long long)request->uid, who);
+}
 
 /* --- invite ------------------------------------------------------------------------------- */
 
@@ -73,7 +85,7 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
     if (status != OK)
         return request_error(request, status, "chapterctl chapters list", "%s",
                              error != NULL ? error : status_text(status));
-    log_event(LOG_NOTICE, "event=invited chapter=%s uid=%lld", code, (long long)request->uid);
+    log_invitation(request, "invited", code);
     write_token(writer, code, expires, token);
     return OK;
 }
@@ -104,8 +116,7 @@ enum status control_chapters_rekey(struct request *request, struct mp_writer *wr
     if (status != OK)
         return request_error(request, status, "chapterctl chapters list", "%s",
                              error != NULL ? error : status_text(status));
-    log_event(LOG_NOTICE, "event=rekey_invited chapter=%s uid=%lld", code,
-              (long long)request->uid);
+    log_invitation(request, "rekey_invited", code);
     write_token(writer, code, expires, token);
     return OK;
 }
@@ -235,8 +246,7 @@ enum status control_invite_approve(struct request *request, struct mp_writer *wr
     }
     if (status != OK)
         return request_error(request, status, "chapterctl invite list", "%s", error);
-    log_event(LOG_NOTICE, "event=approved chapter=%s uid=%lld", invitation.code,
-              (long long)request->uid);
+    log_invitation(request, "approved", invitation.code);
     invitation.used = true;
     answer_invitation(writer, hash, &invitation);
     return OK;
@@ -258,8 +268,7 @@ enum status control_invite_revoke(struct request *request, struct mp_writer *wri
         (status = invitation_find_open(&node->turn->txn, clock_wall_s(), &open)) != OK)
         return request_store_error(request, turn_check(node, status));
     enrol_note_open(node, &open);
-    log_event(LOG_NOTICE, "event=invitation_revoked chapter=%s uid=%lld", invitation.code,
-              (long long)request->uid);
+    log_invitation(request, "invitation_revoked", invitation.code);
     answer_invitation(writer, hash, &invitation);
     return OK;
 }

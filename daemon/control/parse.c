@@ -151,8 +151,10 @@ static enum status parse_arguments(struct request *request, struct mp_reader *re
         return request_error(request, INVALID, "use the chapterctl that came with this daemon",
                              "the request is malformed");
     if (ARGUMENT(request, who)->given && !authors_name_valid(ARGUMENT(request, who)->text))
-        return request_error(request, USAGE, "a shorter, plain name",
-                             "\"who\" must be a name of 1 to %d bytes", AUTHOR_SIZE - 1);
+        return request_error(
+            request, USAGE, "a shorter, plain name",
+            "\"who\" must be a name of 1 to %d bytes, and none of the daemon's own",
+            AUTHOR_SIZE - 1);
     for (size_t i = 0; i < ARGUMENT_COUNT; i++)
         if ((request->command->required & (1ull << i)) && !request->arguments[i].given)
             return request_error(request, USAGE, "chapterctl help", "%s needs \"%s\"",

@@ -60,6 +60,9 @@ static enum status find_named(struct request *request, struct personal_link *lin
     const struct slice name = ARGUMENT(request, name)->text;
     struct store_txn *txn;
 
+    if (authors_name_reserved(name))
+        return request_error(request, USAGE, "another name",
+                             "the daemon writes under that name itself");
     if (!authors_name_valid(name))
         return request_error(
             request, USAGE, "a shorter, plain name",
@@ -91,7 +94,9 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
                              "%s has a link already", link.key + strlen(META_WEB_LINK));
     if (status != NOT_FOUND)
         return status;
-    if ((status = store_get_meta(txn, META_WEB_ADDRESS, &address)) != OK && status != NOT_FOUND)
+    if ((status = store_get_meta(txn, META_WEB_ORIGIN, &address)) == NOT_FOUND)
+        status = store_get_meta(txn, META_WEB_ADDRESS, &address);
+    if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
     mp_write_map(writer, 1);
     mp_write_text(writer, "address");
@@ -156,11 +161,12 @@ enum status control_web_list(struct request *request, struct mp_writer *writer)
 
 enum status control_web_serve(struct request *request, struct mp_writer *writer)
 {
+    const char *key = ARGUMENT(request, confirm)->flag ? META_WEB_ORIGIN : META_WEB_ADDRESS;
     struct store_txn *txn = turn_write(request->node);
 
     if (txn == NULL)
         return request->node->turn->error;
     mp_write_map(writer, 0);
     return turn_check(request->node,
-                      store_put_meta(txn, META_WEB_ADDRESS, ARGUMENT(request, address)->text));
+                      store_put_meta(txn, key, ARGUMENT(request, address)->text));
 }

@@ -4,6 +4,8 @@
 #include "daemon/own/authors.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/history.h"
+#include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/turn.h"
@@ -17,13 +19,25 @@ static const char *key_of(uint64_t epoch, uint64_t seq, char out[META_NAME_SIZE]
     return out;
 }
 
+static bool begins_with(struct slice name, const char *text)
+{
+    return name.size >= strlen(text) && memcmp(name.data, text, strlen(text)) == 0;
+}
+
+bool authors_name_reserved(struct slice name)
+{
+    return slice_is_text(name, HISTORY_BY_MOVE) || slice_is_text(name, ERASED_BY_RECOVERY) ||
+           slice_is_text(name, "daily job") || slice_is_text(name, "tiers") ||
+           begins_with(name, "count of ") || begins_with(name, "uid ");
+}
+
 bool authors_name_valid(struct slice name)
 {
     for (size_t i = 0; i < name.size; i++)
         if (name.data[i] < ' ' || name.data[i] == 0x7f)
             return false;
     return name.size > 0 && name.size < AUTHOR_SIZE && name.data[0] != ' ' &&
-           name.data[name.size - 1] != ' ';
+           name.data[name.size - 1] != ' ' && !authors_name_reserved(name);
 }
 
 uint64_t authors_seq(const struct node *node)

@@ -11,7 +11,9 @@ struct store_txn;
 
 #define AUTHOR_SIZE 32 /* a name and its NUL */
 
-/* Not empty, not too long, without control characters or a space at either end? */
+/* Does the daemon write under it?  It acts on some of these names in the history. */
+bool authors_name_reserved(struct slice name);
+/* Not empty, too long or reserved, without control characters or a space at either end? */
 bool authors_name_valid(struct slice name);
 /* The newest own change, be it signed or not. */
 uint64_t authors_seq(const struct node *node);

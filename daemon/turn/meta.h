@@ -18,6 +18,7 @@
 
 #define META_AUTHOR "author."          /* and epoch and seq: own/authors.c */
 #define META_WEB_LINK "web_link."      /* and a name: control/web.c */
+#define META_WEB_ORIGIN "web_origin"   /* text: the last --origin, which comes first */
 #define META_WEB_ADDRESS "web_address" /* text: where the page was served last */
 #define META_DAYS_OWED "days_owed"     /* first date for which a tally may be owed */
 #define META_DAYS_SINCE "days_since"   /* date at which this node first knew days */

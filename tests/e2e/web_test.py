@@ -174,6 +174,8 @@ def test_personal_links():
         for words, code in ((("invite", "Board"), 1), (("invite", "x" * 32), 2), (("invite", "a\nb"), 2),
                             (("invite", "Rob", "--origin", "nowhere"), 2), (("revoke", "Rob"), 1)):
             check(fr.ctl("web", *words, check=False)[0] == code, words)
+        for name in ("transfer", "recovery", "daily job", "tiers", "count of May", "uid 0"):
+            check(fr.ctl("web", "invite", name, check=False)[0] == 2, name)
         fr.kill()
         fr.start()
         with page_of(fr) as page:  # a link outlasts both processes
@@ -289,9 +291,20 @@ def test_where_it_listens():
             code, headers, _ = page.request("GET", "/")
             check(code == 200 and "default-src 'none'" in headers["Content-Security-Policy"], headers)
             check(json.loads(f.hq.ctl("--json", "status")[1])["node"]["state"], "the daemon is there")
+        with page_of(f.hq):
+            check(f.hq.json("web", "invite", "Rob")["address"].startswith(origin), "the origin stays")
+
+
+def test_who_invited_is_logged():
+    with Federation() as f, page_of(f.hq) as page:
+        page.address = f.hq.json("web", "invite", 'Al "B" C')["address"]
+        page.enter()
+        check(page.ask("invite", chapter="fr")[0] == 200, "invited")
+        with open(f.hq.log) as log:
+            check("who=\"Al 'B' C\"" in log.read(), "by whom")
 
 
 if __name__ == "__main__":
     main(test_who_is_let_in, test_sizes, test_what_it_asks, test_finding, test_lists,
          test_finding_follows, test_personal_links, test_menu_entry,
-         test_the_map_has_every_country, test_where_it_listens)
+         test_the_map_has_every_country, test_where_it_listens, test_who_invited_is_logged)
