@@ -7,6 +7,7 @@
 #include "client/commands/arguments.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
+#include "client/output/report.h"
 
 enum exit_code answer_gather(struct session *session, const char *command, json_t *args,
                              const char *key, json_t **out_list)
@@ -37,6 +38,8 @@ enum exit_code answer_change(struct session *session, const char *command, json_
 
     if (code != EXIT_OK)
         return code;
+    if (json_object_get(result, "warning") != NULL)
+        report_warning(options, "%s", json_text(result, "warning"));
     if (options->form == OUTPUT_JSON)
         print_json(stdout, object);
     else if (options->quiet)

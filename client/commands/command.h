@@ -118,7 +118,7 @@
       "[accept|refuse|withdraw ID] [--again] [--confirm]",                                     \
       "members on their way, and the answer", 0,                                               \
       "The new chapter accepts or refuses; the old one may withdraw.\n"                        \
-      "  --again      accepts even somebody who was erased here\n"                             \
+      "  --again      accepts even somebody erased here, or with a member's e-mail\n"          \
       "  --confirm    withdraws even somebody who was let go, and has not arrived\n")          \
     X(command_members_dupes, "members", "dupes", "[keep ID] [--all]",                          \
       "one e-mail in several chapters (HQ)", 0,                                                \

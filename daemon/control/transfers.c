@@ -53,8 +53,9 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
     struct slice fields;
     struct slice name = SLICE_NONE;
 
-    /* Who has arrived is shown as a member, and may have been erased as one. */
-    if ((incoming && move->state == MOVE_ARRIVED) ||
+    /* Who has arrived is shown as a member, and may have been erased as one.  Who was
+     * refused must not fill the answer, and hide those who wait. */
+    if ((incoming && (move->state == MOVE_ARRIVED || move->state == MOVE_REFUSED)) ||
         !sight_fields(node, sight, buffer, &fields))
         fields = SLICE_NONE;
     (void)mp_map_get_text(fields, "name", &name);
@@ -114,6 +115,14 @@ enum status control_transfers_list(struct request *request, struct mp_writer *wr
 static enum status explain(struct request *request, enum status status,
                            const struct write_result *result)
 {
+    if (status == EXISTS) {
+        char id[UUID_TEXT_SIZE];
+
+        uuid_format(result->id, id);
+        return request_error(request, REFUSED,
+                             LISTER " accept ID --again   (if it is somebody else)",
+                             "a member of this chapter has that e-mail already: %s", id);
+    }
     if (status != REFUSED || result->error == NULL)
         return form_written(request, status);
     if (result->status == REFUSED && result->field[0] != '\0')
@@ -124,7 +133,8 @@ static enum status explain(struct request *request, enum status status,
 }
 
 /* sight: as it was before the command. */
-static void write_answer(struct mp_writer *writer, struct node *node, struct move_sight *sight)
+static void write_answer(struct mp_writer *writer, struct node *node, struct move_sight *sight,
+                         bool lost)
 {
     struct move_sight now;
 
@@ -132,9 +142,13 @@ static void write_answer(struct mp_writer *writer, struct node *node, struct mov
         *sight = now;
     else
         sight->old.state = MOVE_WITHDRAWN;
-    mp_write_map(writer, 1);
+    mp_write_map(writer, lost ? 2 : 1);
     mp_write_text(writer, "transfer");
     write_transfer(writer, node, sight);
+    if (lost)
+        mp_write_key_text(writer, "warning",
+                          "this node was restored, and has the member's fields no more: enter "
+                          "them again with members add --again");
 }
 
 enum status control_members_transfer(struct request *request, struct mp_writer *writer)
@@ -165,7 +179,7 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
     if ((status = moves_offer(node, id, to, &result)) != OK)
         return explain(request, status, &result);
     memcpy(sight.old.id, result.id, ID_SIZE);
-    write_answer(writer, node, &sight);
+    write_answer(writer, node, &sight, false);
     return OK;
 }
 
@@ -177,6 +191,11 @@ static enum status withdraw(struct request *request, const struct move_sight *si
     if (sight_is_incoming(request->node, sight))
         return request_error(request, REFUSED, LISTER " refuse ID",
                              "only %s can withdraw its offer", sight->old.from);
+    if (sight->old.state == MOVE_WITHDRAWN)
+        return request_error(
+            request, REFUSED, LISTER,
+            "it is withdrawn already, and listed for as long as the member may be at %s, too",
+            sight->old.to);
     if (released && (sight->is_at_new || sight->new.state == MOVE_ARRIVED))
         return request_error(request, REFUSED, "ask that chapter for a transfer back",
                              "the member has arrived at %s", sight->old.to);
@@ -239,6 +258,7 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     const bool withdraws = slice_is_text(answer, "withdraw");
     struct move_sight sight;
     enum status status;
+    bool lost;
 
     if (!accepts && !withdraws && !slice_is_text(answer, "refuse"))
         return request_error(request, USAGE, "chapterctl help members transfers",
@@ -248,8 +268,9 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     if (!find(request->node, ARGUMENT(request, id)->id, &sight))
         return request_error(request, NOT_FOUND, LISTER,
                              "no transfer from or to this chapter has that id");
+    lost = withdraws && moves_is_lost(request->node, &sight);
     status = withdraws ? withdraw(request, &sight) : decide(request, &sight, accepts);
     if (status == OK)
-        write_answer(writer, request->node, &sight);
+        write_answer(writer, request->node, &sight, lost);
     return status;
 }

@@ -188,8 +188,12 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = erased_note_traits(node, node->batch->scratch.old, "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
-        (status = moves_forget(node, id)) != OK ||
-        (status = erased_note_id(node, id, who, *out_seq)) != OK ||
+        (status = moves_forget(node, id)) != OK)
+        return status;
+    /* The box of a move goes later than its member. */
+    if (horizon->withdrawn > *out_seq)
+        *out_seq = horizon->withdrawn;
+    if ((status = erased_note_id(node, id, who, *out_seq)) != OK ||
         (status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1)) != OK)
         return status;
     erased->any = true;

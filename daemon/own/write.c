@@ -276,6 +276,9 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
 {
     struct write_scratch *scratch = &node->batch->scratch;
     struct change change = { .type = op->type };
+    /* Who was let go must find a place: the reserve is for them, too. */
+    const bool may_use_reserve =
+        (scratch->exists && !scratch->removed) || (op->moves && !op->trial);
     bool published = false;
     bool any = false;
     enum status status;
@@ -292,7 +295,7 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     out_result->seq = scratch->old_seq;
     if (!any)
         return OK;
-    if (published && is_over_quota(node, !scratch->exists || scratch->removed))
+    if (published && is_over_quota(node, !may_use_reserve))
         return result_error(
             out_result, TOO_LARGE,
             "the feed of this chapter is as large as HQ allows; let HQ raise it:"
@@ -349,7 +352,8 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
             out_result, op->remove ? NOT_FOUND : REFUSED,
             "that id was erased and is not used again; a person who joined again"
             " gets a new one");
-    if (op->has_id && !node->batch->scratch.exists && write_belongs_elsewhere(node, op->id))
+    if (op->has_id && !op->moves && !node->batch->scratch.exists &&
+        write_belongs_elsewhere(node, op->id))
         return result_error(out_result, REFUSED, "that id belongs to another chapter's member");
     status = op->remove ? apply_removal(node, op, who, out_result)
                         : apply_put(node, out_result->id, op, who, out_result);

@@ -9,6 +9,7 @@
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
 #include "daemon/records/midnight.h"
+#include "daemon/records/persons.h"
 #include "daemon/seats/sight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -34,6 +35,7 @@ static enum status write_member(struct node *node, struct write_op op,
     enum status status;
 
     op.type = RECORD_MEMBER;
+    op.moves = true;
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
     status = write_apply(node, &op, HISTORY_BY_MOVE, result);
@@ -148,8 +150,8 @@ static enum status take_back(struct node *node, const struct move_sight *sight,
         status =
             sight_fields(node, sight, buffer, &op.fields)
                 ? write_member(node, op, move.member, result)
-                : refuse(result,
-                         "this node was restored since, and has the member's fields no more");
+                : refuse(result, "this node was restored since, and has the member's fields no "
+                                 "more: the new chapter must take them in, or refuse");
     move.why = why;
     return status == OK ? put_unsealed(node, &move, state) : status;
 }
@@ -177,10 +179,20 @@ enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const 
     return put_sealed(node, &sight, MOVE_OFFERED, result);
 }
 
+bool moves_is_lost(struct node *node, const struct move_sight *sight)
+{
+    uint8_t buffer[MOVE_PLAIN_MAX];
+    struct slice fields;
+
+    return sight->old.state == MOVE_RELEASED && !sight->is_at_old &&
+           move_next_at_old(sight) == STEP_NOTE_REFUSAL &&
+           !sight_fields(node, sight, buffer, &fields);
+}
+
 enum status moves_withdraw(struct node *node, const struct move_sight *sight,
                            struct write_result *result)
 {
-    return sight->old.state == MOVE_RELEASED
+    return sight->old.state == MOVE_RELEASED && !moves_is_lost(node, sight)
                ? take_back(node, sight, MOVE_WITHDRAWN, WHY_NONE, result)
                : put_unsealed(node, &sight->old, MOVE_NONE);
 }
@@ -223,6 +235,45 @@ static enum status take_in(struct node *node, const struct move_sight *sight,
     return status == OK ? answer(node, sight, MOVE_ARRIVED, WHY_NONE) : status;
 }
 
+static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
+{
+    struct slice email;
+
+    return mp_map_get_text(fields, "email", &email) && persons_email_hash(email, out_hash);
+}
+
+/* EXISTS if a member has the e-mail of these fields, in any tier.  Only HQ has an index. */
+static enum status check_email(struct node *node, struct slice fields, uint8_t out_id[ID_SIZE])
+{
+    const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { NULL };
+    struct store_txn *txn = &node->turn->txn;
+    uint8_t wanted[PERSON_HASH_SIZE];
+    struct change row;
+    enum status status;
+
+    if (!hash_email(fields, wanted))
+        return OK;
+    status = store_cursor_open(txn, number, TIERS_BOTH, 0, &cursor);
+    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
+        uint8_t hash[PERSON_HASH_SIZE];
+        struct slice kept;
+        bool has_email = false;
+
+        if (row.type != RECORD_MEMBER)
+            continue;
+        FOR_TIERS (tier, row.tiers)
+            has_email = has_email || hash_email(row.value[tier], hash);
+        if (!has_email && store_get_private(txn, row.id, &kept) == OK)
+            has_email = hash_email(kept, hash);
+        if (has_email && memcmp(hash, wanted, sizeof hash) == 0) {
+            memcpy(out_id, row.id, ID_SIZE);
+            return EXISTS;
+        }
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
 enum status moves_accept(struct node *node, const struct move_sight *sight, bool again,
                          struct write_result *result)
 {
@@ -241,6 +292,8 @@ enum status moves_accept(struct node *node, const struct move_sight *sight, bool
         return status; /* asked only to know that there is a place */
     move_new_member(&sight->old, member);
     status = write_member(node, op, member, result);
+    if (status == OK && !again && (status = check_email(node, op.fields, result->id)) != EXISTS)
+        status = turn_check(node, status);
     return status == OK ? answer(node, sight, MOVE_TAKEN, WHY_NONE) : status;
 }
 

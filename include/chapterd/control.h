@@ -108,9 +108,9 @@
       "arrived|refused|withdrawn|twice, why, since, member, name, fields}], more}: waits: for" \
       " this chapter's answer; member: the id here, now or to come; fields: of incoming ones") \
     X("transfers.answer",                                                                      \
-      "{id, answer: accept|refuse|withdraw, confirm?} -> {transfer: {...}}: the new chapter"   \
-      " accepts (confirm: somebody who was erased here) or refuses, the old one withdraws"     \
-      " (confirm: somebody whom it has let go)")                                               \
+      "{id, answer: accept|refuse|withdraw, confirm?} -> {transfer: {...}, warning?}: the new" \
+      " chapter accepts (confirm: somebody erased here, or with a member's e-mail) or"         \
+      " refuses, the old one withdraws (confirm: somebody whom it has let go)")                \
     X("offices.list",                                                                          \
       "{all?, body?, chapter?, expiring?, cursor?} -> {offices: [{id, chapter, body, seat,"    \
       " holder, appointed_by, begins, ends, state: coming|serving|ended}], cursor?}: by"       \
@@ -166,7 +166,8 @@
     X("web.invite", "{name, secret, read_only?} -> {address}: a personal link to the page")    \
     X("web.list", "{secret?} -> {links: [{name, read_only, created}]}: all, or the secret's")  \
     X("web.revoke", "{name} -> {name, read_only, created}")                                    \
-    X("web.serve", "{address} -> {}: where browsers find the page, for web.invite")            \
+    X("web.serve", "{address, confirm?} -> {}: where browsers find the page, for web.invite;"  \
+                   " a confirmed address gives way only to another")                           \
     X("invite", "{chapter, name?, country?, ttl_s?, records_max?, bytes_max?, approve?}"       \
                 " -> {token, chapter, expires}")                                               \
     X("invite.list", "{} -> {invitations: [{id, chapter, name, state: open|waiting|used|"      \

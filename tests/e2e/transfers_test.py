@@ -194,14 +194,90 @@ def test_back_from_a_chapter_that_became_full():
         check(ends_at(fr, lu)["external_id"] == "17", "back with everything")
 
 
-def test_nowhere_and_twice_are_said():
+def carry(f, source, target):
     """Without links, files carry each step, so that it can stop after any."""
-    def carry(source, target):
-        path = os.path.join(f.dir, "feeds")
-        source.ctl("feeds", "export", path)
-        target.ctl("feeds", "import", path)
-        os.remove(path)
+    path = os.path.join(f.dir, "feeds")
+    source.ctl("feeds", "export", path)
+    target.ctl("feeds", "import", path)
+    os.remove(path)
 
+
+def step(f, source, target):
+    before = target.feeds()[target.code]
+    carry(f, source, target)
+    wait_until(lambda: target.feeds()[target.code] != before, HEARD, "the next step")
+
+
+def let_go_unheard(f, old, new, member):
+    transfer = offer(old, new, member)
+    f.all_current()
+    f.hq.kill()
+    answer(new, "accept", transfer)
+    step(f, new, old)
+    while states(old) != ["released"]:
+        step(f, old, new)
+        step(f, new, old)
+    return transfer
+
+
+def test_known_email_taken_id_and_last_place():
+    with Dated() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.hq.ctl("chapters", "edit", "lu", "--records-max", "40")
+        twin = lu.add(name="Q", email=FIELDS["email"].upper())["id"]
+        f.agree()
+        while (added := lu.add(name="Filler"))["ok"]:
+            last = added["id"]
+        transfer = offer(fr, lu, fr.add(**FIELDS)["id"])
+        refused(lu, 1, "as large as", "members transfers accept --again " + transfer)
+        lu.ctl("members", "remove", last)
+        refused(lu, 1, twin, "members transfers accept " + transfer)
+        member = answer(lu)[0]["member"]
+        f.hq.apply([{"op": "put", "id": member, "fields": {"name": "In the way"}}])
+        check(own(f.hq)[0]["id"] == member, "a third chapter has the id")
+        f.agree()
+        answer(lu, "accept", transfer, "--again")
+        sees(lu)
+        check(member in [x["id"] for x in own(lu)] and not own(fr), answer(fr))
+
+
+def test_an_erasure_covers_the_box():
+    with Dated() as f:
+        fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
+        f.agree()
+        member = fr.add(**FIELDS)["id"]
+        let_go_unheard(f, fr, lu, member)
+        later = fr.add(name="While the box is there")["seq"]
+        check(fr.ask("members.erase", id=member)["seq"] > later, "confirmed too early")
+
+
+def test_restored_and_then_refused():
+    with Dated() as f:
+        fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
+        f.agree()
+        backup = os.path.join(f.dir, "backup")
+        fr.ctl("backup", backup)
+        transfer = let_go_unheard(f, fr, lu, fr.add(**FIELDS)["id"])
+        answer(lu, "refuse", transfer)
+        check(not answer(lu)[0]["fields"], "a refused offer fills the list")
+        lu.stop()
+        f.hq.start()
+        f.agree(without=["lu"])
+        f.hq_has_all(without=["lu"])
+        fr.stop()
+        shutil.rmtree(fr.dir)
+        f.daemon("restore", backup, "--dir", fr.dir)
+        fr.start()
+        lu.start()
+        sees(fr, "refused")
+        words = ("members", "transfers", "withdraw", transfer, "--confirm")
+        wait_until(lambda: "members add" in " ".join(fr.ctl(*words, check=False)[2].split()), HEARD,
+                   "to be entered again", 0.2)
+        sees(fr)
+        sees(lu)
+
+
+def test_nowhere_and_twice_are_said():
     def alarm(node, words):
         wait_until(lambda: any(words in x["text"] for x in node.ask("status")["alarms"]), HEARD,
                    "%s says: %s" % (node.code, words), 0.2)
@@ -210,21 +286,15 @@ def test_nowhere_and_twice_are_said():
         fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
         f.agree()
         member = fr.add(**FIELDS)["id"]
-        transfer = offer(fr, lu, member)
-        f.all_current()
-        f.hq.kill()
-        answer(lu, "accept", transfer)
-        while states(fr) != ["released"]:
-            for source, target in ((lu, fr), (fr, lu)):
-                before = target.feeds()[target.code]
-                carry(source, target)
-                wait_until(lambda: target.feeds()[target.code] != before, HEARD, "the next step")
+        transfer = let_go_unheard(f, fr, lu, member)
+        step(f, fr, lu)
         check(own(lu) and not own(fr), "arrived, and fr has not heard of it")
         f.pass_to("2031-06-20 13:00")
         alarm(fr, "in neither")
         check(answer(fr)[0]["name"] == FIELDS["name"], "who it is")
         refused(fr, 1, "--confirm", "members transfers withdraw " + transfer)
         answer(fr, "withdraw", transfer, "--confirm")
+        refused(fr, 1, "already", "members transfers withdraw " + transfer)
         f.hq.start()
         alarm(fr, "in both")
         alarm(lu, "in both")
@@ -262,4 +332,5 @@ def test_a_day_counts_a_mover_once():
 main(test_there_and_back_through_former_nodes, test_each_order_of_being_away,
      test_nobody_is_let_go_to_who_has_just_left, test_refused_withdrawn_erased,
      test_back_from_a_chapter_that_became_full, test_nowhere_and_twice_are_said,
-     test_a_day_counts_a_mover_once)
+     test_a_day_counts_a_mover_once, test_known_email_taken_id_and_last_place,
+     test_an_erasure_covers_the_box, test_restored_and_then_refused)

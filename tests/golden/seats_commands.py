@@ -49,5 +49,5 @@ SEATS = [(name, node, words.split(), code) for name, node, words, code in [
     ("members-transfers-json", "hq", "--json members transfers", 0),
     ("members-transfers-wrong", "hq", "members transfers take " + ZOE, 2),
     ("members-transfer-json", "hq", "--json members transfer %s --to fr" % AT_HQ, 0),
-    ("members-transfers-accept", "hq", "members transfers accept " + ZOE, 0),
+    ("members-transfers-accept", "hq", "members transfers accept --again " + ZOE, 0),
 ]]
