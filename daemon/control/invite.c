@@ -256,7 +256,7 @@ enum status control_invite_revoke(struct request *request, struct mp_writer *wri
 {
     struct node *node = request->node;
     struct invitations_open open;
-    struct invitation invitation;
+    struct invitation invitation = { .waiting = false };
     uint8_t hash[HASH_SIZE];
     enum status status;
 
