@@ -125,8 +125,11 @@ static bool is_news_of_me(const struct node *node, const struct beat *beat)
                                .boot = boot_of(mine->epoch, node->self->boot),
                                .counter = node->beats->counter };
 
-    return feed_compare(beat->epoch, beat->seq, mine->epoch, mine->seq) > 0 ||
-           beat_is_newer(beat, &last);
+    if (feed_compare(beat->epoch, beat->seq, mine->epoch, mine->seq) <= 0)
+        return beat_is_newer(beat, &last);
+    /* Every hello shows that one again; once is proof enough. */
+    return feed_compare(beat->epoch, beat->seq, node->signing->proven_epoch,
+                        node->signing->proven_seq) > 0;
 }
 
 /* R15.9 */
