@@ -90,8 +90,13 @@ static void check_may_sign(const struct sim_node *sim, int origin, const struct 
 {
     const struct node *node = sim->node;
 
+    /* R21.4: a second daemon that has signed nothing takes the epoch for its own, until it is
+     * shown a head of it.  That ends as a fork does. */
+    const bool cannot_know =
+        sim->clone && sim->was_blank && node->signing->proven_epoch < mark->epoch;
+
     /* HQ may have lost that it opened an epoch, and count it once more. */
-    if (sim->was_recovering && mark->epoch <= newest_epoch(origin) &&
+    if (sim->was_recovering && !cannot_know && mark->epoch <= newest_epoch(origin) &&
         !(world.restored[origin] && world.restored[0]))
         sim_fail("%s signs, and knows that it is an old copy", sim->code);
     if (!sim->hello_came && node->roster->count > 1 &&
@@ -406,6 +411,8 @@ void sim_check_node(int index)
     if (store_used_bytes(node->turn->store) > sim->store_size + (1u << 20))
         sim_fail("the store of %s outgrew its map", sim->code);
     sim->was_recovering = node->signing->recovering;
+    sim->was_blank =
+        node->signing->own_epoch.instance == 0 && node->signing->own_epoch.wanted == 0;
     if (!sim_failed() && sim->turns % 256 == 0)
         sim_check_rows(index);
 }
