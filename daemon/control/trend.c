@@ -81,6 +81,8 @@ static void lay_out(const struct calendar *calendar, struct trend *trend)
     for (size_t i = from; i < calendar->count; i++)
         if (calendar->list[i].opened)
             trend->points[trend->count++].date = calendar->list[i].date;
+    if (trend->count == 0) /* all the newest days are declared, and yet to come */
+        trend->points[trend->count++].date = calendar->newest;
 }
 
 /* At the first point that has them; the later ones add it up. */
@@ -275,6 +277,7 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
     if (trend.by == TREND_CHAPTER || trend.by == TREND_COUNTRY)
         trend.lines += trend.by == TREND_CHAPTER ? node->feeds->replica.feed_count : COUNTRIES;
     lay_out(node->calendar, &trend);
+    ASSERT(trend.lines > 0 && trend.count > 0);
     if ((trend.values = calloc(trend.lines * trend.count, sizeof *trend.values)) == NULL)
         return NO_MEMORY;
     status = estimate(node, &trend);

@@ -246,7 +246,7 @@ static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
 static enum status check_email(struct node *node, struct slice fields, uint8_t out_id[ID_SIZE])
 {
     const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { NULL };
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct store_txn *txn = &node->turn->txn;
     uint8_t wanted[PERSON_HASH_SIZE];
     struct change row;
