@@ -30,7 +30,7 @@ class Dated(Federation):
         os.close(page)
         return path
 
-    def prefix(self, node):
+    def run_under(self, node):
         options = [os.environ.get("ASAN_OPTIONS"), "verify_asan_link_order=0"]
         return ["env", "LD_PRELOAD=" + os.path.abspath(os.path.join(BIN, "libclocks.so")),
                 "CLOCKS_PAGE=" + self.write_clock(node.code),

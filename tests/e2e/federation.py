@@ -138,7 +138,7 @@ class Node:
     def start(self, wait=True, prefix=()):
         with open(self.log, "ab") as log:
             self.process = subprocess.Popen(
-                [*self.federation.prefix(self), *prefix, os.path.join(self.bin, "chapterd"), "run",
+                [*self.federation.run_under(self), *prefix, os.path.join(self.bin, "chapterd"), "run",
                  "--dir", self.dir, *self.options],
                 stdin=subprocess.DEVNULL, stdout=log, stderr=log, preexec_fn=die_with_parent)
         if wait:
@@ -328,7 +328,7 @@ class Federation:
         self.recovery_key = next(w for w in out.split() if w.startswith("recovery1-"))
         node.start()
 
-    def prefix(self, node):
+    def run_under(self, node):
         """What stands before chapterd run."""
         return []
 

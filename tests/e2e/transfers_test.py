@@ -131,6 +131,7 @@ def test_nobody_is_let_go_to_who_has_just_left():
         f.agree()
         transfer = offer(fr, lu, fr.add(**FIELDS)["id"])
         before = fr.feeds()["fr"]
+        f.all_current()
         fr.kill()
         answer(lu, "accept", transfer)
         f.agree()

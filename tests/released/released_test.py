@@ -26,6 +26,7 @@ SIOCGIFFLAGS, SIOCSIFFLAGS, IFF_UP = 0x8913, 0x8914, 1
 WIDE = sys.maxsize > 2**32  # the stores are of a machine with 64-bit addresses
 FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
                  if name.startswith("store-"))
+ADDED_TO_COUNTS = {"revoked": 0, "source": "now"}  # keys that store 1's version did not tell
 
 
 def own_network():
@@ -87,7 +88,8 @@ def all_is_there(node, expected):
     same({code: place[2] for code, place in node.feeds().items()}, expected["digests"],
          "digests at " + node.code)
     counts = node.json("counts", "--by", expected["counts"]["by"])
-    same(without_moment(counts), without_moment(expected["counts"]), "counts at " + node.code)
+    same(without_moment(counts), {**ADDED_TO_COUNTS, **without_moment(expected["counts"])},
+         "counts at " + node.code)
 
 
 def goes_on(f, node, before):
