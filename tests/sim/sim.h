@@ -130,6 +130,7 @@ struct sim_node {
     uint32_t starve_in;  /* its allocations until one fails, 0: none does */
     bool hello_came;     /* since its start */
     bool was_recovering; /* after its last turn */
+    bool was_keyless;    /* the same: its roster named another key than its own */
     bool was_blank;      /* the same: it had signed nothing, and asked for no epoch */
     int64_t started_ms;
     uint64_t starts;

@@ -99,6 +99,9 @@ static void check_may_sign(const struct sim_node *sim, int origin, const struct 
     if (sim->was_recovering && !cannot_know && mark->epoch <= newest_epoch(origin) &&
         !(world.restored[origin] && world.restored[0]))
         sim_fail("%s signs, and knows that it is an old copy", sim->code);
+    if (sim->was_recovering && !node->signing->recovering && sim->was_keyless &&
+        !signing_own_key_in_force(node))
+        sim_fail("%s begins an epoch, and knows that its key is a former one", sim->code);
     if (!sim->hello_came && node->roster->count > 1 &&
         world.now_ms - sim->started_ms < SIGN_WAIT_MS)
         sim_fail("%s signs before anybody said hello", sim->code);
@@ -411,6 +414,7 @@ void sim_check_node(int index)
     if (store_used_bytes(node->turn->store) > sim->store_size + (1u << 20))
         sim_fail("the store of %s outgrew its map", sim->code);
     sim->was_recovering = node->signing->recovering;
+    sim->was_keyless = !signing_own_key_in_force(node);
     sim->was_blank =
         node->signing->own_epoch.instance == 0 && node->signing->own_epoch.wanted == 0;
     if (!sim_failed() && sim->turns % 256 == 0)
