@@ -9,7 +9,7 @@
 /* Opens the turn's transaction.  AGAIN: tallies that have arrived are being looked at. */
 enum status day_await_ledger(struct request *request) MUST_CHECK;
 enum day_stage { DAY_ANY, DAY_OPENED, DAY_CLOSED };
-/* The day of the argument date; an error with its remedy unless it has come so far. */
+/* The day of the argument date; an error with its remedy unless it has reached stage. */
 enum status day_of_request(struct request *request, enum day_stage stage,
                            struct ledger_day *out) MUST_CHECK;
 /* The answer of days.show. */
