@@ -76,6 +76,9 @@ def test_who_is_away_and_what_hq_lacks():
         f.agree()
         f.all_current()
         check(f.hq.json("wait")["away"] == [], "all are there")
+        # HQ has lu's first change a moment before it says so
+        wait_until(lambda: lu.status()["node"]["at_hq"]["behind_changes"] == 0, 40,
+                   "lu knows what HQ has", 0.2)
         qc.kill()
         f.hq.process.send_signal(signal.SIGSTOP)
         try:
