@@ -39,7 +39,9 @@
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/hints.h"
 #include "daemon/sync/packed.h"
+#include "daemon/sync/parents.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/story.h"
@@ -259,7 +261,7 @@ static void set_limits(struct node_config *config)
     X(self) X(turn) X(feeds) X(links) X(agenda) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
-    X(beats) X(vector) X(delivery) X(story) X(walks) X(allowance) X(trial)                     \
+    X(beats) X(vector) X(delivery) X(story) X(walks) X(allowance) X(trial) X(parents) X(hints) \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
@@ -511,6 +513,8 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     int64_t due = more || node->agenda->tick_due ? now : node->agenda->tick_at_ms;
 
     due = earliest(due, hello_next_ms(node));
+    due = earliest(due, hints_next_ms(node));
+    due = earliest(due, parents_next_ms(node));
     due = earliest(due, epoch_next_ms(node));
     due = earliest(due, requests_next_ms(node));
     due = earliest(due, jobs_next_ms(node));
@@ -559,6 +563,8 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         offers_turn(node);
         batch_begin_feed(node);
         hello_turn(node);
+        hints_turn(node);
+        parents_turn(node);
         delivery_turn(node);
         story_turn(node);
         trial_turn(node);

@@ -51,6 +51,7 @@ struct wire_list {
 #define WIRE_DAYS 16u     /* it knows days */
 #define WIRE_VOUCHES 32u  /* HQ: each of its beats says that no day is due */
 #define WIRE_UNPACKS 256u /* it takes changes that are compressed */
+#define WIRE_HINTS 512u   /* it sends hints, and relies on them */
 struct wire_hello {
     uint64_t version;
     uint32_t capabilities;

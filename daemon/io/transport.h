@@ -81,6 +81,13 @@ enum status transport_publish(struct transport *transport, const char *topic,
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],
                            const char *host, uint16_t port,
                            transport_link *out_link) MUST_CHECK;
+struct transport_topics {
+    size_t count;                          /* 0: everything, as a link begins */
+    char list[ORIGINS_MAX + 1][CODE_SIZE]; /* ascending */
+};
+/* What a dialled link hears of what is published, from now on and after it was lost. */
+void transport_subscribe(struct transport *transport, transport_link link,
+                         const struct transport_topics *topics);
 /* Ends the connection; a dialled one is not dialled again. */
 void transport_hang_up(struct transport *transport, transport_link link);
 /* A link that the peer dialled: has its connection ended, or does its handle lead nowhere? */

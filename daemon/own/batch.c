@@ -134,11 +134,6 @@ static enum status write_event(struct node *node, struct mp_writer *writer, unsi
     return status == NOT_FOUND ? writer->status : status;
 }
 
-static bool link_is_hq(const struct node *node, const struct link *link)
-{
-    return link->peer != NO_PEER && strcmp(node->feeds->peers[link->peer]->code, "hq") == 0;
-}
-
 /* Publishes tier federation, and sends it up every link that I dialled; HQ gets both tiers. */
 static enum status send_events(struct node *node, uint64_t since, struct slice envelope)
 {
@@ -157,11 +152,11 @@ static enum status send_events(struct node *node, uint64_t since, struct slice e
     links_publish(node, node->self->code, mp_writer_bytes(writer));
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].dialled && node->links->list[i].up &&
-            !link_is_hq(node, &node->links->list[i]))
+            !links_is_to_hq(node, &node->links->list[i]))
             turn_send(node, node->links->list[i].handle, mp_writer_bytes(writer));
     for (size_t i = 0; i < node->links->count; i++) {
         if (!node->links->list[i].dialled || !node->links->list[i].up ||
-            !link_is_hq(node, &node->links->list[i]))
+            !links_is_to_hq(node, &node->links->list[i]))
             continue;
         writer = turn_writer(node);
         status = write_event(node, writer, TIERS_BOTH, since, (size_t)count, envelope);

@@ -5,6 +5,7 @@
 #include "daemon/records/midnight.h"
 #include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
+#include "daemon/sync/parents.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/agenda.h"
@@ -217,15 +218,9 @@ static void show_newer(struct node *node, const struct link *link, uint32_t inde
         beats_show(node, link, index);
 }
 
-/* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */
-static bool is_fresh_from_hq(const struct node *node, const struct link *link, uint32_t index,
-                             struct slice envelope)
+static bool is_newest(const struct node_feed *feed, struct slice envelope)
 {
-    const struct node_feed *feed = node->feeds->list[index];
-
-    return link->greeted && strcmp(feed->stored.origin, "hq") == 0 &&
-           strcmp(node->feeds->peers[link->peer]->code, "hq") == 0 &&
-           slice_equal(envelope, slice_of(feed->beat.bytes, feed->beat.size));
+    return slice_equal(envelope, slice_of(feed->beat.bytes, feed->beat.size));
 }
 
 void beats_on_message(struct node *node, struct link *link, struct slice message)
@@ -244,8 +239,12 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
     if (index == NO_PEER)
         return;
     show_newer(node, link, index, &beat);
-    if (is_fresh_from_hq(node, link, index, wire.beat))
-        midnight_note_beat(node, &beat);
+    if (is_newest(node->feeds->list[index], wire.beat)) {
+        parents_note_beat(node, link, index);
+        /* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */
+        if (link->greeted && strcmp(beat.origin, "hq") == 0 && links_is_to_hq(node, link))
+            midnight_note_beat(node, &beat);
+    }
     /* R14.5: whoever holds the other head sees the fork when I show mine. */
     if ((other = feed_beat_conflict(&node->feeds->list[index]->replica.feed, &beat)) != NULL)
         evidence_show_head(node, link, index, other);

@@ -5,6 +5,7 @@
 #include "daemon/records/apply.h"
 #include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
+#include "daemon/sync/hints.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -281,6 +282,11 @@ static void take(struct node *node, uint32_t peer, struct slice message)
     if (!feed->replica.fetchable || !quota_allows(node, feed, &head))
         return;
     note_claim(node, peer, index, event.tiers, &head);
+    if (event.since == head.seq && event.changes.count == 0) {
+        if (gaps & TIERS_FEDERATION)
+            hints_note(node, peer, index, &head);
+        return;
+    }
     if (feed->building || (tiers == 0 && gaps != 0)) {
         park(node, index, peer, message, &head, feed->building ? TIERS_FEDERATION : gaps);
         return;

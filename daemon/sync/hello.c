@@ -163,7 +163,7 @@ static void send_hello(struct node *node, struct link *link, bool reply)
 {
     struct mp_writer *writer = turn_writer(node);
     struct wire_hello hello = { .version = PROTOCOL_VERSION,
-                                .capabilities = WIRE_TRIES | WIRE_DAYS,
+                                .capabilities = WIRE_TRIES | WIRE_DAYS | WIRE_HINTS,
                                 .software = CHAPTERD_VERSION_NUMBER,
                                 .reply = reply };
     uint32_t order[ORIGINS_MAX];
@@ -400,6 +400,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     *out_first = !link->greeted;
     link->greeted = true;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
+    link->hints = (hello.capabilities & WIRE_HINTS) != 0;
     note_ports(node, link, (hello.capabilities & WIRE_ONE_PORT) != 0);
     node->links->contacts[link->peer].software = hello.software;
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;

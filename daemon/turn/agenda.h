@@ -16,6 +16,8 @@ struct agenda {
     bool roster_changed; /* HQ's feed advanced: reload the roster after the commit */
     int64_t beat_at_ms;  /* next own beat */
     int64_t last_beat_ms;
+    int64_t hints_at_ms;    /* 0: none are due */
+    bool hint[ORIGINS_MAX]; /* by feed: it has advanced since the last */
     int64_t vector_at_ms;
     bool vector_known;         /* the vector's hash is of the present state */
     bool calendar_changed;     /* a tally or a day was put in HQ's feed */

@@ -27,6 +27,8 @@ bool commit_promises_nothing(struct node *node)
 
         if (to_node && wire_type_of(slice_of(out->bytes, out->size)) != WIRE_EVENT)
             return false;
+        if (out->kind == OUT_PUBLISH && out->topic[0] == '\0') /* a hint says "I have it" */
+            return false;
     }
     return true;
 }

@@ -108,6 +108,9 @@ void feeds_advanced(struct node *node, uint32_t index)
 
     node->agenda->vector_known = false;
     node->agenda->moves_known = false;
+    node->agenda->hint[index] = true;
+    if (node->agenda->hints_at_ms == 0)
+        node->agenda->hints_at_ms = now + HINT_AFTER_HEAD_MS;
     if (node->agenda->vector_at_ms > now + VECTOR_AFTER_CHANGE_MS)
         node->agenda->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
     if (node->feeds->list[index]->replica.own &&

@@ -83,7 +83,7 @@ uint32_t feeds_make(struct node *node, const char *origin);
 uint32_t feeds_find_peer(const struct node *node, const char *code);
 uint32_t feeds_make_peer(struct node *node, const char *code);
 void feeds_drop_parked(struct node_feed *feed);
-/* Plans beat and vector after the own or another feed advanced. */
+/* Plans hint, beat and vector after the own or another feed advanced. */
 void feeds_advanced(struct node *node, uint32_t index);
 /* Indices of the feeds, ascending by code; returns how many. */
 size_t feeds_order(const struct node *node, uint32_t out_order[ORIGINS_MAX]);

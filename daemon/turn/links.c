@@ -152,6 +152,11 @@ struct link *links_to_peer(struct node *node, uint32_t peer)
     return best;
 }
 
+bool links_is_to_hq(const struct node *node, const struct link *link)
+{
+    return link->peer != NO_PEER && strcmp(node->feeds->peers[link->peer]->code, "hq") == 0;
+}
+
 bool links_any_up(const struct node *node)
 {
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++)

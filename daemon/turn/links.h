@@ -17,6 +17,9 @@ struct link_trouble {
     char at[LINK_AT_SIZE]; /* the IP address; "": none */
 };
 
+/* What a dialled link subscribes to (R11.2). */
+enum link_topics { TOPICS_ALL, TOPICS_OF_OTHERS, TOPICS_WITHOUT_PARENT };
+
 struct link {
     transport_link handle;
     bool dialled;
@@ -38,6 +41,8 @@ struct link {
     bool trial;                 /* dialled because somebody asked whether a node is there */
     bool one_port; /* the other side cannot subscribe: it gets here what is published */
     bool unpacks;  /* its hello says that it takes changes that are compressed */
+    bool hints;    /* both ends send hints */
+    enum link_topics topics;
     struct link_trouble trouble[2]; /* of a dialled one, by enum transport_port */
 };
 
@@ -90,6 +95,7 @@ enum links_set { LINKS_DIALLED, LINKS_ALL };
 /* Publishes a message, and sends it over links, too, since perhaps nobody has subscribed to
  * this node: over those that it dialled, or over all on which somebody was met. */
 void links_flood(struct node *node, const char *topic, struct slice message, enum links_set to);
+bool links_is_to_hq(const struct node *node, const struct link *link);
 bool links_any_up(const struct node *node);
 
 #endif

@@ -83,6 +83,7 @@
 
 #define BEAT_INTERVAL_MS 30000
 #define BEAT_AFTER_HEAD_MS 500
+#define HINT_AFTER_HEAD_MS 50
 #define BEAT_FRESH_MS 90000 /* a beat that echoes an older one of HQ is stale */
 #define VECTOR_AFTER_CHANGE_MS 1000
 #define VECTOR_INTERVAL_MS 10000

@@ -81,6 +81,7 @@ struct sim_connection {
     int64_t silent_since_ms; /* cut off since, 0: not */
     int64_t last_at_ms[SIM_STREAMS];
     uint32_t flying[SIM_STREAMS];
+    bool deaf_to[1 + SIM_NODES_MAX]; /* topics: the empty one, then by node */
 };
 
 /* What a node was seen to hold of one origin; outlives its restarts. */

@@ -233,10 +233,16 @@ enum status transport_send(struct transport *transport, transport_link link, str
     return OK;
 }
 
+static int place_of_topic(const char *topic)
+{
+    return topic[0] == '\0' ? 0 : 1 + sim_node_of(topic);
+}
+
 enum status transport_publish(struct transport *transport, const char *topic, struct slice data)
 {
     CLEANUP(enter_node) __attribute__((unused)) const bool inside = leave_node();
-    (void)topic;
+    const int place = place_of_topic(topic);
+
     sim_check_flushed(transport->owner, data);
     sim_check_sent(transport->owner, -1, data);
     for (int i = 0; i < world.connection_count; i++) {
@@ -246,13 +252,28 @@ enum status transport_publish(struct transport *transport, const char *topic, st
         if (!connection->used || !connection->up || connection->listener != transport->owner)
             continue;
         sim_check_served(transport->owner, to);
-        if (meets(FAULT_LOSS, transport->owner, to))
+        if (connection->deaf_to[place] || meets(FAULT_LOSS, transport->owner, to))
             continue;
         if (meets(FAULT_DUPLICATE, transport->owner, to))
             send_copy(i, 2, transport->owner, data);
         send_copy(i, 2, transport->owner, data);
     }
     return OK;
+}
+
+void transport_subscribe(struct transport *transport, transport_link link,
+                         const struct transport_topics *topics)
+{
+    (void)transport;
+    for (int i = 0; i < world.connection_count; i++) {
+        struct sim_connection *connection = &world.connections[i];
+
+        if (!connection->used || connection->dial_link != link)
+            continue;
+        memset(connection->deaf_to, topics->count != 0, sizeof connection->deaf_to);
+        for (size_t k = 0; k < topics->count; k++)
+            connection->deaf_to[place_of_topic(topics->list[k])] = false;
+    }
 }
 
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],

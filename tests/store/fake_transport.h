@@ -32,6 +32,14 @@ enum status transport_publish(struct transport *transport, const char *topic, st
     return OK;
 }
 
+void transport_subscribe(struct transport *transport, transport_link link,
+                         const struct transport_topics *topics)
+{
+    (void)transport;
+    (void)link;
+    (void)topics;
+}
+
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],
                            const char *host, uint16_t port, transport_link *out_link)
 {

@@ -86,6 +86,40 @@ static void test_all_subscribers_get_what_is_published(void **state)
     stranger_close(&reader);
 }
 
+/* More changes than a publisher bears on one connection, and more at once than a queue holds. */
+static void test_topics_change_for_ever(void **state)
+{
+    static struct transport_topics topics;
+    struct world *world = *state;
+    struct end *hq = &world->end[0];
+    struct end *fr = &world->end[1];
+    const transport_link link = connect_two(world);
+    char former[CODE_SIZE] = "other";
+
+    for (unsigned round = 0; round < 5; round++) {
+        const char *last = topics.list[ORIGINS_MAX - 1];
+        uint64_t before;
+
+        topics.count = ORIGINS_MAX;
+        for (unsigned i = 0; i < ORIGINS_MAX; i++)
+            (void)snprintf(topics.list[i], CODE_SIZE, "c%u-%03u", round, i);
+        transport_subscribe(fr->transport, link, &topics);
+        publish_until(world, hq, fr, last, last);
+        publish_text(hq, last, "begin");
+        await_published(world, fr, "begin");
+        before = fr->count[TRANSPORT_PUBLISHED];
+        publish_text(hq, former, "unwanted");
+        publish_text(hq, last, "end");
+        await_published(world, fr, "end");
+        assert_int_equal(fr->count[TRANSPORT_PUBLISHED], before + 1);
+        memcpy(former, last, CODE_SIZE);
+    }
+    topics.count = 0;
+    transport_subscribe(fr->transport, link, &topics);
+    publish_until(world, hq, fr, "other", "all again");
+    assert_int_equal(hq->count[TRANSPORT_FLOOD] + fr->count[TRANSPORT_DOWN], 0);
+}
+
 static void test_publishing_without_a_port_is_nothing(void **state)
 {
     struct world *world = *state;
@@ -455,6 +489,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         LINKED(test_messages_go_both_ways_with_proven_keys),
         LINKED(test_all_subscribers_get_what_is_published),
+        LINKED(test_topics_change_for_ever),
         LINKED(test_publishing_without_a_port_is_nothing),
         LINKED(test_a_link_comes_back_after_a_restart),
         LINKED(test_dialling_before_the_peer_is_there),

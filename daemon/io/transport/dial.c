@@ -31,12 +31,15 @@
      ZMQ_EVENT_HANDSHAKE_FAILED_AUTH | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |    \
      ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
 
-static void *dial_socket(struct transport *transport, int type, const uint8_t key[KEY_SIZE])
+static void *dial_socket(struct transport *transport, const struct dial *dial,
+                         const uint8_t key[KEY_SIZE])
 {
+    const int type = dial->type;
     const struct socket_option options[] = {
         TCP_OPTIONS,
         { ZMQ_CONNECT_TIMEOUT, CONNECT_TIMEOUT_MS },
-        { ZMQ_SNDHWM, DEALER_HWM },
+        /* A SUB would drop subscriptions silently; SUBSCRIPTIONS_MAX bounds them. */
+        { ZMQ_SNDHWM, type == ZMQ_SUB ? 0 : DEALER_HWM },
         { ZMQ_RCVHWM, type == ZMQ_SUB ? SUB_HWM : DEALER_HWM },
     };
     void *socket = socket_open(transport, type, options, sizeof options / sizeof options[0]);
@@ -47,7 +50,7 @@ static void *dial_socket(struct transport *transport, int type, const uint8_t ke
         zmq_setsockopt(socket, ZMQ_CURVE_SERVERKEY, key, KEY_SIZE) != 0 ||
         zmq_setsockopt(socket, ZMQ_CURVE_PUBLICKEY, transport->curve_public, KEY_SIZE) != 0 ||
         zmq_setsockopt(socket, ZMQ_CURVE_SECRETKEY, transport->curve_secret, KEY_SIZE) != 0 ||
-        (type == ZMQ_SUB && zmq_setsockopt(socket, ZMQ_SUBSCRIBE, "", 0) != 0))
+        (type == ZMQ_SUB && !topics_subscribe(dial->topics, socket)))
         socket_close(&socket, 0);
     return socket;
 }
@@ -96,7 +99,7 @@ enum status dial_open(struct transport *transport, struct dial *dial,
     socket_endpoint(endpoint, address, dial->port);
     transport->sources_old = true;
     dial->opened_ms = zclock_mono();
-    dial->socket = dial_socket(transport, dial->type, key);
+    dial->socket = dial_socket(transport, dial, key);
     if (dial->socket != NULL)
         dial->monitor = dial_monitor(transport, dial->socket);
     if (dial->monitor != NULL && socket_connect(dial->socket, endpoint) == 0)

@@ -5,18 +5,20 @@
 
 #include "daemon/io/transport.h"
 #include "daemon/io/transport/reach.h"
+#include "daemon/io/transport/topics.h"
 
 struct dial {
     int type; /* ZMQ_DEALER or ZMQ_SUB */
     uint16_t port;
-    void *socket;         /* NULL while pausing */
-    void *monitor;        /* PAIR */
-    struct reach *search; /* for an address that takes connections */
-    bool connected;       /* there is a TCP connection */
-    bool up;              /* the handshake succeeded */
-    bool refused;         /* the last attempt was */
-    bool ended;           /* the connection did, but something is still to be received */
-    bool lost_address;    /* search before the next attempt */
+    struct topics *topics; /* of a SUB */
+    void *socket;          /* NULL while pausing */
+    void *monitor;         /* PAIR */
+    struct reach *search;  /* for an address that takes connections */
+    bool connected;        /* there is a TCP connection */
+    bool up;               /* the handshake succeeded */
+    bool refused;          /* the last attempt was */
+    bool ended;            /* the connection did, but something is still to be received */
+    bool lost_address;     /* search before the next attempt */
     int64_t opened_ms;
     int64_t connected_ms;
     int64_t pause_ms;

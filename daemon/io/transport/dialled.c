@@ -321,12 +321,26 @@ enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE
     dialled->dealer.type = ZMQ_DEALER;
     dialled->dealer.port = port;
     dialled->sub.type = ZMQ_SUB;
+    dialled->sub.topics = &dialled->topics;
     dialled->sub.port = (uint16_t)(port + 1);
     dialled->link = link_new(&transport->serial, 0, LINK_DIALLED);
     transport->dialled[transport->dialled_count++] = dialled;
     *out_link = dialled->link;
     (void)dialled_timers(transport, zclock_mono());
     return OK;
+}
+
+void transport_subscribe(struct transport *transport, transport_link link,
+                         const struct transport_topics *topics)
+{
+    struct dialled *dialled = dialled_find(transport, link);
+
+    if (dialled == NULL)
+        return;
+    if (!topics_change(&dialled->topics, dialled->sub.socket, topics))
+        sub_now(transport, dialled, zclock_mono());
+    else if (dialled->sub.socket != NULL)
+        sources_stir(transport, dialled->sub.socket);
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

@@ -18,6 +18,7 @@ struct dialled {
     unsigned turn;              /* how many addresses of the host are passed over */
     struct dial dealer;
     struct dial sub;
+    struct topics topics;
     int64_t grace_at_ms; /* from here on the link is up without the SUB, too */
     bool up;             /* as judged from both sockets */
     bool up_told;        /* what transport_receive last said of it */

@@ -5,14 +5,11 @@
 
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
+#include "daemon/io/transport/topics.h"
 
 #include <czmq.h>
 #include <string.h>
 
-/* A SUB of the protocol subscribes to everything, once; some may want a topic for each origin.
- * Each byte of a topic costs XPUB about 60.  So more subscriptions than that, and topics longer
- * than a code, mean harm. */
-#define SUBSCRIPTIONS_MAX (2 * ORIGINS_MAX)
 #define SUBSCRIPTIONS_AT_ONCE 256 /* read before others have their turn */
 #define FLOOD_PAUSE_MS 60000
 
@@ -106,6 +103,8 @@ static void end_surplus(struct transport *transport, const uint8_t key[KEY_SIZE]
     forget(oldest);
 }
 
+/* Each byte of a topic costs XPUB about 60.  So far more subscriptions than there are origins,
+ * and topics longer than a code, mean harm. */
 static void take_subscription(struct transport *transport, zmq_msg_t *frame)
 {
     const struct connection connection = connection_of(frame);

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* hints.c - a hint is an event that leads from its head to its head.  So it is signed, shows a
+ * fork, and is a gap to whoever lacks that head, in every version. */
+#include "daemon/sync/hints.h"
+#include "daemon/sync/parents.h"
+#include "daemon/turn/agenda.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/wire.h"
+
+#include <string.h>
+
+#define BULK_WAIT_MS_MAX 2000
+
+/* --- sending ------------------------------------------------------------------------------ */
+
+/* At HQ everybody subscribes to all but its own events: only the origin may lack the head. */
+static void send_hint(struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+    const struct signed_head *head = &feed->stored.tier[TIER_FEDERATION].head;
+    struct mp_writer *writer = turn_writer(node);
+
+    if (head->size == 0) /* the turn that had put it was dropped */
+        return;
+    wire_write_event_begin(writer, TIERS_FEDERATION,
+                           feeds_mark(node, index, TIER_FEDERATION)->seq,
+                           signed_head_bytes(head), 0);
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+
+        if (link->dialled || !link->hints)
+            continue;
+        if (!node->self->is_hq) {
+            turn_publish(node, "", mp_writer_bytes(writer));
+            return;
+        }
+        if (strcmp(node->feeds->peers[link->peer]->code, feed->replica.feed.origin) == 0)
+            turn_send(node, link->handle, mp_writer_bytes(writer));
+    }
+}
+
+static void send_due(struct node *node)
+{
+    struct agenda *agenda = node->agenda;
+
+    if (agenda->hints_at_ms == 0 || turn_now(node) < agenda->hints_at_ms)
+        return;
+    agenda->hints_at_ms = 0;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        if (agenda->hint[i])
+            send_hint(node, i);
+        agenda->hint[i] = false;
+    }
+}
+
+/* --- waiting ------------------------------------------------------------------------------ */
+
+/* A hint overtakes a large event: a millisecond more for each change. */
+static void begin_wait(struct node *node, uint32_t index)
+{
+    struct hinted *hinted = &node->hints->of[index];
+    const uint64_t mine = feeds_mark(node, index, TIER_FEDERATION)->seq;
+    const uint64_t missing = hinted->head.seq > mine ? hinted->head.seq - mine : 0;
+
+    hinted->from_seq = mine;
+    hinted->until_ms = turn_now(node) + GAP_WAIT_MS +
+                       (missing < BULK_WAIT_MS_MAX ? (int64_t)missing : BULK_WAIT_MS_MAX);
+}
+
+void hints_note(struct node *node, uint32_t peer, uint32_t index, const struct head *head)
+{
+    struct hinted *hinted = &node->hints->of[index];
+
+    if (hinted->until_ms == 0 ||
+        feed_compare(head->epoch, head->seq, hinted->head.epoch, hinted->head.seq) > 0) {
+        hinted->head = (struct replica_claim){ head->epoch, head->seq };
+        hinted->peer = peer;
+    }
+    if (hinted->until_ms == 0)
+        begin_wait(node, index);
+}
+
+static void end_wait(struct node *node, uint32_t index)
+{
+    struct hinted *hinted = &node->hints->of[index];
+    const struct replica_claim *claim =
+        &node->feeds->peers[hinted->peer]->claim[index][TIER_FEDERATION];
+
+    hinted->until_ms = 0;
+    if (feeds_mark(node, index, TIER_FEDERATION)->seq != hinted->from_seq) {
+        begin_wait(node, index); /* they are coming */
+        return;
+    }
+    parents_graft(node, index);
+    /* As a claim, not a proof: the roster may have made the head's key void meanwhile. */
+    if (node->feeds->peers[hinted->peer]->up)
+        feeds_tell(node, &(struct replica_input){ .kind = INPUT_CLAIM,
+                                                  .peer = hinted->peer,
+                                                  .feed = index,
+                                                  .tiers = TIERS_FEDERATION,
+                                                  .epoch = claim->epoch,
+                                                  .seq = claim->seq });
+}
+
+void hints_turn(struct node *node)
+{
+    const int64_t now = turn_now(node);
+
+    send_due(node);
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        struct hinted *hinted = &node->hints->of[i];
+
+        if (hinted->until_ms == 0)
+            continue;
+        if (!replica_claim_newer(&hinted->head, feeds_mark(node, i, TIER_FEDERATION)))
+            hinted->until_ms = 0;
+        else if (now >= hinted->until_ms)
+            end_wait(node, i);
+    }
+}
+
+int64_t hints_next_ms(const struct node *node)
+{
+    int64_t due = node->agenda->hints_at_ms != 0 ? node->agenda->hints_at_ms : INT64_MAX;
+
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (node->hints->of[i].until_ms != 0 && node->hints->of[i].until_ms < due)
+            due = node->hints->of[i].until_ms;
+    return due;
+}

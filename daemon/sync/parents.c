@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* parents.c - an origin's parent is HQ for as long as HQ hands its beats on; else it has none,
+ * and every link brings it.
+ *
+ * Plumtree takes whoever delivers first.  But all chapters dial HQ, so no tree is flatter than
+ * HQ's; it has no cycles to mend, and no relay can make itself a parent by being quick. */
+#include "daemon/sync/parents.h"
+#include "daemon/sync/hello.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+#define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000) /* before operators are told of silence */
+#define GRAFT_MS 60000
+
+void parents_note_beat(struct node *node, const struct link *link, uint32_t index)
+{
+    /* A beat that is repeated becomes no younger. */
+    if (links_is_to_hq(node, link) && index != node->feeds->own &&
+        turn_now(node) >= node->parents->of[index].not_before_ms)
+        node->parents->of[index].until_ms =
+            node->feeds->list[index]->replica.beat_at_ms + BEAT_OVERDUE_MS;
+}
+
+void parents_graft(struct node *node, uint32_t index)
+{
+    if (!node->parents->of[index].pruned)
+        return;
+    node->parents->of[index].until_ms = 0;
+    node->parents->of[index].not_before_ms = turn_now(node) + GRAFT_MS;
+}
+
+static bool reaches_hq(const struct node *node)
+{
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].up && links_is_to_hq(node, &node->links->list[i]))
+            return true;
+    return false;
+}
+
+/* True if the subscriptions are out of date. */
+static bool choose(struct node *node)
+{
+    struct parents *parents = node->parents;
+    const int64_t now = turn_now(node);
+    const int64_t soonest = parents->hello_sent_ms + HELLO_RETRY_MS;
+    const bool hq = reaches_hq(node);
+    bool changed = parents->feed_count != node->feeds->replica.feed_count;
+
+    parents->feed_count = node->feeds->replica.feed_count;
+    for (size_t i = 0; i < parents->feed_count; i++) {
+        if (!hq)
+            parents->of[i].until_ms = 0;
+        if (parents->of[i].pruned == (now < parents->of[i].until_ms))
+            continue;
+        changed = true;
+        parents->of[i].pruned = !parents->of[i].pruned;
+        if (!parents->of[i].pruned)
+            parents->hello_at_ms = soonest > now ? soonest : now;
+    }
+    return changed;
+}
+
+/* Nothing is left out where no hint would tell of it, nor while the own feed is in doubt. */
+static enum link_topics topics_for(const struct node *node, const struct link *link)
+{
+    if (!link->hints || node->signing->recovering)
+        return TOPICS_ALL;
+    return links_is_to_hq(node, link) ? TOPICS_OF_OTHERS : TOPICS_WITHOUT_PARENT;
+}
+
+static void subscribe(struct node *node, const struct link *link)
+{
+    struct transport_topics topics = { .count = 0 };
+    uint32_t order[ORIGINS_MAX];
+    size_t count = 0;
+
+    if (link->topics != TOPICS_ALL) {
+        topics.count = 1; /* "": the publisher's own matters */
+        count = feeds_order(node, order);
+    }
+    for (size_t i = 0; i < count; i++)
+        if (order[i] != node->feeds->own &&
+            (link->topics == TOPICS_OF_OTHERS || !node->parents->of[order[i]].pruned))
+            memcpy(topics.list[topics.count++],
+                   node->feeds->list[order[i]]->replica.feed.origin, CODE_SIZE);
+    transport_subscribe(node->turn->transport, link->handle, &topics);
+}
+
+/* Their answers have the newest beats, of which no hint tells. */
+static void ask_chapters(struct node *node)
+{
+    node->parents->hello_at_ms = 0;
+    node->parents->hello_sent_ms = turn_now(node);
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].up && node->links->list[i].topics == TOPICS_WITHOUT_PARENT)
+            hello_send(node, &node->links->list[i]);
+}
+
+void parents_turn(struct node *node)
+{
+    bool changed;
+
+    if (node->self->is_hq)
+        return;
+    changed = choose(node);
+    for (size_t i = 0; i < node->links->count; i++) {
+        struct link *link = &node->links->list[i];
+
+        if (!link->dialled || (!changed && link->topics == topics_for(node, link)))
+            continue;
+        link->topics = topics_for(node, link);
+        subscribe(node, link);
+    }
+    if (node->parents->hello_at_ms != 0 && turn_now(node) >= node->parents->hello_at_ms)
+        ask_chapters(node);
+}
+
+int64_t parents_next_ms(const struct node *node)
+{
+    const struct parents *parents = node->parents;
+    int64_t due = parents->hello_at_ms != 0 ? parents->hello_at_ms : INT64_MAX;
+
+    for (size_t i = 0; i < parents->feed_count; i++)
+        if (parents->of[i].pruned && parents->of[i].until_ms < due)
+            due = parents->of[i].until_ms;
+    return due;
+}
