@@ -18,16 +18,14 @@ void digest_sum_clear(struct digest_sum *sum)
     memset(sum, 0, sizeof *sum);
 }
 
-/* The leaf's 1,024 lanes as bytes. */
-static void expand_leaf(const char *origin, enum tier tier, const struct change *change,
-                        uint8_t out_lanes[EXPANDED_SIZE])
+void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier,
+                      const struct change *change, int sign)
 {
     static const uint8_t tag[16] = "chapterd leaf 1";
-    static const uint8_t nonce[crypto_stream_chacha20_NONCEBYTES] = { 0 };
     const struct slice value = change->value[tier];
     uint8_t lead[16 + 1 + CODE_SIZE + 1 + ID_SIZE + 8 + SALT_SIZE + 4] = { 0 };
     uint8_t *at = lead;
-    uint8_t key[HASH_SIZE];
+    uint8_t key[LANES_KEY_SIZE];
     crypto_generichash_state state;
 
     ASSERT(change->tiers & 1u << tier);
@@ -49,7 +47,7 @@ static void expand_leaf(const char *origin, enum tier tier, const struct change 
     crypto_generichash_update(&state, lead, sizeof lead);
     crypto_generichash_update(&state, value.data, value.size);
     crypto_generichash_final(&state, key, sizeof key);
-    crypto_stream_chacha20(out_lanes, EXPANDED_SIZE, nonce, key);
+    lanes_add(sum->lanes, key, sign);
 }
 
 static uint16_t lane_of(const uint8_t *bytes, size_t i)
@@ -62,30 +60,26 @@ uint64_t digest_leaf_bytes(enum tier tier, const struct change *change)
     return change->value[tier].size + 64;
 }
 
+void digest_add_count(struct digest_sum *sum, enum tier tier, const struct change *change,
+                      int sign)
+{
+    sum->bytes += (uint64_t)sign * digest_leaf_bytes(tier, change);
+    if (!value_is_removal(change->value[tier]))
+        sum->count += (uint64_t)sign;
+}
+
 void digest_add(struct digest_sum *sum, const char *origin, enum tier tier,
                 const struct change *change)
 {
-    uint8_t lanes[EXPANDED_SIZE];
-
-    expand_leaf(origin, tier, change, lanes);
-    for (size_t i = 0; i < DIGEST_LANES; i++)
-        sum->lanes[i] = (uint16_t)(sum->lanes[i] + lane_of(lanes, i));
-    sum->bytes += digest_leaf_bytes(tier, change);
-    if (!value_is_removal(change->value[tier]))
-        sum->count++;
+    digest_add_lanes(sum, origin, tier, change, 1);
+    digest_add_count(sum, tier, change, 1);
 }
 
 void digest_subtract(struct digest_sum *sum, const char *origin, enum tier tier,
                      const struct change *change)
 {
-    uint8_t lanes[EXPANDED_SIZE];
-
-    expand_leaf(origin, tier, change, lanes);
-    for (size_t i = 0; i < DIGEST_LANES; i++)
-        sum->lanes[i] = (uint16_t)(sum->lanes[i] - lane_of(lanes, i));
-    sum->bytes -= digest_leaf_bytes(tier, change);
-    if (!value_is_removal(change->value[tier]))
-        sum->count--;
+    digest_add_lanes(sum, origin, tier, change, -1);
+    digest_add_count(sum, tier, change, -1);
 }
 
 void digest_of(const struct digest_sum *sum, enum tier tier, uint8_t out_digest[HASH_SIZE])

@@ -12,9 +12,8 @@
 #ifndef CHAPTERD_PROTO_DIGEST_H
 #define CHAPTERD_PROTO_DIGEST_H
 
+#include "proto/lanes.h"
 #include "proto/record.h"
-
-#define DIGEST_LANES 1024
 
 struct digest_sum {
     uint16_t lanes[DIGEST_LANES];
@@ -31,6 +30,11 @@ void digest_add(struct digest_sum *sum, const char *origin, enum tier tier,
                 const struct change *change);
 void digest_subtract(struct digest_sum *sum, const char *origin, enum tier tier,
                      const struct change *change);
+/* The dear and the cheap half of both; sign is 1 or -1. */
+void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier,
+                      const struct change *change, int sign);
+void digest_add_count(struct digest_sum *sum, enum tier tier, const struct change *change,
+                      int sign);
 void digest_of(const struct digest_sum *sum, enum tier tier, uint8_t out_digest[HASH_SIZE]);
 /* Stored form: 2,064 bytes: lanes little-endian, count and bytes big-endian. */
 #define DIGEST_SUM_STORED_SIZE (2 * DIGEST_LANES + 16)

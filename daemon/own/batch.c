@@ -20,8 +20,10 @@
 
 void batch_forget(struct node *node)
 {
-    if (node->batch != NULL)
-        node->batch->open = false;
+    if (node->batch == NULL)
+        return;
+    leaves_done(&node->batch->leaves);
+    node->batch->open = false;
 }
 
 /* R21.17: an epoch begins above every seq that this feed had.  Rows of tier hq beyond the
@@ -86,6 +88,7 @@ enum status batch_open(struct node *node)
     if (batch->prev_seq != 0 && node->signing->used_seq > batch->seq)
         batch->seq = node->signing->used_seq;
     batch->horizon = own->replica.feed.tier[TIER_FEDERATION].horizon;
+    leaves_init(&batch->leaves, node->self->code, batch->sum);
     batch->changes = 0;
     batch->bytes = 0;
     batch->open = true;
@@ -178,6 +181,7 @@ enum status batch_sign(struct node *node)
     /* A batch begins with numbers for both tiers, unless a restored store is damaged. */
     if (own->stored.tier[TIER_FEDERATION].number == 0 || own->stored.tier[TIER_HQ].number == 0)
         return STORE_DAMAGED;
+    leaves_done(&batch->leaves);
     fill_head(node, batch, &head);
     head_sign(&head, &node->self->identity.sign, &envelope);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {

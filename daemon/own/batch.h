@@ -3,8 +3,8 @@
 #ifndef CHAPTERD_OWN_BATCH_H
 #define CHAPTERD_OWN_BATCH_H
 
+#include "daemon/io/leaves.h"
 #include "daemon/own/fields.h"
-#include "proto/digest.h"
 
 struct node;
 
@@ -19,6 +19,7 @@ struct own_batch {
     size_t changes;
     size_t bytes;
     struct digest_sum sum[TIERS_PUBLISHED];
+    struct leaves leaves; /* on their way into sum */
     struct write_scratch scratch;
     uint8_t history[HISTORY_ENTRY_SIZE_MAX]; /* scratch: one entry, packed */
     uint8_t random[4096]; /* for salts and ids: a system call each would be dear */

@@ -23,8 +23,8 @@
 #define RESERVED_RECORDS 64
 #define RESERVED_BYTES (256 * 1024)
 
-static void digest_change(struct own_batch *batch, const char *origin,
-                          const struct write_scratch *scratch, const struct change *change)
+static void digest_change(struct own_batch *batch, const struct write_scratch *scratch,
+                          const struct change *change)
 {
     struct change old = { .type = scratch->type, .tiers = TIERS_BOTH };
 
@@ -37,8 +37,8 @@ static void digest_change(struct own_batch *batch, const char *origin,
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         old.seq = tier == TIER_HQ ? scratch->old_hq_seq : scratch->old_seq;
         if (scratch->exists && (scratch->old_tiers & (1u << tier)) && !BUG(OLD_LEAF_KEPT))
-            digest_subtract(&batch->sum[tier], origin, (enum tier)tier, &old);
-        digest_add(&batch->sum[tier], origin, (enum tier)tier, change);
+            leaves_add(&batch->leaves, (enum tier)tier, &old, -1);
+        leaves_add(&batch->leaves, (enum tier)tier, change, 1);
     }
 }
 
@@ -66,7 +66,7 @@ enum status write_put(struct node *node, struct change *change)
     change->tiers = TIERS_BOTH;
     if (!BUG(NO_SALT))
         draw_random(batch, change->salt, SALT_SIZE);
-    digest_change(batch, node->self->code, &batch->scratch, change);
+    digest_change(batch, &batch->scratch, change);
     if (change->type == RECORD_MEMBER)
         count = census_deltas(batch->scratch.exists ? batch->scratch.old[TIER_FEDERATION]
                                                     : SLICE_NONE,

@@ -4,6 +4,7 @@
 #include "daemon/sync/build.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
+#include "daemon/io/leaves.h"
 #include "daemon/records/apply.h"
 #include "daemon/records/census.h"
 #include "daemon/records/recount.h"
@@ -25,9 +26,8 @@
 /* --- builds ------------------------------------------------------------------------------- */
 
 /* R12.11: of versions of one record the newest stays. */
-static enum status stage_one(struct node *node, struct store_build *build, const char *origin,
-                             struct digest_sum sums[TIERS_PUBLISHED],
-                             const struct change *change)
+static enum status stage_one(struct node *node, struct store_build *build,
+                             struct leaves *leaves, const struct change *change)
 {
     struct census_delta deltas[CENSUS_DELTAS_MAX];
     struct row_version old;
@@ -48,9 +48,9 @@ static enum status stage_one(struct node *node, struct store_build *build, const
             if (tier == TIER_HQ)
                 memcpy(gone.salt, old.salt, SALT_SIZE);
             gone.value[tier] = old.value[tier];
-            digest_subtract(&sums[tier], origin, (enum tier)tier, &gone);
+            leaves_add(leaves, (enum tier)tier, &gone, -1);
         }
-        digest_add(&sums[tier], origin, (enum tier)tier, change);
+        leaves_add(leaves, (enum tier)tier, change, 1);
     }
     if (old.tiers == 0)
         build->rows++;
@@ -114,7 +114,8 @@ static enum status open_build(struct node *node, uint32_t peer,
 static enum status stage_chunk(struct node *node, uint32_t peer,
                                const struct wire_changes *answer, struct store_build *out_build)
 {
-    struct digest_sum sums[TIERS_PUBLISHED];
+    struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
+    struct leaves leaves;
     struct wire_list list = answer->changes;
     struct change change;
     enum status status;
@@ -122,12 +123,14 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
     if ((status = open_build(node, peer, answer, out_build)) != OK ||
         (status = load_sums(node, out_build, sums)) != OK)
         return status;
-    while (wire_next_change(&list, answer->tiers, &change)) {
-        status = stage_one(node, out_build, answer->origin, sums, &change);
-        if (status != OK)
-            return status;
+    leaves_init(&leaves, answer->origin, sums);
+    while (status == OK && wire_next_change(&list, answer->tiers, &change)) {
+        status = stage_one(node, out_build, &leaves, &change);
         out_build->reached = change.seq;
     }
+    leaves_done(&leaves);
+    if (status != OK)
+        return status;
     if (answer->head.size != 0 &&
         (status = signed_head_set(&out_build->head, answer->head)) != OK)
         return status;
@@ -444,7 +447,8 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
                               struct store_build *build, bool *out_done)
 {
     const int tier = answer_leading_tier(build->tiers);
-    struct digest_sum sums[TIERS_PUBLISHED];
+    struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
+    struct leaves leaves;
     struct change change;
     struct rows *own;
     struct head head;
@@ -457,14 +461,16 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
     if (own == NULL)
         return NO_MEMORY;
     status = load_sums(node, build, sums);
+    leaves_init(&leaves, build->origin, sums);
     while (status == OK && rows < node->self->config.rows_per_slice &&
            rows_next(own, &change)) {
         rows++;
         build->copied_to = change.seq;
         if (change.seq <= head.horizon && value_is_removal(change.value[tier]))
             continue; /* R13.9: it is in no state at that head */
-        status = stage_one(node, build, build->origin, sums, &change);
+        status = stage_one(node, build, &leaves, &change);
     }
+    leaves_done(&leaves);
     if (status == INVALID)
         status = MISMATCH;
     if (status == OK)

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* leaves.c - two piles: one is filled while a thread of its own works the other off.  They share
+ * nothing, so there is no lock, and no thread is left when the work is done. */
+#include "daemon/io/leaves.h"
+
+#include <signal.h>
+#include <string.h>
+
+#define LEAVES_FEW 256 /* are summed at once, and no pile's memory is touched */
+
+_Static_assert(RECORD_SIZE_MAX <= LEAVES_VALUES_SIZE, "a pile takes any value");
+
+static void *work_off(void *context)
+{
+    struct leaves_pile *pile = context;
+
+    for (size_t i = 0; i < pile->count; i++)
+        digest_add_lanes(&pile->sum[pile->list[i].tier], pile->origin, pile->list[i].tier,
+                         &pile->list[i].change, pile->list[i].sign);
+    pile->count = 0;
+    pile->values_size = 0;
+    return NULL;
+}
+
+static void wait_for_thread(struct leaves *leaves)
+{
+    if (leaves->running)
+        (void)pthread_join(leaves->thread, NULL);
+    leaves->running = false;
+}
+
+/* A thread that has not ended yet has no processor of its own: then the turn does the work. */
+static void hand_over(struct leaves *leaves)
+{
+    struct leaves_pile *pile = &leaves->pile[leaves->filled];
+    sigset_t all;
+    sigset_t before;
+
+    if (leaves->running && pthread_tryjoin_np(leaves->thread, NULL) != 0) {
+        (void)work_off(pile);
+        return;
+    }
+    (void)sigfillset(&all); /* signals are to wake the turn */
+    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    leaves->running = pthread_create(&leaves->thread, NULL, work_off, pile) == 0;
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    if (leaves->running)
+        leaves->filled = !leaves->filled;
+    else
+        (void)work_off(pile);
+}
+
+void leaves_init(struct leaves *leaves, const char *origin, struct digest_sum *sums)
+{
+    memset(leaves, 0, offsetof(struct leaves, pile));
+    leaves->sums = sums;
+    for (size_t i = 0; i < 2; i++) {
+        memset(&leaves->pile[i], 0, offsetof(struct leaves_pile, list));
+        leaves->pile[i].origin = origin;
+    }
+}
+
+void leaves_add(struct leaves *leaves, enum tier tier, const struct change *change, int sign)
+{
+    const struct slice value = change->value[tier];
+    struct leaves_pile *pile = &leaves->pile[leaves->filled];
+
+    digest_add_count(&leaves->sums[tier], tier, change, sign);
+    if (++leaves->count <= LEAVES_FEW || value.size > RECORD_SIZE_MAX) {
+        digest_add_lanes(&leaves->sums[tier], pile->origin, tier, change, sign);
+        return;
+    }
+    if (pile->count == LEAVES_AT_ONCE || pile->values_size + value.size > sizeof pile->values) {
+        hand_over(leaves);
+        pile = &leaves->pile[leaves->filled];
+    }
+    memcpy(pile->values + pile->values_size, value.data, value.size);
+    pile->list[pile->count].change = *change;
+    pile->list[pile->count].change.value[tier].data = pile->values + pile->values_size;
+    pile->list[pile->count].tier = tier;
+    pile->list[pile->count].sign = sign;
+    pile->values_size += value.size;
+    pile->count++;
+}
+
+void leaves_done(struct leaves *leaves)
+{
+    if (leaves->count <= LEAVES_FEW)
+        return;
+    leaves->count = 0;
+    (void)work_off(&leaves->pile[leaves->filled]);
+    wait_for_thread(leaves);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        for (size_t i = 0; i < DIGEST_LANES; i++)
+            leaves->sums[tier].lanes[i] +=
+                leaves->pile[0].sum[tier].lanes[i] + leaves->pile[1].sum[tier].lanes[i];
+}
