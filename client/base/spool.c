@@ -71,12 +71,9 @@ enum status spool_add(struct spool *spool, const void *data, size_t size)
     return OK;
 }
 
-static enum status move_to(struct spool *spool, uint64_t offset, size_t size)
+static enum status move_to(struct spool *spool, uint64_t offset, size_t size, size_t wanted)
 {
     const uint64_t left = spool->size - offset;
-    const bool onward = offset >= spool->window_at &&
-                        offset - spool->window_at <= 2 * (uint64_t)SPOOL_WINDOW_SIZE;
-    size_t wanted = onward ? SPOOL_WINDOW_SIZE : NEARBY_SIZE;
     enum status status;
 
     if (wanted < size)
@@ -94,17 +91,32 @@ static enum status move_to(struct spool *spool, uint64_t offset, size_t size)
     return OK;
 }
 
-enum status spool_get(struct spool *spool, uint64_t offset, size_t size,
-                      const uint8_t **out_bytes)
+static enum status get(struct spool *spool, uint64_t offset, size_t size, size_t wanted,
+                       const uint8_t **out_bytes)
 {
     enum status status;
 
     ASSERT(size <= SPOOL_PIECE_MAX && offset <= spool->size && size <= spool->size - offset);
     if ((offset < spool->window_at || offset + size > window_end(spool)) &&
-        (status = move_to(spool, offset, size)) != OK)
+        (status = move_to(spool, offset, size, wanted)) != OK)
         return status;
     *out_bytes = spool->window + (offset - spool->window_at);
     return OK;
+}
+
+enum status spool_get(struct spool *spool, uint64_t offset, size_t size,
+                      const uint8_t **out_bytes)
+{
+    const bool onward = offset >= spool->window_at &&
+                        offset - spool->window_at <= 2 * (uint64_t)SPOOL_WINDOW_SIZE;
+
+    return get(spool, offset, size, onward ? SPOOL_WINDOW_SIZE : NEARBY_SIZE, out_bytes);
+}
+
+enum status spool_pick(struct spool *spool, uint64_t offset, size_t size,
+                       const uint8_t **out_bytes)
+{
+    return get(spool, offset, size, size, out_bytes);
 }
 
 enum status spool_change(struct spool *spool, uint64_t offset, const void *data, size_t size)

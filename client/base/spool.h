@@ -31,6 +31,9 @@ enum status spool_add(struct spool *spool, const void *data, size_t size) MUST_C
  * until the spool is used again. */
 enum status spool_get(struct spool *spool, uint64_t offset, size_t size,
                       const uint8_t **out_bytes) MUST_CHECK;
+/* The same for pieces that are taken in no order: nothing is read ahead. */
+enum status spool_pick(struct spool *spool, uint64_t offset, size_t size,
+                       const uint8_t **out_bytes) MUST_CHECK;
 enum status spool_change(struct spool *spool, uint64_t offset, const void *data,
                          size_t size) MUST_CHECK;
 void spool_done(struct spool *spool);

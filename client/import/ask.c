@@ -34,11 +34,9 @@ static enum exit_code send_all(struct import *import, struct mp_writer *rows)
     enum exit_code exit_code = EXIT_OK;
     struct import_request request;
     enum status status = OK;
-    uint64_t offset = 0;
     size_t count = 0;
 
-    while (exit_code == EXIT_OK &&
-           (status = requests_next(&import->reviews, &offset, &request)) == OK) {
+    while (exit_code == EXIT_OK && (status = requests_next(&import->reviews, &request)) == OK) {
         mp_write_raw(rows, request.op);
         if (++count < ROWS_MAX && rows->size < SIZE_MAX_OF_ROWS)
             continue;

@@ -12,12 +12,17 @@ struct refusal {
 
 enum status refusals_add(struct import_refusals *refusals, uint64_t line, struct slice reason)
 {
+    const struct sort_record place = { .high = line, .value = refusals->spool.size };
     struct refusal refusal = { .line = line };
     enum status status;
 
+    if (refusals->by_line == NULL &&
+        (status = sorter_new(SORTER_MEMORY, &refusals->by_line)) != OK)
+        return status;
     (void)snprintf(refusal.reason, sizeof refusal.reason, "%.*s", (int)reason.size,
                    (const char *)reason.data);
-    if ((status = spool_add(&refusals->spool, &refusal, sizeof refusal)) != OK)
+    if ((status = spool_add(&refusals->spool, &refusal, sizeof refusal)) != OK ||
+        (status = sorter_add(refusals->by_line, place)) != OK)
         return status;
     refusals->count++;
     return OK;
@@ -27,16 +32,18 @@ enum status refusals_take(struct import_refusals *refusals, uint64_t *out_line,
                           char out_reason[REFUSAL_REASON_SIZE])
 {
     const uint8_t *bytes = NULL;
+    struct sort_record place;
     struct refusal refusal;
     enum status status;
 
-    if (refusals->taken == refusals->spool.size)
+    if (refusals->count == 0)
         return NOT_FOUND;
-    status = spool_get(&refusals->spool, refusals->taken, sizeof refusal, &bytes);
+    if ((status = sorter_next(refusals->by_line, &place)) != OK)
+        return status;
+    status = spool_pick(&refusals->spool, place.value, sizeof refusal, &bytes);
     if (status != OK)
         return status;
     memcpy(&refusal, bytes, sizeof refusal);
-    refusals->taken += sizeof refusal;
     *out_line = refusal.line;
     memcpy(out_reason, refusal.reason, sizeof refusal.reason);
     return OK;
@@ -44,6 +51,7 @@ enum status refusals_take(struct import_refusals *refusals, uint64_t *out_line,
 
 void refusals_done(struct import_refusals *refusals)
 {
+    sorter_free(&refusals->by_line);
     spool_done(&refusals->spool);
     memset(refusals, 0, sizeof *refusals);
 }

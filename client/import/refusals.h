@@ -3,6 +3,7 @@
 #ifndef CHAPTERCTL_REFUSALS_H
 #define CHAPTERCTL_REFUSALS_H
 
+#include "client/base/sorter.h"
 #include "client/base/spool.h"
 #include "proto/mp.h"
 
@@ -12,14 +13,13 @@
 struct import_refusals {
     struct spool spool;
     uint64_t count;
-    uint64_t taken; /* bytes of the spool */
+    struct sorter *by_line; /* NULL before the first */
 };
 
-/* Lines must ascend.  A reason that is too long is cut.  NO_MEMORY, NO_SPACE or IO with errno,
- * as the next. */
+/* A reason that is too long is cut.  NO_MEMORY, NO_SPACE or IO with errno, as the next. */
 enum status refusals_add(struct import_refusals *refusals, uint64_t line,
                          struct slice reason) MUST_CHECK;
-/* The next one in the order of adding; NOT_FOUND after the last. */
+/* The next one by line; NOT_FOUND after the last.  Nothing may be added afterwards. */
 enum status refusals_take(struct import_refusals *refusals, uint64_t *out_line,
                           char out_reason[REFUSAL_REASON_SIZE]) MUST_CHECK;
 void refusals_done(struct import_refusals *refusals);

@@ -5,8 +5,11 @@
 #ifndef CHAPTERCTL_REQUESTS_H
 #define CHAPTERCTL_REQUESTS_H
 
+#include "client/base/sorter.h"
 #include "client/base/spool.h"
 #include "client/import/plan.h"
+
+#define REQUESTS_UNSORTED_MAX 16384
 
 enum request_sort { REQUEST_ADD, REQUEST_CHANGE, REQUEST_LAPSE, REQUEST_SORTS };
 
@@ -15,6 +18,11 @@ struct import_requests {
     struct spool spool;
     struct mp_writer writer;
     uint64_t count[REQUEST_SORTS];
+    uint64_t id_count; /* of additions and changes that have an id */
+    uint8_t last_id[ID_SIZE];
+    bool unordered;       /* their ids do not ascend */
+    struct sorter *by_id; /* NULL: all are taken in the order of adding */
+    uint64_t taken;       /* bytes of the spool */
 };
 
 /* The fields of a plan that adds or changes.  id is NULL if the daemon is to choose one.
@@ -37,9 +45,13 @@ struct import_request {
     enum request_sort sort;
     struct slice op; /* of members.apply; valid until the next call */
 };
-/* The request at *offset, which is 0 for the first and moves on.  NOT_FOUND after the last;
- * NO_MEMORY, NO_SPACE or IO with errno. */
-enum status requests_next(struct import_requests *requests, uint64_t *offset,
+/* Ids in no order cost a page of the store each, at every node that ever gets them.  So if more
+ * than REQUESTS_UNSORTED_MAX additions and changes have such ids, these will be taken first, by
+ * ascending id.  Those of one id keep their order, as all others do.  Nothing may be added
+ * afterwards.  NO_MEMORY, NO_SPACE or IO with errno, as the next. */
+enum status requests_order(struct import_requests *requests) MUST_CHECK;
+/* NOT_FOUND after the last. */
+enum status requests_next(struct import_requests *requests,
                           struct import_request *out_request) MUST_CHECK;
 void requests_done(struct import_requests *requests);
 

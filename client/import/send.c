@@ -186,10 +186,9 @@ static enum exit_code send_all(struct application *application)
     enum exit_code exit_code = EXIT_OK;
     struct import_request request;
     enum status status = OK;
-    uint64_t offset = 0;
 
     while (exit_code == EXIT_OK && !interrupted() &&
-           (status = requests_next(&import->requests, &offset, &request)) == OK)
+           (status = requests_next(&import->requests, &request)) == OK)
         exit_code = add_request(application, &request);
     if (exit_code == EXIT_OK && status != OK && status != NOT_FOUND)
         exit_code = state_spool_failed(import, status);
@@ -294,9 +293,12 @@ enum exit_code send_planned(struct import *import)
 {
     struct application *application;
     enum exit_code exit_code;
+    enum status status;
 
     if (requests_total(&import->requests) == 0)
         return EXIT_OK;
+    if ((status = requests_order(&import->requests)) != OK)
+        return state_spool_failed(import, status);
     if ((exit_code = begin(import)) != EXIT_OK)
         return exit_code;
     application = calloc(1, sizeof *application);

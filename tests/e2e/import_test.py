@@ -9,6 +9,7 @@ import itertools
 import json
 import os
 import pty
+import random
 import re
 import resource
 import select
@@ -18,6 +19,7 @@ import subprocess
 import termios
 import threading
 import time
+import uuid
 
 from federation import BIN, SLOW, Federation, Slowed, check, main, wait_until
 
@@ -516,6 +518,35 @@ def test_rows_that_the_daemon_refuses():
         check(len(f.hq.json("members", "list", "--chapter", "hq")) == count // 2, "members")
 
 
+def test_many_ids_are_written_in_their_order():
+    """Then come the rows without one, then the lapses.  A short list keeps its own order."""
+    def by_seq(node, code):
+        listed = node.json("members", "list", "--chapter", code)
+        return [m["name"] for m in sorted(listed, key=lambda m: m["seq"])]
+
+    def listing(numbers):
+        return "id,name\n" + "".join("%s,N%d\n" % (ids[n], n) for n in numbers)
+
+    draw = random.Random(1).getrandbits  # 12 bits: many ids differ only in their second half
+    ids = ["" if n % 100 == 0 else str(uuid.UUID(int=draw(12) << 116 | draw(64), version=4))
+           for n in range(17000)]
+    foreign = range(7, len(ids), 500)
+    with Federation() as f:
+        fr = f.join("fr")
+        sums(fr, write(f, "fr.csv", listing(foreign)), "--apply")
+        check(by_seq(fr, "fr") == ["N%d" % n for n in foreign], "the order of a short list")
+        sums(f.hq, write(f, "gone.csv", "id,name\n%s,Gone\n" % (ID % 1)), "--apply")
+        f.agree()
+        path = write(f, "m.csv", listing(range(len(ids))))
+        got = sums(f.hq, path, "--apply", "--absent", "lapse", "--force")
+        check(got == (len(ids) - len(foreign), 0, 0, len(foreign)), got)
+        rows = csv.DictReader(io.StringIO(read(rejects(path)).decode()))
+        check([(int(r["row"]), r["id"]) for r in rows] == [(n + 2, ids[n]) for n in foreign],
+              "which rows")
+        own = sorted((n for n in range(len(ids)) if n not in foreign), key=lambda n: ids[n] or "z")
+        check(by_seq(f.hq, "hq") == ["N%d" % n for n in own] + ["Gone"], "the order of seqs")
+
+
 def test_working_files_without_room():
     with Federation() as f:
         path = write_people(f, "m.csv", 100000)
@@ -537,4 +568,5 @@ if __name__ == "__main__":
          test_encodings, test_a_broken_row_in_another_encoding, test_modes, test_an_export_comes_back,
          test_an_export_while_members_change, test_rejected_rows_can_be_mended,
          test_a_duplicate_that_is_not_mended, test_a_remnant_that_is_not_mended,
-         test_rows_that_the_daemon_refuses, test_working_files_without_room)
+         test_rows_that_the_daemon_refuses, test_many_ids_are_written_in_their_order,
+         test_working_files_without_room)
