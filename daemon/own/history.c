@@ -107,23 +107,44 @@ enum status history_fields(const struct slice values[TIERS_ALL], struct mp_write
     return writer->status;
 }
 
-/* The sum does not depend on the order, so neither does it on the tiers. */
+static void hash_fields(const struct version_field *fields, size_t count,
+                        uint8_t out[VERSION_HASH_SIZE])
+{
+    crypto_generichash_state state;
+
+    crypto_generichash_init(&state, NULL, 0, VERSION_HASH_SIZE);
+    for (size_t i = 0; i < count; i++) {
+        crypto_generichash_update(&state, fields[i].name.data, fields[i].name.size);
+        crypto_generichash_update(&state, (const uint8_t *)"", 1); /* no name has a NUL */
+        crypto_generichash_update(&state, fields[i].raw.data, fields[i].raw.size);
+    }
+    crypto_generichash_final(&state, out, VERSION_HASH_SIZE);
+}
+
 void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH_SIZE])
 {
     struct version version;
 
     gather(values, &version);
-    memset(out, 0, VERSION_HASH_SIZE);
-    for (size_t i = 0; i < version.count; i++) {
-        const struct version_field *field = &version.fields[i];
-        uint8_t hash[VERSION_HASH_SIZE];
-        crypto_generichash_state state;
+    qsort(version.fields, version.count, sizeof version.fields[0], compare);
+    hash_fields(version.fields, version.count, out);
+}
 
-        crypto_generichash_init(&state, NULL, 0, sizeof hash);
-        crypto_generichash_update(&state, field->name.data, field->name.size);
-        crypto_generichash_update(&state, (const uint8_t *)"", 1); /* no name has a NUL */
-        crypto_generichash_update(&state, field->raw.data, field->raw.size);
-        crypto_generichash_final(&state, hash, sizeof hash);
-        sodium_add(out, hash, sizeof hash);
+/* Marks of older versions have the sum of a hash for each field. */
+bool history_has_hash(const struct slice values[TIERS_ALL],
+                      const uint8_t hash[VERSION_HASH_SIZE])
+{
+    uint8_t sum[VERSION_HASH_SIZE] = { 0 };
+    uint8_t one[VERSION_HASH_SIZE];
+    struct version version;
+
+    history_hash(values, one);
+    if (memcmp(one, hash, sizeof one) == 0)
+        return true;
+    gather(values, &version);
+    for (size_t i = 0; i < version.count; i++) {
+        hash_fields(&version.fields[i], 1, one);
+        sodium_add(sum, one, sizeof sum);
     }
+    return memcmp(sum, hash, sizeof sum) == 0;
 }

@@ -28,5 +28,7 @@ enum status history_fields(const struct slice values[TIERS_ALL],
 /* Tells whether two versions have the same fields, in whatever tiers: `updated` apart. */
 #define VERSION_HASH_SIZE 16
 void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH_SIZE]);
+bool history_has_hash(const struct slice values[TIERS_ALL],
+                      const uint8_t hash[VERSION_HASH_SIZE]);
 
 #endif

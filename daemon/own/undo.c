@@ -107,13 +107,11 @@ static enum status remove_added(struct node *node, struct undo *undo,
                                 const struct import_mark *mark)
 {
     const struct write_scratch *scratch = &node->batch->scratch;
-    uint8_t hash[VERSION_HASH_SIZE];
     struct write_op op = op_on(mark->id);
 
     if (!scratch->exists || scratch->removed)
         return OK;
-    history_hash(scratch->old, hash);
-    if (memcmp(hash, mark->hash, sizeof hash) != 0) {
+    if (!history_has_hash(scratch->old, mark->hash)) {
         tell(undo, mark->id, scratch->old, "was changed since the import added them");
         return OK;
     }

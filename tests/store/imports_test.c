@@ -298,9 +298,26 @@ static void test_a_full_store_ends_it(void **state)
     assert_int_equal(member_count(hq), 1);
 }
 
+/* The answers are those of Python's hashlib. */
+static void test_marks_of_both_forms_are_known(void **state)
+{
+    static const uint8_t whole[] = { 0xf4, 0xd9, 0xec, 0x7e, 0x10, 0x73, 0x49, 0x4f,
+                                     0x93, 0xa8, 0x7c, 0xbf, 0x0a, 0x93, 0x91, 0x43 };
+    static const uint8_t summed[] = { 0x3d, 0xe4, 0xc8, 0x6a, 0x80, 0x40, 0x25, 0x93,
+                                      0xc8, 0x94, 0x5c, 0xf6, 0xfb, 0xb4, 0x48, 0x3a };
+    struct slice values[TIERS_ALL] = { slice_of_text("\x81\xa4name\xa3Zoe"),
+                                       slice_of_text("\x81\xa4kind\xa1x") };
+
+    (void)state;
+    assert_true(history_has_hash(values, whole) && history_has_hash(values, summed));
+    values[TIER_HQ] = slice_of_text("\x81\xa4kind\xa1y");
+    assert_false(history_has_hash(values, whole) || history_has_hash(values, summed));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_marks_of_both_forms_are_known),
         cmocka_unit_test_setup_teardown(test_a_full_store_ends_it, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_the_way_back_ends_after_30_days, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_a_removed_member_comes_back_for_30_days, hq_new,
