@@ -291,8 +291,8 @@ static bool eight_plain(const uint8_t *at)
     return ((word | (word - 0x0101010101010101u)) & 0x8080808080808080u) == 0;
 }
 
-/* UTF-8 without NUL.  Most bytes are ASCII, and every text of every row passes here. */
-static bool text_valid(struct slice text)
+/* UTF-8 without NUL. */
+static bool characters_valid(struct slice text)
 {
     size_t at = 0;
 
@@ -311,6 +311,22 @@ static bool text_valid(struct slice text)
         at += size;
     }
     return true;
+}
+
+/* Every text of every row passes here, and most are short ASCII: two pieces that overlap cover
+ * those without a loop. */
+static inline bool text_valid(struct slice text)
+{
+    uint8_t ends[8];
+
+    if (text.size < 4 || text.size > 16)
+        return characters_valid(text);
+    if (text.size > 8)
+        return (eight_plain(text.data) && eight_plain(text.data + text.size - 8)) ||
+               characters_valid(text);
+    memcpy(ends, text.data, 4);
+    memcpy(ends + 4, text.data + text.size - 4, 4);
+    return eight_plain(ends) || characters_valid(text);
 }
 
 struct slice mp_read_str(struct mp_reader *reader, size_t size_max)

@@ -99,7 +99,7 @@ void change_read(struct mp_reader *reader, unsigned tiers, struct change *out_ch
         return;
     /* A removal is one in every tier: the record exists in both or in none. */
     if (out_change->type == 0 || out_change->seq == 0 ||
-        sodium_is_zero(out_change->id, ID_SIZE) ||
+        memcmp(out_change->id, (const uint8_t[ID_SIZE]){ 0 }, ID_SIZE) == 0 ||
         (tiers == TIERS_BOTH && value_is_removal(out_change->value[TIER_FEDERATION]) !=
                                     value_is_removal(out_change->value[TIER_HQ])))
         mp_fail(reader, INVALID);

@@ -306,7 +306,9 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
                             who, published ? node->batch->seq + 1 : scratch->old_seq);
     if (status != OK)
         return status;
-    status = BUG(PRIVATE_LOST)
+    /* LMDB would write its page even for the same bytes. */
+    status = BUG(PRIVATE_LOST) || slice_equal(fields_value(scratch, TIER_CHAPTER),
+                                              scratch->old[TIER_CHAPTER])
                  ? OK
                  : store_put_private(&node->turn->txn, id, fields_value(scratch, TIER_CHAPTER));
     if (status != OK)

@@ -346,7 +346,7 @@ static bool is_text(const uint8_t *at, size_t size)
 
 static bool is_taken_as_text(const uint8_t *at, size_t size)
 {
-    uint8_t bytes[8] = { (uint8_t)(0xa0 + size) };
+    uint8_t bytes[32] = { (uint8_t)(0xa0 + size) };
 
     memcpy(bytes + 1, at, size);
     return mp_valid(slice_of(bytes, 1 + size));
@@ -372,6 +372,25 @@ static void test_utf8(void **state)
 
             if ((at[0] >= 0xe0 || j == 0) && is_taken_as_text(at, 4) != is_text(at, 4))
                 fail_msg("%02x%02x%02x%02x", at[0], at[1], at[2], at[3]);
+        }
+}
+
+/* Texts are looked at eight bytes at a time. */
+static void test_each_place_of_a_text(void **state)
+{
+    (void)state;
+    for (size_t size = 2; size < 32; size++)
+        for (size_t place = 0; place < size; place++) {
+            uint8_t text[32];
+
+            memset(text, 'a', sizeof text);
+            for (unsigned byte = 0; byte < 256; byte++) {
+                text[place] = (uint8_t)byte;
+                assert_int_equal(is_taken_as_text(text, size), byte != 0 && byte < 0x80);
+            }
+            text[place] = 0xc3;
+            text[place + 1] = 0xa9;
+            assert_int_equal(is_taken_as_text(text, size), place + 1 < size);
         }
 }
 
@@ -489,9 +508,13 @@ static void test_refusals(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_encodings),    cmocka_unit_test(test_truncations),
-        cmocka_unit_test(test_random_bytes), cmocka_unit_test(test_utf8),
-        cmocka_unit_test(test_sticky_error), cmocka_unit_test(test_typed_reads),
+        cmocka_unit_test(test_encodings),
+        cmocka_unit_test(test_truncations),
+        cmocka_unit_test(test_random_bytes),
+        cmocka_unit_test(test_utf8),
+        cmocka_unit_test(test_each_place_of_a_text),
+        cmocka_unit_test(test_sticky_error),
+        cmocka_unit_test(test_typed_reads),
         cmocka_unit_test(test_refusals),
     };
 
