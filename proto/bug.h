@@ -32,6 +32,7 @@
     X(FLIP_FORGETS_PERSONS, "persons are not stated anew after a flip")                        \
     X(NEVER_SWEPT, "what was discarded is never deleted")                                      \
     X(LOG_NOT_READ, "a start does not look at the redo log")                                   \
+    X(LOG_NOT_MISSED, "a lost or foreign log is taken for an empty one")                       \
     X(LOG_NOT_FLUSHED, "a turn is acknowledged without a flush of the log")                    \
     X(LOG_NOT_REMOVED, "the log outlasts an erasure")                                          \
     X(PROMISED_BEFORE_FLUSH, "every turn's messages leave before the flush")                   \

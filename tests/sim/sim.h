@@ -117,6 +117,7 @@ struct sim_node {
     struct node *node; /* NULL: down */
     struct transport *transport;
     bool clone;
+    bool log_spoiled; /* since its last start */
     uint64_t entropy;
     uint64_t store_size;
     int64_t wall_offset_ms;
@@ -357,6 +358,7 @@ uint32_t sim_log_size(int index);
 void sim_check_flushed(int from, struct slice message);
 void sim_check_logged(const struct sim_node *sim);    /* after a turn */
 void sim_check_log_whole(const struct sim_node *sim); /* when it ends */
+void sim_check_log_missed(struct sim_node *sim);      /* when it has started */
 /* sim_shrink.c: a smaller plan that fails, too. */
 void sim_shrink(struct sim_plan *plan);
 

@@ -127,6 +127,7 @@ void sim_start(int index)
     sim->starts++;
     sim_trace("start %s", sim->code);
     sim_check_start(index);
+    sim_check_log_missed(sim);
     /* Somebody has waited for it, and writes before it has heard of anybody. */
     if (sim_has(FAULT_EAGER) && world.founded_ms != 0 && index < world.plan.nodes) {
         world.hits[FAULT_EAGER]++;
@@ -339,7 +340,24 @@ void sim_restore(int index, bool first, uint32_t pause_ms)
     sim->restart_at_ms = world.now_ms + pause_ms;
 }
 
-/* Disk and all: nothing in the directory tells it, only peers can. */
+/* One in three logs is lost, and another is HQ's. */
+static bool spoil_log(int index)
+{
+    const uint64_t drawn = sim_mix(world.plan.seed, 997) % 3;
+    char own[300];
+    char other[300];
+
+    (void)snprintf(own, sizeof own, "%s/db/" STORE_REDO_NAME, world.nodes[index].dir);
+    (void)snprintf(other, sizeof other, "%s/db/" STORE_REDO_NAME, world.nodes[0].dir);
+    if (index == 0 || drawn == 0 || remove(own) != 0)
+        return false;
+    if (drawn == 1 && access(other, F_OK) == 0)
+        copy_file(other, own);
+    sim_trace("%s loses its log", world.nodes[index].code);
+    return true;
+}
+
+/* Disk and all: unless its log is spoiled, only peers can tell it. */
 void sim_roll_back(int index, uint32_t pause_ms)
 {
     struct sim_node *sim = &world.nodes[index];
@@ -354,6 +372,7 @@ void sim_roll_back(int index, uint32_t pause_ms)
     note_who_holds(index);
     sim_copy_directory(from, sim->dir);
     copy_marker(from, sim->dir);
+    sim->log_spoiled = spoil_log(index);
     world.tainted[index] = true; /* where it meets nobody who holds more, it signs again */
     world.restored[index] = true;
     world.hits[FAULT_ROLLBACK]++;

@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "daemon/io/store/state.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
 #include "proto/wire.h"
 #include "tests/sim/sim.h"
 
@@ -36,6 +38,14 @@ void sim_check_logged(const struct sim_node *sim)
     if (store->redo.unflushed ||
         (store->writer.handle != NULL && !store_checkpoint_is_due(store)))
         sim_fail("%s ends a turn with something that is not durable", sim->code);
+}
+
+void sim_check_log_missed(struct sim_node *sim)
+{
+    if (sim->log_spoiled && feeds_own_mark(sim->node)->seq != 0 &&
+        sim->node->signing->own_epoch.wanted == 0)
+        sim_fail("%s goes on signing without its log", sim->code);
+    sim->log_spoiled = false;
 }
 
 /* Else its next start would recover without need. */

@@ -172,7 +172,7 @@ enum status redo_open(struct store *store, const char *path)
         return STORE_DAMAGED;
     status = status_of_lmdb(redo_file_open(&redo->file, &whole));
     redo->state = REDO_SEALED;
-    redo->lost = !whole;
+    redo->lost = !whole && !BUG(LOG_NOT_MISSED);
     return status;
 }
 
