@@ -562,9 +562,9 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         chapters_turn(node);
         offers_turn(node);
         batch_begin_feed(node);
-        hello_turn(node);
         hints_turn(node);
         parents_turn(node);
+        hello_turn(node);
         delivery_turn(node);
         story_turn(node);
         trial_turn(node);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lanes.c - libsodium makes the keystream, with AVX2 at most.  Where there is AVX-512 it is made
+/* lanes.c - libsodium makes the keystream, with AVX2 at most.  With AVX-512 it is made
  * here (RFC 8439, 2.3), and added as it leaves the registers. */
 #include "proto/lanes.h"
 

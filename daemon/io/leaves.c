@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* leaves.c - two piles: one is filled while a thread of its own works the other off.  They share
+/* leaves.c - two piles: one is filled while a thread works the other off.  They share
  * nothing, so there is no lock, and no thread is left when the work is done. */
 #include "daemon/io/leaves.h"
 

@@ -218,6 +218,17 @@ static void show_newer(struct node *node, const struct link *link, uint32_t inde
         beats_show(node, link, index);
 }
 
+/* R11.1: an origin does not subscribe to itself, and may be two daemons. */
+static void show_on_other_links(struct node *node, const struct link *link, uint32_t index)
+{
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *other = &node->links->list[i];
+
+        if (other != link && other->peer == link->peer && other->hints)
+            beats_show(node, other, index);
+    }
+}
+
 static bool is_newest(const struct node_feed *feed, struct slice envelope)
 {
     return slice_equal(envelope, slice_of(feed->beat.bytes, feed->beat.size));
@@ -241,6 +252,8 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
     show_newer(node, link, index, &beat);
     if (is_newest(node->feeds->list[index], wire.beat)) {
         parents_note_beat(node, link, index);
+        if (node->self->is_hq && strcmp(node->feeds->peers[link->peer]->code, beat.origin) == 0)
+            show_on_other_links(node, link, index);
         /* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */
         if (link->greeted && strcmp(beat.origin, "hq") == 0 && links_is_to_hq(node, link))
             midnight_note_beat(node, &beat);

@@ -465,12 +465,15 @@ void hello_turn(struct node *node)
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
+        if (node->agenda->hellos_due && link->up && link->topics == TOPICS_WITHOUT_PARENT)
+            hello_send(node, link);
         if (link->hello_due_ms == 0 || now < link->hello_due_ms)
             continue;
         link->hello_due_ms = 0;
         if (memcmp(link->vector, vector_hash(node), HASH_SIZE) != 0)
             send_hello(node, link, false);
     }
+    node->agenda->hellos_due = false;
 }
 
 int64_t hello_next_ms(const struct node *node)

@@ -87,11 +87,13 @@ void hints_note(struct node *node, uint32_t peer, uint32_t index, const struct h
 static void end_wait(struct node *node, uint32_t index)
 {
     struct hinted *hinted = &node->hints->of[index];
+    const struct node_feed *feed = node->feeds->list[index];
     const struct replica_claim *claim =
         &node->feeds->peers[hinted->peer]->claim[index][TIER_FEDERATION];
 
     hinted->until_ms = 0;
-    if (feeds_mark(node, index, TIER_FEDERATION)->seq != hinted->from_seq) {
+    if (feeds_mark(node, index, TIER_FEDERATION)->seq != hinted->from_seq || feed->building ||
+        feed->replica.pull[TIER_FEDERATION].active) {
         begin_wait(node, index); /* they are coming */
         return;
     }

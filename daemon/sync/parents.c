@@ -5,8 +5,8 @@
  * Plumtree takes whoever delivers first.  But all chapters dial HQ, so no tree is flatter than
  * HQ's; it has no cycles to mend, and no relay can make itself a parent by being quick. */
 #include "daemon/sync/parents.h"
-#include "daemon/sync/hello.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
@@ -15,23 +15,18 @@
 #include <string.h>
 
 #define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000) /* before operators are told of silence */
-#define GRAFT_MS 60000
 
 void parents_note_beat(struct node *node, const struct link *link, uint32_t index)
 {
     /* A beat that is repeated becomes no younger. */
-    if (links_is_to_hq(node, link) && index != node->feeds->own &&
-        turn_now(node) >= node->parents->of[index].not_before_ms)
+    if (links_is_to_hq(node, link) && index != node->feeds->own)
         node->parents->of[index].until_ms =
             node->feeds->list[index]->replica.beat_at_ms + BEAT_OVERDUE_MS;
 }
 
 void parents_graft(struct node *node, uint32_t index)
 {
-    if (!node->parents->of[index].pruned)
-        return;
     node->parents->of[index].until_ms = 0;
-    node->parents->of[index].not_before_ms = turn_now(node) + GRAFT_MS;
 }
 
 static bool reaches_hq(const struct node *node)
@@ -59,7 +54,7 @@ static bool choose(struct node *node)
             continue;
         changed = true;
         parents->of[i].pruned = !parents->of[i].pruned;
-        if (!parents->of[i].pruned)
+        if (!parents->of[i].pruned && (!hq || parents->of[i].until_ms != 0)) /* not by a hint */
             parents->hello_at_ms = soonest > now ? soonest : now;
     }
     return changed;
@@ -91,16 +86,6 @@ static void subscribe(struct node *node, const struct link *link)
     transport_subscribe(node->turn->transport, link->handle, &topics);
 }
 
-/* Their answers have the newest beats, of which no hint tells. */
-static void ask_chapters(struct node *node)
-{
-    node->parents->hello_at_ms = 0;
-    node->parents->hello_sent_ms = turn_now(node);
-    for (size_t i = 0; i < node->links->count; i++)
-        if (node->links->list[i].up && node->links->list[i].topics == TOPICS_WITHOUT_PARENT)
-            hello_send(node, &node->links->list[i]);
-}
-
 void parents_turn(struct node *node)
 {
     bool changed;
@@ -116,8 +101,11 @@ void parents_turn(struct node *node)
         link->topics = topics_for(node, link);
         subscribe(node, link);
     }
-    if (node->parents->hello_at_ms != 0 && turn_now(node) >= node->parents->hello_at_ms)
-        ask_chapters(node);
+    if (node->parents->hello_at_ms != 0 && turn_now(node) >= node->parents->hello_at_ms) {
+        node->parents->hello_at_ms = 0;
+        node->parents->hello_sent_ms = turn_now(node);
+        node->agenda->hellos_due = true; /* for the newest beats, of which no hint tells */
+    }
 }
 
 int64_t parents_next_ms(const struct node *node)

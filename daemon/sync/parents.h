@@ -8,18 +8,17 @@
 
 struct parents {
     struct {
-        int64_t until_ms;      /* HQ is its parent until then */
-        int64_t not_before_ms; /* HQ has failed as that, and is not tried again so soon */
-        bool pruned;           /* as the subscriptions have it */
-    } of[ORIGINS_MAX];         /* by feed */
-    size_t feed_count;         /* that the subscriptions know of */
-    int64_t hello_at_ms;       /* the chapters are asked what was missed; 0: no need */
+        int64_t until_ms; /* HQ is its parent until then */
+        bool pruned;      /* as the subscriptions have it */
+    } of[ORIGINS_MAX];    /* by feed */
+    size_t feed_count;    /* that the subscriptions know of */
+    int64_t hello_at_ms;  /* the chapters are asked what was missed; 0: no need */
     int64_t hello_sent_ms;
 };
 
 /* The newest beat of that feed came over that link, whether first or not. */
 void parents_note_beat(struct node *node, const struct link *link, uint32_t index);
-/* Something of that feed has not come: from now on it is taken from every link. */
+/* Something of that feed has not come: every link brings it, until HQ hands on a beat. */
 void parents_graft(struct node *node, uint32_t index);
 void parents_turn(struct node *node);
 int64_t parents_next_ms(const struct node *node);

@@ -18,6 +18,7 @@ struct agenda {
     int64_t last_beat_ms;
     int64_t hints_at_ms;    /* 0: none are due */
     bool hint[ORIGINS_MAX]; /* by feed: it has advanced since the last */
+    bool hellos_due;        /* to the chapters at which a parent's origins were left out */
     int64_t vector_at_ms;
     bool vector_known;         /* the vector's hash is of the present state */
     bool calendar_changed;     /* a tally or a day was put in HQ's feed */

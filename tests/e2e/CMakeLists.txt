@@ -60,7 +60,7 @@ set_tests_properties(e2e_pg_test e2e_pg_once_test PROPERTIES RUN_SERIAL FALSE)
 
 set_tests_properties(e2e_seats_test e2e_transfers_test PROPERTIES RUN_SERIAL FALSE)
 
-set_tests_properties(e2e_packed_test e2e_redo_test e2e_parents_test PROPERTIES RUN_SERIAL FALSE)
+set_tests_properties(e2e_packed_test e2e_redo_test PROPERTIES RUN_SERIAL FALSE)
 
 # It links what was built here, with the sanitizers that are in it.
 set_property(TEST e2e_outside_test APPEND PROPERTY ENVIRONMENT

@@ -1,10 +1,15 @@
 # SPDX-License-Identifier: MPL-2.0
 """Each event once a node, and what happens when its parent fails (PROTOCOL.md, section 11)."""
 
+import os
 import signal
+import sys
 import time
 
 from federation import HEARD, MENDED, SLOW, Federation, check, main, wait_until
+
+sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "bench"))
+from wire import received_bytes  # noqa: E402
 
 NAME = "n" * 200
 PUTS = [{"op": "put", "fields": {"kind": "organization", "name": NAME}}] * 1000
@@ -13,7 +18,8 @@ VECTOR_S = 1  # after a change: without hints nothing is mended sooner
 
 
 def received(node):
-    return node.ask("status")["counters"]["received_bytes"]
+    """Over TCP: a SUB drops what it has not subscribed to before the daemon counts it."""
+    return received_bytes(node.process.pid)
 
 
 def seq_at(node, origin):
@@ -21,14 +27,14 @@ def seq_at(node, origin):
 
 
 def copies(f, origin, reader):
-    """How often a bulk of changes comes to the reader, and to its origin beside the request."""
+    """How often a bulk of changes comes to the reader, and to its origin."""
     before = received(reader), received(origin)
     origin.apply(PUTS)
     wait_until(lambda: all(seq_at(node, origin) == seq_at(origin, origin) for node in f.running()),
                MENDED, "all have them", 0.1)
     time.sleep(1)  # for the beat, and for copies that are late
     return (round((received(reader) - before[0]) / COPY),
-            round((received(origin) - before[1]) / COPY) - 1)
+            round((received(origin) - before[1]) / COPY))
 
 
 def federation_with_parents(f):
@@ -38,7 +44,7 @@ def federation_with_parents(f):
     fr, qc = f.join("fr", listen=False), f.join("qc", listen=False)
     f.agree()
     f.all_linked()
-    # On a busy machine HQ may be late once, and is no parent for a minute then.
+    # On a busy machine HQ may be late once, and is no parent until the next beat.
     wait_until(lambda: copies(f, fr, qc) == (1, 0), 2 * HEARD, "once to qc, never back to fr", 2)
     return fr, qc
 
@@ -54,8 +60,11 @@ def test_hq_ends():
     with Federation() as f:
         fr, qc = federation_with_parents(f)
         f.hq.kill()
-        wait_until(lambda: "event=link_down peer=hq" in open(qc.log).read(), MENDED, "qc sees it")
-        check(copies(f, fr, qc) == (2, 0), "from both chapters, and not back to fr")
+        time.sleep(0.5 * SLOW)
+        wants = qc.counters()["wants_sent"]
+        seconds_of_an_edit(fr, qc)
+        check(qc.counters()["wants_sent"] == wants, "the first edit comes unasked")
+        wait_until(lambda: copies(f, fr, qc) == (2, 0), MENDED, "from both chapters, not back to fr")
         f.hq.start()
         wait_until(lambda: copies(f, fr, qc) == (1, 0), 2 * HEARD, "HQ is the parent again", 2)
 

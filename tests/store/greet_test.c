@@ -9,7 +9,9 @@
 static void hello(struct hq *hq, const struct enrolled_peer *peer, bool reply)
 {
     struct transport_message message = { .kind = TRANSPORT_PEER, .link = NODE_LINK };
-    struct wire_hello hello = { .version = PROTOCOL_VERSION, .reply = reply };
+    struct wire_hello hello = { .version = PROTOCOL_VERSION,
+                                .capabilities = WIRE_HINTS,
+                                .reply = reply };
     uint8_t bytes[128];
     struct mp_writer writer;
 
@@ -70,10 +72,40 @@ static void test_a_new_link_gets_the_beat(void **state)
     assert_true(hq->node->beats->counter > counter);
 }
 
+/* Neither of two daemons with one key subscribes to what the other says. */
+static void test_a_beat_goes_to_the_other_links_of_its_origin(void **state)
+{
+    struct hq *hq = *state;
+    const struct enrolled_peer fr = enrol(hq, "fr");
+    struct transport_message message = { .kind = TRANSPORT_PEER };
+    struct beat beat = { .origin = "fr", .epoch = 2, .seq = 1, .boot = 1 };
+    struct signed_beat envelope;
+    struct mp_writer writer;
+    uint8_t bytes[2 * SIGNED_BEAT_SIZE_MAX];
+    uint64_t counter = 0;
+
+    memcpy(beat.federation, hq->node->self->federation, HASH_SIZE);
+    memcpy(message.key, fr.curve_key, KEY_SIZE);
+    hello(hq, &fr, true);
+    for (unsigned other = 0; other <= 1; other++) {
+        beat.counter = 100 + other;
+        beat_sign(&beat, &fr.key, &envelope);
+        mp_writer_init(&writer, bytes, sizeof bytes);
+        wire_write_beat(&writer, slice_of(envelope.bytes, envelope.size));
+        message.data = mp_writer_bytes(&writer);
+        message.link = NODE_LINK + other;
+        messages_on_peer(hq->node, &message);
+        assert_int_equal(beats_after(hq, 0, &counter), other);
+    }
+    assert_int_equal(counter, beat.counter);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_a_new_link_gets_the_beat, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_a_beat_goes_to_the_other_links_of_its_origin,
+                                        hq_new, hq_free),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* leaves_test.c - leaves that a second thread sums give the digest of those summed one by one. */
+/* leaves_test.c - a second thread comes to the same sums. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

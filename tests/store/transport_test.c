@@ -86,7 +86,7 @@ static void test_all_subscribers_get_what_is_published(void **state)
     stranger_close(&reader);
 }
 
-/* More changes than a publisher bears on one connection, and more at once than a queue holds. */
+/* More changes than a connection may have, and more at once than a queue holds. */
 static void test_topics_change_for_ever(void **state)
 {
     static struct transport_topics topics;

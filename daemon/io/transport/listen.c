@@ -5,6 +5,7 @@
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/status.h"
+#include "daemon/io/transport/topics.h"
 #include "daemon/io/transport/zap.h"
 
 #include <czmq.h>
@@ -21,7 +22,7 @@
 #define ROUTER_HWM 128
 #define ROUTER_RCVHWM 16 /* full: the peer waits */
 #define XPUB_HWM 128
-#define XPUB_RCVHWM 16
+#define XPUB_RCVHWM SUBSCRIPTIONS_MAX /* they come in bursts */
 #define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
 #define REBIND_WAIT_MS 2000
 #define REBIND_POLL_MS 5

@@ -6,50 +6,63 @@
 #include <string.h>
 #include <zmq.h>
 
+/* The publisher may charge a connection with the last frames of the one before. */
+#define SPENT_MAX (SUBSCRIPTIONS_MAX * 3 / 4)
+
 static int compare(const void *a, const void *b)
 {
     return strcmp(a, b);
 }
 
-static bool tell(struct topics *topics, void *socket, int option, const char *prefix,
-                 size_t size)
+/* others may be NULL, here and below. */
+static bool lacks(const struct transport_topics *others, const char *topic)
 {
-    return ++topics->spent <= SUBSCRIPTIONS_MAX &&
-           zmq_setsockopt(socket, option, prefix, size) == 0;
+    return others == NULL ||
+           bsearch(topic, others->list, others->count, CODE_SIZE, compare) == NULL;
 }
 
-/* Subscribes to, or cancels, those that `others` does not name.  others may be NULL. */
-static bool tell_each(struct topics *topics, void *socket, int option,
-                      const struct transport_topics *these,
-                      const struct transport_topics *others)
+static size_t count_lacking(const struct transport_topics *these,
+                            const struct transport_topics *others)
 {
-    if (these->count == 0)
-        return (others != NULL && others->count == 0) || tell(topics, socket, option, "", 0);
-    for (size_t i = 0; i < these->count; i++) {
-        const char *topic = these->list[i];
+    size_t count = these->count == 0 && (others == NULL || others->count != 0);
 
-        if (others != NULL &&
-            bsearch(topic, others->list, others->count, CODE_SIZE, compare) != NULL)
-            continue;
-        if (!tell(topics, socket, option, topic, strlen(topic) + 1))
+    for (size_t i = 0; i < these->count; i++)
+        count += lacks(others, these->list[i]);
+    return count;
+}
+
+/* Subscribes to, or cancels, those that others lacks. */
+static bool tell(void *socket, int option, const struct transport_topics *these,
+                 const struct transport_topics *others)
+{
+    if (these->count == 0 && count_lacking(these, others) != 0)
+        return zmq_setsockopt(socket, option, "", 0) == 0;
+    for (size_t i = 0; i < these->count; i++)
+        if (lacks(others, these->list[i]) &&
+            zmq_setsockopt(socket, option, these->list[i], strlen(these->list[i]) + 1) != 0)
             return false;
-    }
     return true;
 }
 
 bool topics_subscribe(struct topics *topics, void *socket)
 {
-    topics->spent = 0;
-    return tell_each(topics, socket, ZMQ_SUBSCRIBE, &topics->wanted, NULL);
+    topics->spent = count_lacking(&topics->wanted, NULL);
+    return tell(socket, ZMQ_SUBSCRIBE, &topics->wanted, NULL);
 }
 
-/* The new ones go first, so that nothing is missed in between. */
+/* Room is kept for all topics to come back: so a socket gives way when it is needed less, not
+ * when it is needed more.  The new ones go first, so that nothing is missed in between. */
 bool topics_change(struct topics *topics, void *socket, const struct transport_topics *wanted)
 {
-    const bool done =
-        socket == NULL || (tell_each(topics, socket, ZMQ_SUBSCRIBE, wanted, &topics->wanted) &&
-                           tell_each(topics, socket, ZMQ_UNSUBSCRIBE, &topics->wanted, wanted));
+    bool done = socket == NULL;
 
+    if (wanted->count > topics->count_max)
+        topics->count_max = wanted->count;
+    topics->spent +=
+        count_lacking(wanted, &topics->wanted) + count_lacking(&topics->wanted, wanted);
+    if (!done && topics->spent + (topics->count_max - wanted->count) <= SPENT_MAX)
+        done = tell(socket, ZMQ_SUBSCRIBE, wanted, &topics->wanted) &&
+               tell(socket, ZMQ_UNSUBSCRIBE, &topics->wanted, wanted);
     topics->wanted = *wanted;
     return done;
 }

@@ -10,7 +10,8 @@
 
 struct topics {
     struct transport_topics wanted;
-    unsigned spent; /* of SUBSCRIPTIONS_MAX, by the socket that there is */
+    size_t count_max; /* that were ever wanted */
+    size_t spent;     /* of SUBSCRIPTIONS_MAX, by the socket that there is */
 };
 
 /* For a new socket.  False with libzmq's errno. */
