@@ -43,15 +43,17 @@ void uuid_format(const uint8_t id[ID_SIZE], char out_text[UUID_TEXT_SIZE])
     *at = '\0';
 }
 
+/* -1 if it is none.  A table, because no processor guesses whether a digit or a letter is next. */
 static int hex_digit(uint8_t byte)
 {
-    if (byte >= '0' && byte <= '9')
-        return byte - '0';
-    if (byte >= 'a' && byte <= 'f')
-        return byte - 'a' + 10;
-    if (byte >= 'A' && byte <= 'F')
-        return byte - 'A' + 10;
-    return -1;
+    static const uint8_t one_more[UINT8_MAX + 1] = {
+        ['0'] = 1,  ['1'] = 2,  ['2'] = 3,  ['3'] = 4,  ['4'] = 5,  ['5'] = 6,
+        ['6'] = 7,  ['7'] = 8,  ['8'] = 9,  ['9'] = 10, ['a'] = 11, ['b'] = 12,
+        ['c'] = 13, ['d'] = 14, ['e'] = 15, ['f'] = 16, ['A'] = 11, ['B'] = 12,
+        ['C'] = 13, ['D'] = 14, ['E'] = 15, ['F'] = 16
+    };
+
+    return one_more[byte] - 1;
 }
 
 bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE])

@@ -5,6 +5,8 @@
 
 #include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "client/base/temporary.h"
@@ -76,9 +78,44 @@ static bool is_before(const struct sort_record *a, const struct sort_record *b)
     return a->value < b->value;
 }
 
-static int compare(const void *a, const void *b)
+/* Two neighbouring runs into one.  Which of them is next cannot be guessed, so it is no branch. */
+static void merge_pair(const struct sort_record *from, size_t middle, size_t count,
+                       struct sort_record *to)
 {
-    return is_before(a, b) ? -1 : is_before(b, a);
+    size_t left = 0;
+    size_t right = middle;
+
+    while (left < middle && right < count) {
+        const size_t second = is_before(&from[right], &from[left]);
+
+        *to++ = from[left + (right - left) * second];
+        right += second;
+        left += 1 - second;
+    }
+    memcpy(to, from + left, (middle - left) * sizeof *to);
+    memcpy(to + (middle - left), from + right, (count - right) * sizeof *to);
+}
+
+/* Quicker than qsort, which calls a function for each comparison and each copy. */
+static enum status sort_buffer(struct sorter *sorter)
+{
+    const size_t count = sorter->count;
+    struct sort_record *const spare = malloc((count + 1) * sizeof *spare);
+    struct sort_record *from = sorter->records;
+
+    if (spare == NULL)
+        return NO_MEMORY;
+    for (size_t width = 1; width < count; width *= 2) {
+        struct sort_record *const to = from == spare ? sorter->records : spare;
+
+        for (size_t at = 0; at < count; at += 2 * width)
+            merge_pair(from + at, MIN(width, count - at), MIN(2 * width, count - at), to + at);
+        from = to;
+    }
+    if (from == spare)
+        memcpy(sorter->records, spare, count * sizeof *spare);
+    free(spare);
+    return OK;
 }
 
 static enum status write_records(const struct sorter *sorter, int fd, uint64_t at)
@@ -208,7 +245,8 @@ static enum status write_run(struct sorter *sorter)
 {
     enum status status;
 
-    qsort(sorter->records, sorter->count, sizeof *sorter->records, compare);
+    if ((status = sort_buffer(sorter)) != OK)
+        return status;
     if (!sorter->has_file) {
         if ((status = temporary_open(&sorter->fd)) != OK)
             return status;
@@ -241,7 +279,7 @@ static enum status begin_reading(struct sorter *sorter)
 
     sorter->reading = true;
     if (!sorter->has_file)
-        qsort(sorter->records, sorter->count, sizeof *sorter->records, compare);
+        status = sort_buffer(sorter);
     else if (sorter->count == 0 || (status = write_run(sorter)) == OK)
         status = begin_merging(sorter);
     return status;

@@ -6,13 +6,16 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <unistr.h>
 
 #include "client/base/language.h"
+#include "client/csv/blocks.h"
 #include "client/csv/broken.h"
 #include "client/csv/cells.h"
 
 #define PLAIN_SIZE_MAX (CSV_CELL_SIZE_MAX / 2) /* so that no cell can be too large */
 
+_Static_assert(PLAIN_SIZE_MAX <= CSV_ROW_SIZE_MAX, "PLAIN_SIZE_MAX");
 _Static_assert(sizeof(struct csv_reader) + CSV_CELL_SIZE_MAX <= CSV_MEMORY, "CSV_MEMORY");
 
 /* --- libcsv ------------------------------------------------------------------------------- */
@@ -73,11 +76,29 @@ static bool is_plain(const struct csv_piece *piece)
            memchr(piece->data, '"', piece->text_size) == NULL;
 }
 
+static bool is_text(const uint8_t *data, size_t size)
+{
+    for (size_t at = 0; (at = blocks_skip_ascii(data, at, size)) < size;) {
+        const size_t begin = at;
+
+        while (at < size && data[at] >= 0x80)
+            at++;
+        if (u8_check(data + begin, at - begin) != NULL)
+            return false;
+    }
+    return memchr(data, '\0', size) == NULL;
+}
+
+/* A line is checked and copied at once; only a faulty one cell by cell, to say where. */
 static void take_plain(struct csv_reader *reader, const struct csv_piece *piece)
 {
-    const uint8_t *cell = piece->data;
+    const bool whole = is_text(piece->data, piece->text_size);
+    const uint8_t *cell =
+        whole ? memcpy(reader->cells, piece->data, piece->text_size) : piece->data;
     const uint8_t *const line_end = cell + piece->text_size;
+    struct csv_row *const row = &reader->row;
 
+    reader->cells_size = whole ? piece->text_size : 0;
     for (;;) {
         const uint8_t *separator = memchr(cell, reader->separator, (size_t)(line_end - cell));
         const uint8_t *end = separator == NULL ? line_end : separator;
@@ -86,7 +107,10 @@ static void take_plain(struct csv_reader *reader, const struct csv_piece *piece)
             cell++;
         while (end > cell && is_blank(reader, end[-1]))
             end--;
-        csv_cells_take(reader, cell, (size_t)(end - cell));
+        if (whole && row->count < CSV_COLUMNS_MAX)
+            row->cells[row->count++] = slice_of(cell, (size_t)(end - cell));
+        else
+            csv_cells_take(reader, cell, (size_t)(end - cell));
         if (separator == NULL)
             return;
         cell = separator + 1;

@@ -236,7 +236,10 @@ enum status columns_finish(struct import_columns *columns, char out_reason[COLUM
 
 struct slice columns_cell(const struct csv_row *row, size_t column)
 {
+    struct slice cell;
+
     if (column == COLUMN_NONE || column >= row->count)
         return SLICE_NONE;
-    return text_trim(csv_restore(row->cells[column]));
+    cell = row->cells[column];
+    return text_trim(cell.size > 0 && cell.data[0] == '\'' ? csv_restore(cell) : cell);
 }

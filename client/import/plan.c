@@ -47,6 +47,8 @@ static struct slice tidy(struct plan *plan, const struct field_rule *rule, struc
     size_t size = 0;
 
     text = text_trim(text);
+    if (letters == LETTERS_AS_THEY_ARE && memchr(text.data, '\r', text.size) == NULL)
+        return text;
     ASSERT(text.size <= sizeof plan->texts - plan->texts_size);
     for (size_t i = 0; i < text.size; i++) {
         const bool newline = i + 1 < text.size && text.data[i + 1] == '\n';
@@ -78,7 +80,7 @@ static const char *objection_to(const struct import_column *column, struct slice
  * did. */
 static bool stays(const struct import_column *column, struct slice old)
 {
-    return strcmp(column->name, "mail") == 0 && slice_is_text(old, "no");
+    return slice_is_text(old, "no") && strcmp(column->name, "mail") == 0;
 }
 
 /* False if the row is rejected. */

@@ -13,14 +13,18 @@
 
 #include "client/csv/row.h"
 
-#define SMALL_SIZE 512 /* of texts that are normalised on the stack */
+#define SMALL_SIZE 512   /* of texts that are normalised on the stack */
+#define LETTERS_MAX 4096 /* that are remembered */
+#define LETTER_SIZE 16
+#define CAPITAL_SIGMA 0x3a3
 
 static bool is_ascii_ink(uint8_t byte)
 {
     return byte > ' ' && byte < 0x7f;
 }
 
-struct slice text_trim(struct slice text)
+/* Apart, so that the texts that need nothing pay nothing for it. */
+__attribute__((noinline)) static struct slice trim_by_unicode(struct slice text)
 {
     ucs4_t character;
 
@@ -40,6 +44,13 @@ struct slice text_trim(struct slice text)
         text.size = (size_t)(last - text.data);
     }
     return text;
+}
+
+struct slice text_trim(struct slice text)
+{
+    if (text.size > 0 && is_ascii_ink(text.data[0]) && is_ascii_ink(text.data[text.size - 1]))
+        return text;
+    return trim_by_unicode(text);
 }
 
 /* --- keys --------------------------------------------------------------------------------- */
@@ -164,6 +175,54 @@ static uint64_t hash_of_words(const uint8_t *text, size_t size)
     return sum;
 }
 
+/* What is left of one character in a name. */
+struct letter {
+    ucs4_t character;
+    bool alone; /* whatever stands beside it */
+    uint8_t size;
+    uint8_t bytes[LETTER_SIZE];
+};
+
+/* Only the capital sigma and marks, which are put in order, depend on their neighbours (Unicode, 3.11 and 3.13). */
+static void learn_letter(struct letter *letter, ucs4_t character, struct slice bytes)
+{
+    size_t size = sizeof letter->bytes;
+    uint8_t *lower =
+        u8_tolower(bytes.data, bytes.size, NULL, UNINORM_NFD, letter->bytes, &size);
+
+    letter->character = character;
+    letter->alone = lower == letter->bytes && character != CAPITAL_SIGMA;
+    letter->size = letter->alone ? (uint8_t)strip(lower, size) : 0;
+    free(lower == letter->bytes ? NULL : lower);
+    for (size_t at = 0; at < letter->size;) {
+        at += (size_t)u8_mbtouc(&character, letter->bytes + at, letter->size - at);
+        letter->alone &= uc_combining_class(character) == UC_CCC_NR;
+    }
+}
+
+/* libunistring takes a microsecond for a name, and a million names have few characters.  False if it has to see the whole name. */
+static bool lower_by_letters(struct slice name, uint8_t out[SMALL_SIZE], size_t *out_size)
+{
+    static struct letter letters[LETTERS_MAX];
+    size_t size = 0;
+
+    for (size_t at = 0; at < name.size;) {
+        ucs4_t character;
+        const size_t step = (size_t)u8_mbtouc(&character, name.data + at, name.size - at);
+        struct letter *letter = &letters[character % LETTERS_MAX];
+
+        if (letter->character != character)
+            learn_letter(letter, character, slice_of(name.data + at, step));
+        if (!letter->alone || size + LETTER_SIZE > SMALL_SIZE)
+            return false;
+        memcpy(out + size, letter->bytes, LETTER_SIZE);
+        size += letter->size;
+        at += step;
+    }
+    *out_size = size;
+    return true;
+}
+
 bool text_key_name(struct slice name, uint64_t *out_key)
 {
     uint8_t small[SMALL_SIZE];
@@ -173,7 +232,7 @@ bool text_key_name(struct slice name, uint64_t *out_key)
     name = text_trim(name);
     if (lower_ascii(name, small)) {
         size = name.size;
-    } else {
+    } else if (!lower_by_letters(name, small, &size)) {
         lower = u8_tolower(name.data, name.size, NULL, UNINORM_NFD, small, &size);
         if (lower == NULL)
             return false;

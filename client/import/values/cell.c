@@ -126,6 +126,10 @@ static struct slice one_line(struct slice text, uint8_t *buffer)
         ucs4_t character = text.data[at];
         size_t step = 1;
 
+        if (character > ' ' && character < 0x80 && !gap) {
+            buffer[size++] = text.data[at++];
+            continue;
+        }
         if (character >= 0x80)
             step = (size_t)u8_mbtouc(&character, text.data + at, text.size - at);
         if (character == ' ' || (character >= '\t' && character <= '\r') ||
@@ -171,9 +175,20 @@ static struct slice turn_name(struct slice text, uint8_t *buffer)
 
 /* --- codes -------------------------------------------------------------------------------- */
 
+static const struct field_rule *rule_of(enum column_holds holds)
+{
+    static const struct field_rule *rules[HOLDS_COUNT];
+    static bool known[HOLDS_COUNT];
+
+    if (!known[holds])
+        rules[holds] = field_rule_of(slice_of_text(header_holds_name(holds)));
+    known[holds] = true;
+    return rules[holds];
+}
+
 bool cell_is_valid(enum column_holds holds, struct slice text)
 {
-    const struct field_rule *rule = field_rule_of(slice_of_text(header_holds_name(holds)));
+    const struct field_rule *rule = rule_of(holds);
     const char *objection;
 
     return rule == NULL || field_check(rule, text, &objection) == OK;

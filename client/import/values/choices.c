@@ -95,11 +95,20 @@ enum choice_answer choice_answer(struct slice text)
     return (enum choice_answer)FIND(text, answers);
 }
 
+/* As dates and phone numbers have, and none of the words for nothing. */
+static bool has_digit(struct slice text)
+{
+    for (size_t i = 0; i < text.size; i++)
+        if (text.data[i] >= '0' && text.data[i] <= '9')
+            return true;
+    return false;
+}
+
 bool choice_is_nothing(struct slice text)
 {
     char folded[FOLD_SIZE];
 
-    if (text.size > 20)
+    if (text.size > 20 || has_digit(text))
         return false;
     fold_text(text, folded); /* "" for "-" and "?" */
     return folded[0] == '\0' ||

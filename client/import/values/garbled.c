@@ -15,34 +15,36 @@
 #define HIGH PAGE_HIGH
 #define GARBLED_MAX 3 /* one text may have gone through several programs */
 
+#define CHARACTERS_MAX 0x10000 /* no page has a higher one */
+
 struct page {
-    const char *name;
-    ucs4_t characters[HIGH]; /* 0: none */
+    bool loaded;
+    uint8_t bytes[CHARACTERS_MAX]; /* that it shows as each character; 0: none */
 };
 
 /* Those in which spreadsheets open a file of UTF-8 without being told. */
-static struct page pages[] = {
-    { "Windows-1252", { 0 } }, { "Macintosh", { 0 } }, { "IBM850", { 0 } }, { "IBM437", { 0 } }
-};
-#define PAGE_COUNT (sizeof pages / sizeof pages[0])
+static const char *const page_names[] = { "Windows-1252", "Macintosh", "IBM850", "IBM437" };
+#define PAGE_COUNT (sizeof page_names / sizeof page_names[0])
+static struct page pages[PAGE_COUNT];
 
 /* Where Windows-1252 has a gap, programs give the control character. */
 static void load_page(struct page *page)
 {
-    const bool known = page_load(page->name, page->characters);
+    ucs4_t characters[HIGH];
+    const bool known = page_load(page_names[page - pages], characters);
 
-    for (int i = 0; i < HIGH; i++)
-        if (!known || page->characters[i] == 0xfffd)
-            page->characters[i] = page == pages ? (ucs4_t)(i + HIGH) : 0;
+    for (int i = HIGH; i-- > 0;)
+        if (known && characters[i] != 0xfffd && characters[i] < CHARACTERS_MAX)
+            page->bytes[characters[i]] = (uint8_t)(i + HIGH);
+        else if (page == pages)
+            page->bytes[i + HIGH] = (uint8_t)(i + HIGH);
+    page->loaded = true;
 }
 
-/* The byte that the page shows as this character; 0 if there is none. */
+/* 0 also for U+FFFD, as which everything is read that is no UTF-8. */
 static uint8_t byte_of(const struct page *page, ucs4_t character)
 {
-    for (int i = 0; i < HIGH; i++)
-        if (page->characters[i] == character)
-            return (uint8_t)(i + HIGH);
-    return 0;
+    return character < CHARACTERS_MAX ? page->bytes[character] : 0;
 }
 
 /* "à" is C3 A0, and A0 a space that does not break: programs take it for a common one, or trim
@@ -118,14 +120,20 @@ static bool turn_back(const struct page *page, struct slice text, uint8_t *out,
 /* One program back. */
 static bool go_back(struct slice text, uint8_t *out, size_t *out_size)
 {
-    if (text.size == 0 || blocks_skip_ascii(text.data, 0, text.size) == text.size ||
-        u8_check(text.data, text.size) != NULL)
+    size_t at = blocks_skip_ascii(text.data, 0, text.size);
+    ucs4_t first;
+
+    if (at == text.size)
         return false;
-    if (pages[0].characters[0] == 0)
+    /* Most texts end here: a byte of UTF-8 beyond ASCII never stands alone. */
+    at += (size_t)u8_mbtouc(&first, text.data + at, text.size - at);
+    if (at < text.size && text.data[at] < HIGH && text.data[at] != ' ')
+        return false;
+    if (!pages[0].loaded)
         for (size_t i = 0; i < PAGE_COUNT; i++)
             load_page(&pages[i]);
     for (size_t i = 0; i < PAGE_COUNT; i++)
-        if (turn_back(&pages[i], text, out, out_size))
+        if (byte_of(&pages[i], first) >= 0xc0 && turn_back(&pages[i], text, out, out_size))
             return true;
     return false;
 }

@@ -372,7 +372,7 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
     if (is_lost(values, column, text))
         return SLICE_NONE;
     value = read_value(values, column, text, buffer);
-    if (slice_equal(value, text))
+    if ((value.data == text.data && value.size == text.size) || slice_equal(value, text))
         return cell;
     if (is_lost(values, column, value))
         return SLICE_NONE;
