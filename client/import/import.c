@@ -19,6 +19,7 @@
 #include "client/import/remember.h"
 #include "client/import/rows.h"
 #include "client/import/send.h"
+#include "client/import/wanted.h"
 #include "client/output/report.h"
 
 #define DAY_SECONDS 86400
@@ -42,7 +43,37 @@ static enum exit_code take_member(void *context, struct slice member)
     return EXIT_OK;
 }
 
-static enum exit_code load_members(struct import *import)
+static enum exit_code take_all(struct import *import, const struct own_chapter *own)
+{
+    return own_members(import->session, own, "reading members", take_member, import);
+}
+
+/* Of those whom no row can mean, only the number matters. */
+static enum exit_code take_wanted(struct import *import, const struct own_chapter *own)
+{
+    CLEANUP(mp_writer_done) struct mp_writer like = { 0 };
+    struct own_others others;
+    enum exit_code exit_code;
+
+    mp_writer_init_heap(&like, CONTROL_SIZE_MAX);
+    if ((exit_code = wanted_write(import, own->members, &like)) != EXIT_OK)
+        return exit_code;
+    exit_code = own_members_like(import->session, own, "reading members",
+                                 mp_writer_bytes(&like), take_member, import, &others);
+    if (exit_code != EXIT_OK)
+        return exit_code;
+    if (others.counted) {
+        import->counts.absent = others.active;
+        return EXIT_OK;
+    }
+    known_done(&import->members);
+    join_done(&import->join);
+    if (join_init(&import->join, SORTER_MEMORY) != OK)
+        return state_no_memory(import);
+    return take_all(import, own);
+}
+
+static enum exit_code load_members(struct import *import, bool all)
 {
     char reason[COLUMNS_REASON_SIZE];
     struct own_chapter own;
@@ -50,7 +81,7 @@ static enum exit_code load_members(struct import *import)
 
     if ((exit_code = own_chapter(import->session, &own)) != EXIT_OK)
         return exit_code;
-    exit_code = own_members(import->session, &own, "reading members", take_member, import);
+    exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)
         return exit_code;
     if (columns_finish(&import->columns, reason) != OK)
@@ -108,7 +139,7 @@ static enum exit_code run_steps(struct import *import)
         return state_no_memory(import);
     if ((exit_code = open_list(import)) != EXIT_OK ||
         (exit_code = rows_decide(import)) != EXIT_OK ||
-        (exit_code = load_members(import)) != EXIT_OK)
+        (exit_code = load_members(import, import->lapse)) != EXIT_OK)
         return exit_code;
     note_columns(import);
     if ((exit_code = note_followed(import)) != EXIT_OK)
@@ -164,7 +195,7 @@ static enum exit_code compare(struct import *import)
         return state_no_memory(import);
     if ((exit_code = open_list(import)) == EXIT_OK &&
         (exit_code = rows_decide(import)) == EXIT_OK &&
-        (exit_code = load_members(import)) == EXIT_OK) {
+        (exit_code = load_members(import, true)) == EXIT_OK) {
         tell_notices(import);
         if ((exit_code = decide_matches(import)) == EXIT_OK)
             exit_code = diff_tell(import);

@@ -61,7 +61,9 @@ enum exit_code own_chapter(struct session *session, struct own_chapter *out_own)
 
 struct walk {
     struct session *session;
-    const char *code;
+    const struct own_chapter *own;
+    struct slice like; /* empty: all */
+    struct own_others others;
     char cursor[CURSOR_SIZE]; /* "" before the first page and after the last */
     struct progress progress;
     uint64_t done;
@@ -71,17 +73,23 @@ struct walk {
 
 static enum exit_code ask(struct walk *walk)
 {
-    uint8_t buffer[CODE_SIZE + CURSOR_SIZE + 64];
-    struct mp_writer writer;
+    CLEANUP(mp_writer_done) struct mp_writer writer = { 0 };
 
-    mp_writer_init(&writer, buffer, sizeof buffer);
-    mp_write_map(&writer, walk->cursor[0] == '\0' ? 3 : 4);
-    mp_write_key_text(&writer, "chapter", walk->code);
+    mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
+    mp_write_map(&writer, 3U + (walk->cursor[0] != '\0') + (walk->like.size > 0));
+    mp_write_key_text(&writer, "chapter", walk->own->code);
     if (walk->cursor[0] != '\0')
         mp_write_key_text(&writer, "cursor", walk->cursor);
+    if (walk->like.size > 0) {
+        mp_write_text(&writer, "like");
+        mp_write_raw(&writer, walk->like);
+    }
     mp_write_key_uint(&writer, "limit", CONTROL_PAGE_ROWS_MAX);
     mp_write_key_bool(&writer, "private", true);
-    ASSERT(writer.status == OK);
+    if (writer.status != OK) {
+        report_error(session_options(walk->session), NULL, "out of memory");
+        return EXIT_FAILED;
+    }
     return session_send_raw(walk->session, "members.list", mp_writer_bytes(&writer));
 }
 
@@ -101,14 +109,32 @@ static enum exit_code visit_members(struct walk *walk, struct slice members)
     return exit_code;
 }
 
+static enum exit_code receive(struct walk *walk, struct slice *page)
+{
+    enum exit_code exit_code;
+    uint64_t reached = 0;
+    uint64_t active = 0;
+
+    if (walk->like.size == 0)
+        return session_receive_raw(walk->session, page);
+    exit_code = session_receive_if_known(walk->session, page);
+    /* Whoever was changed since the walk began may have been counted before. */
+    walk->others.counted =
+        exit_code == EXIT_OK && mp_map_get_uint(*page, "others_active", &active) &&
+        mp_map_get_uint(*page, "reached", &reached) && reached <= walk->own->seq;
+    walk->others.active += active;
+    walk->done += active;
+    return exit_code == EXIT_USAGE ? EXIT_OK : exit_code;
+}
+
 static enum exit_code one_page(struct walk *walk)
 {
     struct slice page = SLICE_NONE;
     struct slice cursor = SLICE_NONE;
     enum exit_code exit_code;
 
-    if ((exit_code = ask(walk)) != EXIT_OK ||
-        (exit_code = session_receive_raw(walk->session, &page)) != EXIT_OK)
+    if ((exit_code = ask(walk)) != EXIT_OK || (exit_code = receive(walk, &page)) != EXIT_OK ||
+        !walk->others.counted)
         return exit_code;
     (void)mp_map_get_text(page, "cursor", &cursor);
     if (!slice_copy_text(cursor, walk->cursor, sizeof walk->cursor))
@@ -121,15 +147,29 @@ static enum exit_code one_page(struct walk *walk)
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context)
 {
-    struct walk walk = {
-        .session = session, .code = own->code, .visit = visit, .context = context
-    };
+    struct own_others none;
+
+    return own_members_like(session, own, label, SLICE_NONE, visit, context, &none);
+}
+
+enum exit_code own_members_like(struct session *session, const struct own_chapter *own,
+                                const char *label, struct slice like, own_visit *visit,
+                                void *context, struct own_others *out_others)
+{
+    struct walk walk = { .session = session,
+                         .own = own,
+                         .like = like,
+                         .others.counted = true,
+                         .visit = visit,
+                         .context = context };
     enum exit_code exit_code;
 
     progress_begin(&walk.progress, session_options(session), label, own->members);
     do {
         exit_code = one_page(&walk);
-    } while (exit_code == EXIT_OK && walk.cursor[0] != '\0' && !interrupted());
+    } while (exit_code == EXIT_OK && walk.others.counted && walk.cursor[0] != '\0' &&
+             !interrupted());
     progress_end(&walk.progress);
+    *out_others = walk.others;
     return exit_code == EXIT_OK && interrupted() ? EXIT_FAILED : exit_code;
 }

@@ -21,6 +21,15 @@ typedef enum exit_code own_visit(void *context, struct slice member);
  * been reported, except an interruption: EXIT_FAILED, and interrupted() is true. */
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context) MUST_CHECK;
+
+struct own_others {
+    bool counted; /* false: the daemon cannot pick, or members changed meanwhile; ask for all */
+    uint64_t active;
+};
+/* The same for those whom "like" of members.list picks. */
+enum exit_code own_members_like(struct session *session, const struct own_chapter *own,
+                                const char *label, struct slice like, own_visit *visit,
+                                void *context, struct own_others *out_others) MUST_CHECK;
 /* Reports that this version does not understand the daemon's answer. */
 enum exit_code own_malformed(struct session *session);
 

@@ -1,29 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* text.h - how texts are compared when a row is matched with a member.
- * Two texts are the same if they are equal after NFC, trimming and lower-casing. */
+/* text.h - the texts of cells: how they are compared, and how a faulty one is shown. */
 #ifndef CHAPTERCTL_TEXT_H
 #define CHAPTERCTL_TEXT_H
 
-#include "proto/mp.h"
-
-/* text, which must be UTF-8, without Unicode's white space at both ends. */
-struct slice text_trim(struct slice text);
+#include "proto/text_key.h"
 
 /* text as a string of valid UTF-8: U+FFFD stands for what is none, and for NUL.  Heap of the
  * caller; NULL only without memory. */
 char *text_whole(struct slice text);
-
-/* A hash under a secret of this process, so that nobody can make collisions. */
-struct text_key {
-    uint64_t high;
-    uint64_t low;
-};
-/* Of the bytes. */
-struct text_key text_key_of(struct slice text);
-/* Of the normalised text; never 0.  False only without memory. */
-bool text_key_normalised(struct slice text, uint64_t *out_key) MUST_CHECK;
-/* The same of a person's name: neither the order of its words tells names apart, nor what
- * stands between them, nor accents.  "PETIT, Zoe" is "Zoé Petit". */
-bool text_key_name(struct slice name, uint64_t *out_key) MUST_CHECK;
 
 #endif

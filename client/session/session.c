@@ -269,16 +269,29 @@ enum exit_code session_send_raw(struct session *session, const char *command, st
     return code == CHAPTERD_OK ? EXIT_OK : report(session, code);
 }
 
-enum exit_code session_receive_raw(struct session *session, struct slice *out_result)
+static enum exit_code receive(struct session *session, bool may_be_unknown,
+                              struct slice *out_result)
 {
     const void *result = NULL;
     size_t size = 0;
     const enum chapterd_code code = chapterd_receive(session->client, &result, &size);
 
+    if (may_be_unknown && code == CHAPTERD_USAGE && chapterd_answered(session->client))
+        return EXIT_USAGE;
     if (code != CHAPTERD_OK)
         return report(session, code);
     *out_result = slice_of(result, size);
     return EXIT_OK;
+}
+
+enum exit_code session_receive_raw(struct session *session, struct slice *out_result)
+{
+    return receive(session, false, out_result);
+}
+
+enum exit_code session_receive_if_known(struct session *session, struct slice *out_result)
+{
+    return receive(session, true, out_result);
 }
 
 static enum exit_code unpack(const struct session *session, struct slice result,

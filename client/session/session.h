@@ -40,6 +40,9 @@ enum exit_code session_send_raw(struct session *session, const char *command,
                                 struct slice args) MUST_CHECK;
 enum exit_code session_receive_raw(struct session *session,
                                    struct slice *out_result) MUST_CHECK;
+/* The same, but EXIT_USAGE is not reported: the daemon may be older than what it was asked. */
+enum exit_code session_receive_if_known(struct session *session,
+                                        struct slice *out_result) MUST_CHECK;
 
 /* Changes are made in that name from now on.  who must stay. */
 void session_act_for(struct session *session, const char *who);

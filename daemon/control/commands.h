@@ -29,7 +29,7 @@
       READS)                                                                                   \
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
-          TAKES(limit) | TAKES(cursor) | TAKES(private),                                       \
+          TAKES(like) | TAKES(limit) | TAKES(cursor) | TAKES(private),                         \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(chapter) | TAKES(days) | TAKES(limit) | TAKES(search) | TAKES(status) |            \

@@ -2,7 +2,9 @@
 /* members.c - members in pages, filtered while their rows are walked, and one by its
  * id. */
 #include "daemon/control/members.h"
+#include "chapterd/control.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/like.h"
 #include "daemon/control/record.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
@@ -141,6 +143,19 @@ static enum status read_filter(struct request *request, struct filter *filter)
     return OK;
 }
 
+static enum status read_like(struct request *request, struct like **out_like)
+{
+    const struct argument *like = ARGUMENT(request, like);
+    const enum status status = like->given ? like_new(like->text, out_like) : OK;
+
+    if (status == INVALID)
+        return request_error(request, USAGE, "leave it out for all",
+                             "\"like\" takes email, external_id, id and name: up to %d of each,"
+                             " as texts of at most %d bytes",
+                             CONTROL_LIKE_MAX, CONTROL_LIKE_SIZE_MAX);
+    return status == OK ? OK : request_error(request, status, "ask again", "out of memory");
+}
+
 static bool is_member(const struct change *change)
 {
     return change->type == RECORD_MEMBER && (change->tiers & TIERS_FEDERATION) &&
@@ -167,6 +182,7 @@ static bool passes(const struct filter *filter, const struct change *change)
 struct page {
     struct request *request;
     struct filter filter;
+    struct like *like; /* NULL: anybody */
     struct store_txn *txn;
     struct mp_writer *rows;
     uint64_t limit;
@@ -196,6 +212,8 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     if (status != OK)
         return status;
     if (page->filter.needle_size != 0 && !found_in(&page->filter, &page->view))
+        return OK;
+    if (page->like != NULL && !like_takes(page->like, &page->view))
         return OK;
     record_view_write_member(&page->view, page->rows);
     page->count++;
@@ -300,17 +318,22 @@ static enum status walk(struct page *page, uint32_t only, const char *from,
 
 static void write_page(struct mp_writer *writer, const struct page *page, const char *cursor)
 {
-    mp_write_map(writer, cursor[0] != '\0' ? 2 : 1);
+    mp_write_map(writer, (cursor[0] != '\0' ? 2U : 1U) + (page->like != NULL ? 2U : 0U));
     if (cursor[0] != '\0')
         mp_write_key_text(writer, "cursor", cursor);
     mp_write_text(writer, "members");
     mp_write_array(writer, page->count);
     mp_write_raw(writer, mp_writer_bytes(page->rows));
+    if (page->like != NULL) {
+        mp_write_key_uint(writer, "others_active", like_others_active(page->like));
+        mp_write_key_uint(writer, "reached", page->reached);
+    }
 }
 
 enum status control_members_list(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
+    CLEANUP(like_free) struct like *like = NULL;
     const struct argument *limit = ARGUMENT(request, limit);
     const struct argument *cursor = ARGUMENT(request, cursor);
     struct page page = { .request = request, .rows = &rows, .limit = CONTROL_PAGE_ROWS_MAX };
@@ -320,6 +343,7 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
     enum status status;
 
     if ((status = read_filter(request, &page.filter)) != OK ||
+        (status = read_like(request, &like)) != OK ||
         (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
         return status;
     if (limit->given && limit->number == 0)
@@ -332,6 +356,7 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
                              "the cursor is not one that this daemon gave");
     if ((status = request_read(request, &page.txn)) != OK)
         return status;
+    page.like = like;
     page.started_ms = turn_now(request->node);
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
     status = walk(&page, only, from, next);

@@ -60,6 +60,7 @@ enum argument_form {
     X(invitation, FORM_TEXT)                                                                   \
     X(kind, FORM_TEXT)                                                                         \
     X(lag, FORM_UINT)                                                                          \
+    X(like, FORM_MAP)                                                                          \
     X(limit, FORM_UINT)                                                                        \
     X(lines, FORM_LIST)                                                                        \
     X(map, FORM_LIST)                                                                          \

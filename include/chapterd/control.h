@@ -21,6 +21,8 @@
 
 #define CONTROL_VERSION 1
 #define CONTROL_SOCKET_NAME "control.sock"
+#define CONTROL_LIKE_MAX 1000     /* texts in each list of "like" */
+#define CONTROL_LIKE_SIZE_MAX 512 /* bytes of each */
 
 /* X(name, arguments and result)
  * "?" marks an optional argument; UUIDs and digests are text in results and arguments alike. */
@@ -74,8 +76,11 @@
       "{date, cursor?} -> {members: [{number, id?, kind?, name?, email?}], cursor?}")          \
     X("roll.prove", "{date, id} -> {chapter, date, number, line}")                             \
     X("members.list",                                                                          \
-      "{chapter?, country?, kind?, status?, search?, limit?, cursor?, private?}"               \
-      " -> {members: [...], cursor?}")                                                         \
+      "{chapter?, country?, kind?, status?, search?, like?, limit?, cursor?, private?}"        \
+      " -> {members: [...], cursor?, others_active?, reached?}; like: {email?, external_id?,"  \
+      " id?, name?}, each a list of texts: only who has one of them, as an import compares,"   \
+      " and the page's first with each field of the chapter's own naming; then others_active"  \
+      " counts the active ones that the page left out, and reached is the last seq it saw")    \
     X("members.find",                                                                          \
       "{search?, chapter?, status?, days?, limit?, wait_ms?} -> {found, active, complete,"     \
       " members: [...]}: the first 50, by name, who have each word in name, email, city,"      \

@@ -175,6 +175,16 @@ const struct csv_row *values_header(const struct values *values)
     return &values->canonical_header;
 }
 
+void values_set_silent(struct values *values, bool silent)
+{
+    values->told = silent ? UINT64_MAX : 0;
+}
+
+uint64_t values_row_count(const struct values *values)
+{
+    return values->row_count;
+}
+
 enum stray values_stray(const struct values *values)
 {
     return values->stray;

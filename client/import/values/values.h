@@ -36,6 +36,10 @@ enum status values_decide(struct values *values,
 const struct csv_row *values_header(const struct values *values);
 /* The row with its values, until the next call.  What is said of a row is said once. */
 const struct csv_row *values_row(struct values *values, const struct csv_row *row);
+/* Nothing is said of rows while it is silent; afterwards they are new to it. */
+void values_set_silent(struct values *values, bool silent);
+/* Rows that were looked at, without broken ones. */
+uint64_t values_row_count(const struct values *values);
 /* What the row that was had last may be instead of a member. */
 enum stray values_stray(const struct values *values);
 /* Is the file an export of chapterd's, or one that was made of it? */

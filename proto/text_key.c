@@ -1,0 +1,243 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* text_key.c - trimming, normalising and hashing of texts.
+ * libunistring knows Unicode's rules.  Most texts are ASCII and do not need them. */
+#include "proto/text_key.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unicase.h>
+#include <unictype.h>
+#include <uninorm.h>
+#include <unistr.h>
+
+#define SMALL_SIZE 512   /* of texts that are normalised on the stack */
+#define LETTERS_MAX 4096 /* that are remembered */
+#define LETTER_SIZE 16
+#define CAPITAL_SIGMA 0x3a3
+
+static bool is_ascii_ink(uint8_t byte)
+{
+    return byte > ' ' && byte < 0x7f;
+}
+
+/* Apart, so that the texts that need nothing pay nothing for it. */
+__attribute__((noinline)) static struct slice trim_by_unicode(struct slice text)
+{
+    ucs4_t character;
+
+    while (text.size > 0 && !is_ascii_ink(text.data[0])) {
+        const int size = u8_mbtouc(&character, text.data, text.size);
+
+        if (!uc_is_property_white_space(character))
+            break;
+        text.data += size;
+        text.size -= (size_t)size;
+    }
+    while (text.size > 0 && !is_ascii_ink(text.data[text.size - 1])) {
+        const uint8_t *last = u8_prev(&character, text.data + text.size, text.data);
+
+        if (last == NULL || !uc_is_property_white_space(character))
+            break;
+        text.size = (size_t)(last - text.data);
+    }
+    return text;
+}
+
+struct slice text_trim(struct slice text)
+{
+    if (text.size > 0 && is_ascii_ink(text.data[0]) && is_ascii_ink(text.data[text.size - 1]))
+        return text;
+    return trim_by_unicode(text);
+}
+
+/* --- keys --------------------------------------------------------------------------------- */
+
+static const uint8_t *secret(void)
+{
+    static uint8_t bytes[crypto_shorthash_siphashx24_KEYBYTES];
+    static bool known;
+
+    if (!known)
+        randombytes_buf(bytes, sizeof bytes);
+    known = true;
+    return bytes;
+}
+
+struct text_key text_key_of(struct slice text)
+{
+    uint8_t hash[crypto_shorthash_siphashx24_BYTES];
+    struct text_key key;
+
+    _Static_assert(sizeof hash == sizeof key, "text_key");
+    (void)crypto_shorthash_siphashx24(hash, text.data, text.size, secret());
+    memcpy(&key, hash, sizeof key);
+    return key;
+}
+
+static uint64_t hash_of(const uint8_t *data, size_t size)
+{
+    uint8_t hash[crypto_shorthash_siphash24_BYTES];
+    uint64_t key;
+
+    (void)crypto_shorthash_siphash24(hash, data, size, secret());
+    memcpy(&key, hash, sizeof key);
+    return key == 0 ? 1 : key;
+}
+
+/* False if it is not ASCII, or larger than out. */
+static bool lower_ascii(struct slice text, uint8_t out[SMALL_SIZE])
+{
+    uint8_t all = 0;
+
+    if (text.size > SMALL_SIZE)
+        return false;
+    for (size_t i = 0; i < text.size; i++) {
+        const uint8_t byte = text.data[i];
+
+        all |= byte;
+        out[i] = byte >= 'A' && byte <= 'Z' ? (uint8_t)(byte | 0x20) : byte;
+    }
+    return all < 0x80;
+}
+
+bool text_key_normalised(struct slice text, uint64_t *out_key)
+{
+    uint8_t small[SMALL_SIZE];
+    size_t size = sizeof small;
+    uint8_t *lower;
+
+    text = text_trim(text);
+    if (lower_ascii(text, small)) {
+        *out_key = hash_of(small, text.size);
+        return true;
+    }
+    lower = u8_tolower(text.data, text.size, NULL, UNINORM_NFC, small, &size);
+    if (lower == NULL)
+        return false;
+    *out_key = hash_of(lower, size);
+    if (lower != small)
+        free(lower);
+    return true;
+}
+
+/* --- names -------------------------------------------------------------------------------- */
+
+static bool is_combining(const uint8_t *at, size_t left)
+{
+    /* U+0300 to U+036F: the accents of Latin, Greek and Cyrillic; others carry meaning */
+    return left >= 2 && (at[0] == 0xcc || (at[0] == 0xcd && at[1] <= 0xaf));
+}
+
+static bool is_between_words(uint8_t byte)
+{
+    return byte <= ' ' || byte == ',' || byte == '-' || byte == '.' || byte == '\'';
+}
+
+/* Takes the accents out of a decomposed text.  White space, dashes and the typographic
+ * apostrophe become spaces. */
+static size_t strip(uint8_t *text, size_t size)
+{
+    ucs4_t character;
+    size_t kept = 0;
+
+    for (size_t at = 0; at < size;) {
+        const size_t step = (size_t)u8_mbtouc(&character, text + at, size - at);
+
+        if (character >= 0x80 && (uc_is_property_white_space(character) ||
+                                  uc_is_property_dash(character) || character == 0x2019))
+            text[kept++] = ' ';
+        else if (!is_combining(text + at, size - at)) {
+            memmove(text + kept, text + at, step);
+            kept += step;
+        }
+        at += step;
+    }
+    return kept;
+}
+
+/* The sum of the words' hashes does not depend on their order; 0 if there are none. */
+static uint64_t hash_of_words(const uint8_t *text, size_t size)
+{
+    uint64_t sum = 0;
+
+    for (size_t at = 0; at < size;) {
+        size_t end = at;
+
+        while (end < size && !is_between_words(text[end]))
+            end++;
+        if (end > at)
+            sum += hash_of(text + at, end - at);
+        at = end + 1;
+    }
+    return sum;
+}
+
+/* What is left of one character in a name. */
+struct letter {
+    ucs4_t character;
+    bool alone; /* whatever stands beside it */
+    uint8_t size;
+    uint8_t bytes[LETTER_SIZE];
+};
+
+/* Only the capital sigma and marks, which are put in order, depend on their neighbours (Unicode, 3.11 and 3.13). */
+static void learn_letter(struct letter *letter, ucs4_t character, struct slice bytes)
+{
+    size_t size = sizeof letter->bytes;
+    uint8_t *lower =
+        u8_tolower(bytes.data, bytes.size, NULL, UNINORM_NFD, letter->bytes, &size);
+
+    letter->character = character;
+    letter->alone = lower == letter->bytes && character != CAPITAL_SIGMA;
+    letter->size = letter->alone ? (uint8_t)strip(lower, size) : 0;
+    free(lower == letter->bytes ? NULL : lower);
+    for (size_t at = 0; at < letter->size;) {
+        at += (size_t)u8_mbtouc(&character, letter->bytes + at, letter->size - at);
+        letter->alone &= uc_combining_class(character) == UC_CCC_NR;
+    }
+}
+
+/* libunistring takes a microsecond for a name, and a million names have few characters.  False if it has to see the whole name. */
+static bool lower_by_letters(struct slice name, uint8_t out[SMALL_SIZE], size_t *out_size)
+{
+    static struct letter letters[LETTERS_MAX];
+    size_t size = 0;
+
+    for (size_t at = 0; at < name.size;) {
+        ucs4_t character;
+        const size_t step = (size_t)u8_mbtouc(&character, name.data + at, name.size - at);
+        struct letter *letter = &letters[character % LETTERS_MAX];
+
+        if (letter->character != character)
+            learn_letter(letter, character, slice_of(name.data + at, step));
+        if (!letter->alone || size + LETTER_SIZE > SMALL_SIZE)
+            return false;
+        memcpy(out + size, letter->bytes, LETTER_SIZE);
+        size += letter->size;
+        at += step;
+    }
+    *out_size = size;
+    return true;
+}
+
+bool text_key_name(struct slice name, uint64_t *out_key)
+{
+    uint8_t small[SMALL_SIZE];
+    size_t size = sizeof small;
+    uint8_t *lower = small;
+
+    name = text_trim(name);
+    if (lower_ascii(name, small)) {
+        size = name.size;
+    } else if (!lower_by_letters(name, small, &size)) {
+        lower = u8_tolower(name.data, name.size, NULL, UNINORM_NFD, small, &size);
+        if (lower == NULL)
+            return false;
+        size = strip(lower, size);
+    }
+    *out_key = hash_of_words(lower, size);
+    if (lower != small)
+        free(lower);
+    return *out_key != 0 || text_key_normalised(name, out_key);
+}
