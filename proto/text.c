@@ -43,7 +43,7 @@ void uuid_format(const uint8_t id[ID_SIZE], char out_text[UUID_TEXT_SIZE])
     *at = '\0';
 }
 
-/* -1 if it is none.  A table, because no processor guesses whether a digit or a letter is next. */
+/* -1 if it is none.  A table: no processor guesses whether a digit or a letter is next. */
 static int hex_digit(uint8_t byte)
 {
     static const uint8_t one_more[UINT8_MAX + 1] = {

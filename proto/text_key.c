@@ -181,7 +181,8 @@ struct letter {
     uint8_t bytes[LETTER_SIZE];
 };
 
-/* Only the capital sigma and marks, which are put in order, depend on their neighbours (Unicode, 3.11 and 3.13). */
+/* Only the capital sigma and marks, which are put in order, depend on their neighbours
+ * (Unicode, 3.11 and 3.13). */
 static void learn_letter(struct letter *letter, ucs4_t character, struct slice bytes)
 {
     size_t size = sizeof letter->bytes;
@@ -198,7 +199,8 @@ static void learn_letter(struct letter *letter, ucs4_t character, struct slice b
     }
 }
 
-/* libunistring takes a microsecond for a name, and a million names have few characters.  False if it has to see the whole name. */
+/* libunistring takes a microsecond for a name, and a million names have few characters.  False
+ * if it has to see the whole name. */
 static bool lower_by_letters(struct slice name, uint8_t out[SMALL_SIZE], size_t *out_size)
 {
     static struct letter letters[LETTERS_MAX];

@@ -78,7 +78,7 @@ static bool is_before(const struct sort_record *a, const struct sort_record *b)
     return a->value < b->value;
 }
 
-/* Two neighbouring runs into one.  Which of them is next cannot be guessed, so it is no branch. */
+/* Two neighbouring runs into one.  Which is next cannot be guessed, so it is no branch. */
 static void merge_pair(const struct sort_record *from, size_t middle, size_t count,
                        struct sort_record *to)
 {

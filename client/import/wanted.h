@@ -5,7 +5,8 @@
 
 #include "client/import/state.h"
 
-/* Writes nothing if all of the chapter's member_count members are to be asked for.  Call this between rows_decide and the next pass. */
+/* Writes nothing if all of the chapter's member_count members are to be asked for.  Call this
+ * between rows_decide and the next pass. */
 enum exit_code wanted_write(struct import *import, uint64_t member_count,
                             struct mp_writer *like) MUST_CHECK;
 

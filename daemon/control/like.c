@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* like.c - the keys that are asked for in a hash table, and one walk over each member's fields. */
+/* like.c - the wanted keys in a hash table, and one walk over each member's fields. */
 #include "daemon/control/like.h"
 #include "chapterd/control.h"
 #include "proto/text_key.h"

@@ -11,7 +11,7 @@ struct like;
 /* For one page.  INVALID if argument is not what chapterd/control.h says; NO_MEMORY. */
 enum status like_new(struct slice argument, struct like **out_like) MUST_CHECK;
 void like_free(struct like **like);
-/* Has the member one of the keys, or a field of the chapter's own naming that none before had? */
+/* Has the member a key, or a field of the chapter's own naming that none before had? */
 bool like_takes(struct like *like, const struct record_view *view);
 /* Active members that were not taken. */
 uint64_t like_others_active(const struct like *like);

@@ -95,6 +95,10 @@ def test_the_same_from_few_bytes():
             listed, many = relayed(f, *args, edit=as_to_an_older_daemon)
             check(picked == listed, "%s\n%s" % (picked, listed))
             check(few < 20000 and many > 100 * MEMBERS, "%d and %d bytes" % (few, many))
+        for file in (path, garbled):  # with lapses the rows are not read for their keys first
+            said = [json.loads(f.hq.ctl("--json", "import", file, *more, check=False)[1])["notices"]
+                    for more in ((), ("--absent", "lapse", "--force"))]
+            check(said[0] == said[1], said)
         check(sums(f.hq, path, "--apply") == (1, 4, 1, 1), "what the rows mean")
 
 
