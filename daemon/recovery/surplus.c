@@ -3,9 +3,11 @@
  * them; there offers.c and issue.c go on.  R21.20 to R21.22. */
 #include "daemon/recovery/surplus.h"
 #include "daemon/records/kept.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/log.h"
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
@@ -20,6 +22,25 @@ static void offer_one(struct node *node, const struct link *link, const struct s
 
     wire_write_offer(writer, kept->tiers & TIERS_BOTH, signed_head_bytes(&kept->head));
     turn_send(node, link->handle, mp_writer_bytes(writer));
+}
+
+/* Its key has left the roster since it was kept, so the origin would never take it (R14.11). */
+static bool is_void(struct node *node, const struct store_kept *kept)
+{
+    const struct slice envelope = signed_head_bytes(&kept->head);
+    struct head head;
+
+    return !(kept->flags & KEPT_MANUAL) && head_read(envelope, &head) == OK &&
+           !roster_head_proven(node, envelope, &head);
+}
+
+static void drop_void(struct node *node, const struct store_kept *kept)
+{
+    if (turn_write(node) != NULL && turn_check(node, kept_drop(node, kept)) == OK)
+        log_event(LOG_WARNING,
+                  "event=surplus_not_kept feed=%s epoch=%llu remedy=\"its key is void now: ask"
+                  " that chapter to check its last changes of that epoch\"",
+                  kept->origin, (unsigned long long)kept->epoch);
 }
 
 /* R21.21, R21.22 */
@@ -37,9 +58,16 @@ void surplus_offer(struct node *node, const struct link *link)
     if (!node->kept->any || (txn = turn_read(node)) == NULL)
         return;
     for (status = store_next_kept(txn, NULL, &kept); status == OK;
-         status = store_next_kept(txn, &kept, &kept))
-        if (strcmp(kept.origin, code) == 0 && (kept.tiers & TIERS_FEDERATION))
+         status = store_next_kept(txn, &kept, &kept)) {
+        if (strcmp(kept.origin, code) != 0 || !(kept.tiers & TIERS_FEDERATION))
+            continue;
+        if (is_void(node, &kept))
+            drop_void(node, &kept);
+        else
             offer_one(node, link, &kept);
+        if (node->turn->failed)
+            return;
+    }
 }
 
 void surplus_settle(struct node *node, const struct link *link, const uint8_t hash[HASH_SIZE])
