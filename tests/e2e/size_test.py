@@ -65,9 +65,9 @@ def check_counts(f, expected):
     wait_until(all_current, HEARD, "%d of %d chapters are current at HQ" % (CHAPTERS, CHAPTERS), 0.5)
 
 
-def see_edit(f, origin, seq):
+def see_edit(f, origin, seq, away=None):
     """Edits at origin; seconds until the last of all other nodes told that it has it."""
-    others = [n for n in f.running() if n is not origin]
+    others = [n for n in f.running() if n not in (origin, away)]
     waits = [(n, n.control.send("log", {"chapter": origin.code, "after": {origin.code: seq},
                                         "wait_ms": 10000})) for n in others]
     time.sleep(0.3 * SLOW)  # all of them wait
@@ -88,7 +88,7 @@ def total(f, counter):
 
 
 def see_edits(f):
-    """Edits travel by the flood: what the repair does instead is asked for and late."""
+    """Edits travel as events: what the repair does instead is asked for and late."""
     dice = random.Random(SEED)
     wants = total(f, "wants_sent")
     took = []
