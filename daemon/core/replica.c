@@ -418,7 +418,7 @@ static void on_claim(struct replica *replica, const struct replica_input *input,
         if (!replica_claim_newer(claim, &feed->feed.tier[tier]))
             continue;
         /* The event itself is probably on its way: wait as long as for a gap. */
-        if (!replica_claim_newer(&state->target, &feed->feed.tier[tier]) &&
+        if (!input->first && !replica_claim_newer(&state->target, &feed->feed.tier[tier]) &&
             state->retry_at_ms < now_ms && feed->feed.tier[tier].seq != 0)
             state->retry_at_ms = now_ms + GAP_WAIT_MS +
                                  (int64_t)pause_jitter(&replica->random_state, GAP_WAIT_MS);

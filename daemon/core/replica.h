@@ -108,6 +108,7 @@ struct replica_input {
     uint64_t request;
     bool clean;
     /* Of a mismatch: it came in the answer to a want, not in an event that came unasked. */
+    bool first; /* a claim in the first hello of a link: no event is on its way */
     bool answer;
 };
 

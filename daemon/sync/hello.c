@@ -289,11 +289,13 @@ static void show_its_own_head(struct node *node, const struct link *link, uint32
 
 /* R10.1 to R10.4 */
 static void on_entry(struct node *node, const struct link *link,
-                     const struct wire_hello_entry *entry)
+                     const struct wire_hello_entry *entry, bool first)
 {
     const uint32_t index = feeds_find(node, entry->origin);
     const struct feed_mark *other;
-    struct replica_input claim = { .kind = INPUT_CLAIM, .peer = link->peer, .feed = index };
+    struct replica_input claim = {
+        .kind = INPUT_CLAIM, .peer = link->peer, .feed = index, .first = first
+    };
     struct beat beat;
 
     if (index == NO_PEER)
@@ -350,7 +352,8 @@ static bool read_hello(struct node *node, const struct link *link, struct slice 
     return true;
 }
 
-static void take_entries(struct node *node, const struct link *link, struct wire_hello *hello)
+static void take_entries(struct node *node, const struct link *link, struct wire_hello *hello,
+                         bool first)
 {
     struct wire_hello_entry entry;
     uint32_t index;
@@ -358,7 +361,7 @@ static void take_entries(struct node *node, const struct link *link, struct wire
 
     while (wire_next_entry(&hello->entries, &entry)) {
         named_itself |= strcmp(entry.origin, hello->code) == 0;
-        on_entry(node, link, &entry);
+        on_entry(node, link, &entry, first);
     }
     if (named_itself || (index = feeds_find(node, hello->code)) == NO_PEER)
         return;
@@ -410,7 +413,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
      * may have been lost. */
     if (!*out_first || !link->dialled || !hello.reply)
         hq_keys_greet(node, link);
-    take_entries(node, link, &hello);
+    take_entries(node, link, &hello, *out_first);
     if (!hello.reply || BUG(HELLO_ANSWERED_ALWAYS))
         send_hello(node, link, true);
     if (!claims_more_of_me(node, link))

@@ -48,6 +48,23 @@ static void test_a_gap_is_given_time(void **state)
     assert_int_equal(f->feeds[FR].tier[0].behind_since_ms, 0);
 }
 
+static void test_a_new_link_is_asked_at_once(void **state)
+{
+    struct fixture *f = *state;
+
+    advance(f, 5, 1000);
+    step(f,
+         (struct replica_input){ .kind = INPUT_CLAIM,
+                                 .peer = PEER_HQ,
+                                 .feed = FR,
+                                 .tiers = TIERS_FEDERATION,
+                                 .epoch = 1,
+                                 .seq = 9,
+                                 .first = true },
+         2000);
+    assert_int_equal(tick(f, 2000).count, 1);
+}
+
 static void test_a_silent_peer_is_left_for_another(void **state)
 {
     struct fixture *f = *state;
@@ -449,6 +466,7 @@ int main(void)
         TEST(test_mismatch_between_epochs),
         TEST(test_an_empty_feed_is_fetched_at_once_from_its_origin),
         TEST(test_a_gap_is_given_time),
+        TEST(test_a_new_link_is_asked_at_once),
         TEST(test_a_silent_peer_is_left_for_another),
         TEST(test_backoff_grows_and_is_bounded),
         TEST(test_a_mismatch_recounts_then_asks_since_0),
