@@ -6,6 +6,7 @@
 #include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hints.h"
+#include "daemon/sync/parents.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -104,7 +105,7 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
                                               .seq = head->seq });
 }
 
-void events_publish(struct node *node, const char *origin, const struct wire_event *event)
+void events_publish(struct node *node, const char *topic, const struct wire_event *event)
 {
     struct wire_list list = event->changes;
     struct mp_writer *writer;
@@ -116,7 +117,7 @@ void events_publish(struct node *node, const char *origin, const struct wire_eve
     wire_write_event_begin(writer, TIERS_FEDERATION, event->since, event->head, list.count);
     while (wire_next_change(&list, event->tiers, &change))
         change_write(writer, &change, TIERS_FEDERATION);
-    links_publish(node, origin, mp_writer_bytes(writer));
+    links_publish(node, topic, mp_writer_bytes(writer));
 }
 
 /* R13.4: the tiers of an event that would advance this node; 0 if none, whatever the reason. */
@@ -238,10 +239,12 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
         return;
     node->turn->counters.events_applied++;
     if (applied & TIERS_FEDERATION) {
+        const char *topic = parents_note_event(node, peer, index);
+
         if (event->tiers == TIERS_FEDERATION || BUG(HQ_TIER_PUBLISHED))
-            links_publish(node, head->origin, message); /* as it came */
+            links_publish(node, topic, message); /* as it came */
         else
-            events_publish(node, head->origin, event);
+            events_publish(node, topic, event);
     }
     events_unpark(node, index);
 }

@@ -18,7 +18,7 @@ enum status events_apply(struct node *node, uint32_t index, unsigned apply_tiers
                          const struct wire_list *changes, unsigned list_tiers,
                          unsigned *out_applied, unsigned *out_paused) MUST_CHECK;
 /* Publishes the federation tier of an event. */
-void events_publish(struct node *node, const char *origin, const struct wire_event *event);
+void events_publish(struct node *node, const char *topic, const struct wire_event *event);
 /* Applies parked events that follow on now. */
 void events_unpark(struct node *node, uint32_t index);
 

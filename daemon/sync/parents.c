@@ -26,7 +26,24 @@ void parents_note_beat(struct node *node, const struct link *link, uint32_t inde
 
 void parents_graft(struct node *node, uint32_t index)
 {
+    node->parents->of[index].failed = node->parents->of[index].pruned;
     node->parents->of[index].until_ms = 0;
+}
+
+/* What HQ has failed to bring, others lack as well.  They get it unasked: else each hop would wait
+ * for a hint of its own. */
+const char *parents_note_event(struct node *node, uint32_t peer, uint32_t index)
+{
+    const char *origin = node->feeds->list[index]->replica.feed.origin;
+    const char *from = node->feeds->peers[peer]->code;
+    const bool by_hq = strcmp(from, "hq") == 0;
+    bool failed;
+
+    if (node->parents->of[index].pruned && !by_hq && strcmp(from, origin) != 0)
+        parents_graft(node, index);
+    failed = node->parents->of[index].failed;
+    node->parents->of[index].failed = false;
+    return failed && !by_hq ? "" : origin;
 }
 
 static bool reaches_hq(const struct node *node)

@@ -10,6 +10,7 @@ struct parents {
     struct {
         int64_t until_ms; /* HQ is its parent until then */
         bool pruned;      /* as the subscriptions have it */
+        bool failed;      /* a hint has shown that, and the others are not told yet */
     } of[ORIGINS_MAX];    /* by feed */
     size_t feed_count;    /* that the subscriptions know of */
     int64_t hello_at_ms;  /* the chapters are asked what was missed; 0: no need */
@@ -20,6 +21,8 @@ struct parents {
 void parents_note_beat(struct node *node, const struct link *link, uint32_t index);
 /* Something of that feed has not come: every link brings it, until HQ hands on a beat. */
 void parents_graft(struct node *node, uint32_t index);
+/* Something of that feed came from that peer, and was applied: the topic to publish it under. */
+const char *parents_note_event(struct node *node, uint32_t peer, uint32_t index);
 void parents_turn(struct node *node);
 int64_t parents_next_ms(const struct node *node);
 

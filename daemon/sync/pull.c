@@ -11,6 +11,7 @@
 #include "daemon/sync/answer.h"
 #include "daemon/sync/build.h"
 #include "daemon/sync/events.h"
+#include "daemon/sync/parents.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -116,11 +117,11 @@ void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *r
 
 /* --- the end of a list -------------------------------------------------------------------- */
 
-static void after_advance(struct node *node, uint32_t index, unsigned applied,
+static void after_advance(struct node *node, uint32_t peer, uint32_t index, unsigned applied,
                           const struct wire_changes *answer)
 {
     if ((applied & TIERS_FEDERATION) && answer->index == 0)
-        events_publish(node, node->feeds->list[index]->replica.feed.origin,
+        events_publish(node, parents_note_event(node, peer, index),
                        &(struct wire_event){ .tiers = answer->tiers,
                                              .since = answer->since,
                                              .head = answer->head,
@@ -166,7 +167,7 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
     if (applied != tiers)
         answer_mismatched(node, peer, index, tiers & ~applied);
     if (applied != 0)
-        after_advance(node, index, applied, answer);
+        after_advance(node, peer, index, applied, answer);
 }
 
 void pull_take(struct node *node, const struct link *link, const struct wire_changes *answer,
