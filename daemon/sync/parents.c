@@ -30,8 +30,8 @@ void parents_graft(struct node *node, uint32_t index)
     node->parents->of[index].until_ms = 0;
 }
 
-/* What HQ has failed to bring, others lack as well.  They get it unasked: else each hop would wait
- * for a hint of its own. */
+/* What HQ has failed to bring, others lack as well.  They get it unasked: else each hop
+ * would wait for a hint of its own. */
 const char *parents_note_event(struct node *node, uint32_t peer, uint32_t index)
 {
     const char *origin = node->feeds->list[index]->replica.feed.origin;

@@ -21,7 +21,7 @@ struct parents {
 void parents_note_beat(struct node *node, const struct link *link, uint32_t index);
 /* Something of that feed has not come: every link brings it, until HQ hands on a beat. */
 void parents_graft(struct node *node, uint32_t index);
-/* Something of that feed came from that peer, and was applied: the topic to publish it under. */
+/* Something of that feed from that peer was applied: the topic to publish it under. */
 const char *parents_note_event(struct node *node, uint32_t peer, uint32_t index);
 void parents_turn(struct node *node);
 int64_t parents_next_ms(const struct node *node);
