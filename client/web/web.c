@@ -79,7 +79,7 @@ void web_prepare(const struct web *web)
     for (size_t i = 0; i < web->files.count; i++) {
         char code[3] = "";
 
-        (void)snprintf(code, sizeof code, "%s", web->files.list[i].name);
+        (void)snprintf(code, sizeof code, "%.2s", web->files.list[i].name);
         if (strcmp(web->files.list[i].type, "application/octet-stream") != 0)
             continue;
         language_use(code);
