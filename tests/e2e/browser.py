@@ -131,9 +131,11 @@ class Browser:
 @contextlib.contextmanager
 def start_driver():
     wishes = webdriver.ChromeOptions()
-    for wish in ("--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
-                 "--lang=en", "--hide-scrollbars"):
+    for wish in ("--headless=new", "--disable-gpu", "--disable-dev-shm-usage", "--lang=en",
+                 "--hide-scrollbars", "--disable-background-networking", "--disable-component-update"):
         wishes.add_argument(wish)
+    if os.geteuid() == 0:  # as root Chromium does not start with its sandbox
+        wishes.add_argument("--no-sandbox")
     wishes.set_capability("goog:loggingPrefs", {"browser": "ALL"})
     with tempfile.TemporaryDirectory(prefix="chapterd-browser-", ignore_cleanup_errors=True) as home:
         driver = webdriver.Chrome(options=wishes, service=Service(
