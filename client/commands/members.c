@@ -2,6 +2,7 @@
 /* members.c - members list, show, add, edit, remove and lapse. */
 #include <limits.h>
 #include <stdio.h>
+#include <strings.h>
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
@@ -13,7 +14,6 @@
 
 #define LIST_ROWS_DEFAULT 100
 #define LAPSE_SECONDS_EXTRA 60
-#define KEPT_HERE "it is kept at this chapter alone"
 
 /* A name may be written from right to left.  The column after it begins with a letter, so that
  * a terminal that turns text around leaves the columns in place. */
@@ -215,6 +215,15 @@ static void drop_nulls(json_t *fields)
         json_object_del(fields, key);
 }
 
+static void warn_of_fields(const struct options *options, const json_t *fields)
+{
+    const char *mail = json_text(fields, "mail");
+
+    arguments_warn_unknown(options, fields, "it is kept at this chapter alone");
+    if (mail[0] != '\0' && strcasecmp(mail, "no") != 0 && strcasecmp(mail, "yes") != 0)
+        report_warning(options, "only mail=no unsubscribes; an address goes into \"email\"");
+}
+
 enum exit_code command_members_add(struct session *session, int argc, char **argv)
 {
     static const struct argument_rule rules[] = { { "--again", "again", ARGUMENT_FLAG } };
@@ -245,7 +254,7 @@ enum exit_code command_members_add(struct session *session, int argc, char **arg
         (void)json_object_set(operation, "id", json_object_get(fields, "id"));
         (void)json_object_del(fields, "id");
     }
-    arguments_warn_unknown(options, fields, KEPT_HERE);
+    warn_of_fields(options, fields);
     return apply_one(session, arguments.args, operation, "added");
 }
 
@@ -274,7 +283,7 @@ enum exit_code command_members_edit(struct session *session, int argc, char **ar
         return code;
     }
     json_decref(member);
-    arguments_warn_unknown(options, json_object_get(operation, "fields"), KEPT_HERE);
+    warn_of_fields(options, json_object_get(operation, "fields"));
     return apply_one(session, arguments.args, operation, "changed");
 }
 

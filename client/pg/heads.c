@@ -175,6 +175,18 @@ bool heads_equal(const struct feed_places *a, const struct feed_places *b)
            place_equal(&a->tier[TIER_HQ], &b->tier[TIER_HQ]);
 }
 
+bool heads_ahead(const struct feed_places *mine, const struct feed_places *node)
+{
+    FOR_TIERS (tier, TIERS_BOTH) {
+        const struct head *here = &mine->tier[tier].head;
+        const struct head *there = &node->tier[tier].head;
+
+        if (here->epoch != there->epoch ? here->epoch > there->epoch : here->seq > there->seq)
+            return true;
+    }
+    return false;
+}
+
 uint64_t heads_behind(const struct feed_places *mine, const struct feed_places *node)
 {
     uint64_t behind = !heads_equal(mine, node);

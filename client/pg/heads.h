@@ -36,6 +36,8 @@ const struct feed_places *heads_find(const struct heads *heads, const char *chap
 /* The first chapter of either that comes after that one ("" at first); NULL at the end. */
 const char *heads_next(const struct heads *a, const struct heads *b, const char *after);
 bool heads_equal(const struct feed_places *a, const struct feed_places *b);
+/* Has mine, in a tier, what the node has not? */
+bool heads_ahead(const struct feed_places *mine, const struct feed_places *node);
 /* How many changes mine lacks: at least 1 unless they are equal. */
 uint64_t heads_behind(const struct feed_places *mine, const struct feed_places *node);
 

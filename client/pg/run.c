@@ -4,15 +4,16 @@
 #include <signal.h>
 #include <unistd.h>
 
+#include "client/output/json.h"
 #include "client/pg/commands.h"
 #include "client/pg/feed.h"
+#include "client/pg/node.h"
 #include "client/pg/row.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
 
-#define IDLE_MS                                                                                \
-    2000            /* without news the database is looked at, too: it may have been replaced */
-#define ROUND_MS 25 /* at least: under load, many heads share a transaction */
+#define IDLE_MS 2000   /* without news it looks, too: the database may have been replaced */
+#define ROUND_MS 25    /* at least: under load, many heads share a transaction */
 #define HEARD_MS 30000 /* the table about says so often that this program is alive */
 #define LONG_MS 5000   /* after a round that took longer, the log says how far behind it is */
 #define PAUSE_MS_MIN 50
@@ -133,6 +134,29 @@ static struct rest rest_of(const struct run *run, const char *chapter)
     return first;
 }
 
+/* A node that was restored lacks erasures and who has unsubscribed since, until its peers have
+ * brought them back.  Only a revocation takes changes back for good. */
+static bool may_follow(struct pg *pg, const struct run *run, const char *chapter)
+{
+    json_auto_t *status = NULL;
+    const json_t *feeds;
+
+    if (!heads_ahead(heads_find(&run->positions, chapter), heads_find(&run->node, chapter)))
+        return true;
+    if ((status = node_ask_json(pg, "status", json_object())) == NULL)
+        return false;
+    feeds = json_object_get(status, "feeds");
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        if (strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
+            strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0)
+            return true;
+    return pg_fail(pg, FAILURE_OTHER,
+                   "wait until the node has caught up; if it never will: chapterd-pg verify "
+                   "--repair",
+                   "%s has changes of %s that the node lacks, and is not set back", pg->name,
+                   chapter);
+}
+
 /* A feed that fails does not keep the others waiting. */
 static bool follow_all(struct pg *pg, struct run *run)
 {
@@ -145,7 +169,8 @@ static bool follow_all(struct pg *pg, struct run *run)
         struct rest rest = rest_of(run, chapter);
 
         if (pg_now_ms() >= rest.due_ms) {
-            if (feed_follow(pg, chapter, heads_find(&run->node, chapter), false))
+            if (may_follow(pg, run, chapter) &&
+                feed_follow(pg, chapter, heads_find(&run->node, chapter), false))
                 continue;
             if (pg->failure == FAILURE_NODE_AWAY || PQstatus(pg->connection) != CONNECTION_OK)
                 return false;
@@ -181,11 +206,13 @@ static bool confirm(struct pg *pg, struct run *run)
     return heads_of_table(pg, "position", &run->positions) && feed_confirm(pg, &run->positions);
 }
 
-static bool connect_and_lead(struct pg *pg)
+static bool connect_and_lead(struct pg *pg, struct run *run)
 {
     bool leads = false;
 
-    if (sql_connect(pg) && schema_lead(pg, &leads) &&
+    /* Who waits for another one to end should know that it could take over. */
+    if (sql_connect(pg) && heads_of_node(pg, 0, &run->node) && schema_check(pg) &&
+        schema_lead(pg, &leads) &&
         (leads || pg_fail(pg, FAILURE_OTHER, "nothing: this one takes over when that one ends",
                           "another chapterd-pg is at work on %s", pg->name)))
         return true;
@@ -197,7 +224,7 @@ static bool one_round(struct pg *pg, struct run *run)
 {
     int64_t begun_ms;
 
-    if (PQstatus(pg->connection) != CONNECTION_OK && !connect_and_lead(pg))
+    if (PQstatus(pg->connection) != CONNECTION_OK && !connect_and_lead(pg, run))
         return false;
     if (!heads_of_node(pg, patience_ms(run), &run->node))
         return false;

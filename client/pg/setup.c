@@ -57,12 +57,14 @@ static bool empty_database(struct pg *pg)
 
     if (!heads_of_node(pg, 0, &node))
         return false;
-    if (!sql_connect(pg) || !schema_check(pg)) {
+    if (!sql_connect(pg)) {
         (void)snprintf(pg->remedy, sizeof pg->remedy,
                        "if the database is gone for good: chapterd-pg leave NAME; chapterd-pg "
                        "status has the names");
         return false;
     }
+    if (!schema_check(pg))
+        return false;
     /* The server takes a moment to notice that a program has ended. */
     for (int tries = 0; !leads && tries < 20; tries++) {
         pg_pause_ms(tries == 0 ? 0 : 50);

@@ -3,8 +3,8 @@
 #include "client/pg/sql.h"
 
 static const char how_to_connect[] =
-    "is the server running? PGHOST, PGDATABASE, PGUSER or PGSERVICE say where it is, a password"
-    " stands in ~/.pgpass or PGPASSFILE: man chapterd-pg";
+    "is the server running, and are database and role made? PGHOST, PGDATABASE, PGUSER or"
+    " PGSERVICE say where it is, a password stands in ~/.pgpass or PGPASSFILE: man chapterd-pg";
 
 /* Only the message's first part is told: the details may quote a member's row. */
 static bool fail(struct pg *pg, const PGresult *result)

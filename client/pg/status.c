@@ -41,11 +41,12 @@ static json_t *list_feeds(const struct heads *mine, const struct heads *node, bo
         *out_behind += behind;
         if (all || behind != 0)
             (void)json_array_append_new(
-                feeds, json_pack("{s:s, s:I, s:I, s:I, s:I, s:I}", "chapter", chapter,
-                                 "records", (json_int_t)head->count[TIER_FEDERATION], "epoch",
-                                 (json_int_t)head->epoch, "seq", (json_int_t)head->seq,
-                                 "node_seq", (json_int_t)there->tier[TIER_FEDERATION].head.seq,
-                                 "behind_changes", (json_int_t)behind));
+                feeds,
+                json_pack("{s:s, s:I, s:I, s:I, s:I, s:I, s:b}", "chapter", chapter, "records",
+                          (json_int_t)head->count[TIER_FEDERATION], "epoch",
+                          (json_int_t)head->epoch, "seq", (json_int_t)head->seq, "node_seq",
+                          (json_int_t)there->tier[TIER_FEDERATION].head.seq, "behind_changes",
+                          (json_int_t)behind, "ahead", heads_ahead(here, there)));
     }
     return feeds;
 }
@@ -69,6 +70,10 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
     else
         print_line("%s at %s is behind %s by %lld change%s", pg->name, pg->address, pg->node,
                    behind, behind == 1 ? "" : "s");
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        if (json_is_true(json_object_get(json_array_get(feeds, i), "ahead")))
+            print_line("it has changes of %s that the node lacks, and waits for the node",
+                       json_text(json_array_get(feeds, i), "chapter"));
     if (!json_is_true(json_object_get(status, "running")))
         print_line("nothing keeps it up: systemctl start chapterd-pg, or chapterd-pg run");
     print_databases(json_object_get(status, "databases"), pg->name);

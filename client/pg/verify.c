@@ -102,6 +102,9 @@ static bool check_heads(struct pg *pg, struct proof *proof, const char *chapter)
     const struct feed_places *mine = heads_find(&proof->mine, chapter);
     const struct feed_places *node = heads_find(&proof->after, chapter);
 
+    if (!is_current(proof, chapter) && heads_ahead(mine, node))
+        return note(pg, proof, chapter, "position", NULL,
+                    json_string("ahead of the node: a repair may bring back who was erased"));
     if (!is_current(proof, chapter))
         return note(pg, proof, chapter, "position", NULL,
                     json_sprintf("not where the node is: behind by %" PRIu64,

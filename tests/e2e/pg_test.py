@@ -3,6 +3,7 @@
 
 import os
 import re
+import shutil
 import uuid
 
 import msgpack
@@ -196,6 +197,40 @@ def test_erasure():
         f.check_logs()
 
 
+def test_a_restored_node_brings_nobody_back():
+    def restore_hq():
+        f.hq.stop()
+        shutil.rmtree(f.hq.dir)
+        f.daemon("restore", backup, "--dir", f.hq.dir)
+        f.hq.start()
+
+    with Federation() as f, postgres.Server() as server:
+        fr = f.join("fr")
+        gone, quiet, _ = (fr.add(name=x, email=x + "@example.org")["id"] for x in ("gone", "quiet", "stays"))
+        settle(f)
+        db = server.database("view", f.hq).start().in_step()
+        backup = os.path.join(f.dir, "hq.backup")
+        f.hq.ctl("backup", backup)
+        fr.ask("members.erase", id=gone)
+        check("only mail=no" in fr.ctl("members", "edit", quiet, "mail=non")[2], "a warning")
+        check(fr.ctl("members", "edit", quiet, "mail=no")[2] == "", "no warning")
+        wait_until(lambda: fr.ask("members.erase", id=gone)["done"], CLEARED, "the erasure is done")
+        settle(f)
+        db.in_step()
+        fr.stop()
+        restore_hq()
+        db.logs("has changes of fr that the node lacks")
+        says(db.pg("status"), "waits for the node")
+        same(db.column("TABLE mailman"), ["stays@example.org"])
+        fr.start()
+        same(db.in_step().column("TABLE mailman"), ["stays@example.org"])
+        # Those changes are lost for good.
+        fr.stop()
+        restore_hq()
+        db.pg("verify", "--repair")
+        same(len(db.in_step().column("TABLE mailman")), 3)
+
+
 def test_one_feed_fails():
     with Federation() as f, postgres.Server() as server:
         fr = f.join("fr")
@@ -243,6 +278,8 @@ def test_operator():
         says(db.pg("init", code=1, PGDATABASE="latin"), "UTF8")
         db.start().logs("is behind by")
         says(db.in_step().pg("-s", other.hq.socket, "verify", code=1), "follows hq of the federation")
+        for command in ("run", "leave"):
+            says(db.pg("-s", other.hq.socket, command, code=1), "with the socket of that node")
         second = postgres.Database(server, "view", f.hq).start()
         second.logs("another chapterd-pg")
         db.stop()
@@ -317,4 +354,5 @@ def test_migration():
 
 
 if __name__ == "__main__" and postgres.available():
-    main(test_tables_and_proof, test_erasure, test_one_feed_fails, test_operator, test_migration)
+    main(test_tables_and_proof, test_erasure, test_a_restored_node_brings_nobody_back, test_one_feed_fails,
+         test_operator, test_migration)
