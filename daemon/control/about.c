@@ -115,7 +115,7 @@ enum status control_config(struct request *request, struct mp_writer *writer)
         (void)snprintf(path, sizeof path, "%s%s", node->self->dir, CONTROL_PATH_SUFFIX);
     mp_write_map(writer, 1);
     mp_write_text(writer, "settings");
-    mp_write_map(writer, 17);
+    mp_write_map(writer, 18);
     mp_write_key_text(writer, "advertise", node->self->advertise);
     write_setting(writer, node, "backup_dir");
     mp_write_key_text(writer, "chapter", node->self->code);
@@ -129,6 +129,7 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "listen", node->self->listen);
     write_setting(writer, node, "log_format");
     write_setting(writer, node, "log_level");
+    write_setting(writer, node, "redo_log");
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
     write_setting(writer, node, "sandbox");
     mp_write_key_uint(writer, "store_size", store_size(node));

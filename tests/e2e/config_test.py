@@ -71,8 +71,8 @@ def test_what_changes_and_when():
               "the log is JSON now, and names what waits")
         check(changes("reload") == expected[-1:], "what is in force changes no more")
         shown = f.hq.json("config", "show")
-        check([shown.get(x) for x in ("log_level", "core_dumps", "config_file")] == ["debug", "no", path],
-              "what is in force is shown: %s" % shown)
+        check([shown.get(x) for x in ("log_level", "core_dumps", "redo_log", "config_file")] ==
+              ["debug", "no", "yes", path], "what is in force is shown: %s" % shown)
 
         write(path, "log_format = text\nlog_levle = debug\n")
         code, out, _ = f.hq.ctl("config", "reload", check=False)
