@@ -519,6 +519,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, requests_next_ms(node));
     due = earliest(due, jobs_next_ms(node));
     due = earliest(due, daily_next_ms(node));
+    due = earliest(due, lapse_next_ms(node));
     due = earliest(due, days_next_ms(node));
     due = earliest(due, sweep_next_ms(node));
     due = earliest(due, verify_next_ms(node));
@@ -582,6 +583,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             node->turn->more |= days_turn(node);
             horizon_turn(node);
             daily_turn(node);
+            lapse_turn(node);
             sweep_turn(node);
             verify_turn(node);
             node->turn->more |= jobs_turn(node);

@@ -95,7 +95,7 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
                    (unsigned long long)lapse->foreseen, date_format(lapse->foreseen_date, date),
                    LAPSE_PERCENT_MAX);
     add(notices, text,
-        "renew those who have paid, then: chapterctl members lapse   (looks again)");
+        "renew those who have paid; for the others: chapterctl members edit ID status=lapsed");
 }
 
 enum status notices_write(struct node *node, struct mp_writer *writer)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lapse.c - own active members whose expires has passed become lapsed: counted first, and
- * written only if they are few enough or the operator said so. */
+ * written only if they are few enough or the operator said so.  Before a day that counts, those
+ * who will be due then are counted, too. */
 #include "daemon/own/lapse.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
@@ -11,6 +12,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/day.h"
 
@@ -18,6 +20,9 @@
 #include <string.h>
 
 #define LAPSES_PER_SLICE 1024
+#define FORESEE_AFTER_START_MS 5000 /* catching up goes first */
+#define FORESEE_PAUSE_MS 1000
+#define FORESEE_MEMBERS_PER_MS 10 /* the pause grows with the work: it stays under 1 % */
 
 enum lapse_phase { LAPSE_COUNTING, LAPSE_WRITING };
 
@@ -122,7 +127,7 @@ static bool are_few(const struct lapse_job *job, uint64_t due)
 
 static bool may_lapse(const struct lapse_job *job)
 {
-    return job->confirmed || are_few(job, job->result.due + (job->of_day ? job->due_ahead : 0));
+    return job->confirmed || are_few(job, job->result.due + job->due_ahead);
 }
 
 static bool count_slice(struct node *node, struct lapse_job *job)
@@ -234,8 +239,6 @@ static void lapse_end(struct node *node, struct job *base)
                   (unsigned long long)job->result.due, (unsigned long long)job->active);
     if (job->result.status == OK && (!job->of_day || job->result.waiting != 0))
         node->lapse->asked = job->result.waiting;
-    node->lapse->foreseen = job->of_day || are_few(job, job->due_ahead) ? 0 : job->due_ahead;
-    node->lapse->foreseen_date = job->ahead;
     if (job->result.lapsed != 0)
         log_event(LOG_NOTICE, "event=lapsed members=%llu",
                   (unsigned long long)job->result.lapsed);
@@ -252,7 +255,8 @@ const struct job_kind job_lapse = {
     .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = lapse_release
 };
 
-static enum status add_job(struct node *node, const struct lapse_job *model)
+static enum status add_job(struct node *node, const struct job_kind *kind,
+                           const struct lapse_job *model)
 {
     struct lapse_job *job = malloc(sizeof *job);
     enum status status;
@@ -260,7 +264,7 @@ static enum status add_job(struct node *node, const struct lapse_job *model)
     if (job == NULL)
         return NO_MEMORY;
     *job = *model;
-    job->job.kind = &job_lapse;
+    job->job.kind = kind;
     job->last = feeds_own_mark(node)->seq;
     if ((status = jobs_add(node, &job->job)) != OK)
         free(job);
@@ -270,24 +274,87 @@ static enum status add_job(struct node *node, const struct lapse_job *model)
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)
 {
     const int32_t today = midnight_lapse_date(node, midnight_today());
-    const int32_t coming = midnight_coming(node);
 
     if (today == 0)
         return REFUSED;
-    return add_job(
-        node, &(struct lapse_job){
-                  .confirmed = confirmed,
-                  .who = "daily job",
-                  .today = today,
-                  .ahead = coming > today && coming <= today + DAY_NOTICE_DAYS ? coming : today,
-                  .done = done,
-                  .context = context });
+    return add_job(node, &job_lapse,
+                   &(struct lapse_job){ .confirmed = confirmed,
+                                        .who = "daily job",
+                                        .today = today,
+                                        .ahead = today,
+                                        .done = done,
+                                        .context = context });
 }
 
 enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, const char *who,
                             lapse_done *done)
 {
     return add_job(
-        node, &(struct lapse_job){
-                  .of_day = true, .who = who, .today = date, .ahead = ahead, .done = done });
+        node, &job_lapse,
+        &(struct lapse_job){
+            .of_day = true, .who = who, .today = date, .ahead = ahead, .done = done });
+}
+
+/* --- looking ahead ------------------------------------------------------------------------ */
+
+/* A warning is not worth a failed turn: a row that cannot be read ends the count. */
+static bool foresee_slice(struct node *node, struct job *job)
+{
+    size_t due = 0;
+    bool more = false;
+
+    return scan(node, (struct lapse_job *)job, NULL, &due, &more) != OK || !more;
+}
+
+static void foresee_end(struct node *node, struct job *base)
+{
+    const struct lapse_job *job = (struct lapse_job *)base;
+    struct lapse *lapse = node->lapse;
+
+    lapse->foreseen = are_few(job, job->due_ahead) ? 0 : job->due_ahead;
+    lapse->foreseen_date = job->ahead;
+    lapse->foreseen_seq = job->last;
+    lapse->foresee_at_ms =
+        turn_now(node) + FORESEE_PAUSE_MS + (int64_t)(job->active / FORESEE_MEMBERS_PER_MS);
+}
+
+static const struct job_kind job_foresee = { .slice = foresee_slice,
+                                             .end = foresee_end,
+                                             .release = lapse_release };
+
+/* The next day that counts, if it is within a week; else 0. */
+static int32_t near_day(struct node *node)
+{
+    const int32_t today = midnight_today();
+    const int32_t coming = midnight_coming(node);
+
+    return coming > today && coming <= today + DAY_NOTICE_DAYS ? coming : 0;
+}
+
+void lapse_turn(struct node *node)
+{
+    struct lapse *lapse = node->lapse;
+    const int32_t date = near_day(node);
+
+    if (date != lapse->foreseen_date)
+        lapse->foreseen = 0;
+    lapse->foresee_due =
+        date != 0 && !jobs_have(node, &job_foresee) &&
+        (date != lapse->foreseen_date || feeds_own_mark(node)->seq != lapse->foreseen_seq);
+    if (turn_now(node) < lapse_next_ms(node))
+        return;
+    lapse->foresee_at_ms = turn_now(node) + FORESEE_PAUSE_MS;
+    lapse->foresee_due =
+        add_job(node, &job_foresee,
+                &(struct lapse_job){ .today = midnight_today(), .ahead = date }) != OK;
+}
+
+int64_t lapse_next_ms(const struct node *node)
+{
+    const struct lapse *lapse = node->lapse;
+
+    if (!lapse->foresee_due)
+        return INT64_MAX;
+    return lapse->foresee_at_ms != 0 ? lapse->foresee_at_ms
+                                     : node->self->started_ms + FORESEE_AFTER_START_MS;
 }

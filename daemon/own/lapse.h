@@ -15,6 +15,9 @@ struct lapse {
     /* So many will have expired by a day that is less than a week ahead, that it will ask. */
     uint64_t foreseen;
     int32_t foreseen_date;
+    uint64_t foreseen_seq; /* of the own feed, when they were counted */
+    bool foresee_due;
+    int64_t foresee_at_ms; /* not before; 0: they were never counted */
 };
 
 struct lapse_result {
@@ -37,5 +40,8 @@ enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done,
  * are few enough.  who is for the history, and is kept. */
 enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, const char *who,
                             lapse_done *done) MUST_CHECK;
+/* Keeps `foreseen` up to date. */
+void lapse_turn(struct node *node);
+int64_t lapse_next_ms(const struct node *node);
 
 #endif
