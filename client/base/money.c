@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define DIGITS "0123456789"
+#define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
 /* ISO 4217 gives all others two. */
 static size_t decimals_of(const char *currency)
@@ -21,6 +22,15 @@ static size_t decimals_of(const char *currency)
         if (codes[i] != NULL && strstr(codes[i], currency) != NULL)
             return i;
     return 2;
+}
+
+bool money_currency(const char *text, char out[MONEY_CURRENCY_SIZE])
+{
+    if (strlen(text) != 3 || strspn(text, LETTERS) != 3)
+        return false;
+    for (size_t i = 0; i < MONEY_CURRENCY_SIZE; i++)
+        out[i] = (char)(text[i] >= 'a' ? text[i] - 'a' + 'A' : text[i]);
+    return true;
 }
 
 bool money_parse(const char *text, const char *currency, int64_t *out_amount)

@@ -49,14 +49,14 @@ enum exit_code answer_change(struct session *session, const char *command, json_
     return EXIT_OK;
 }
 
-enum exit_code answer_removal(struct session *session, const char *command, int argc,
-                              char **argv)
+enum exit_code answer_removal(struct session *session, const char *command,
+                              const char *listed_by, int argc, char **argv)
 {
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
     if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+        !arguments_id_of(options, arguments.words[0], listed_by))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     return answer_change(session, command, arguments.args, NULL, "removed");

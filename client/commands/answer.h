@@ -12,9 +12,9 @@ enum exit_code answer_gather(struct session *session, const char *command, json_
  * id alone, with --json the object. */
 enum exit_code answer_change(struct session *session, const char *command, json_t *args,
                              const char *key, const char *done) MUST_CHECK;
-/* A whole command that takes an ID, and removes it. */
-enum exit_code answer_removal(struct session *session, const char *command, int argc,
-                              char **argv) MUST_CHECK;
+/* A whole command that takes an ID, and removes it.  listed_by: the command that shows ids. */
+enum exit_code answer_removal(struct session *session, const char *command,
+                              const char *listed_by, int argc, char **argv) MUST_CHECK;
 /* Makes a number of the text under key, if it is one; else the daemon says what is wrong. */
 void answer_as_number(json_t *fields, const char *key);
 

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "client/base/money.h"
 #include "client/base/time.h"
 #include "client/import/values/names.h"
 #include "client/output/report.h"
@@ -37,13 +38,48 @@ bool arguments_parse_size(const char *text, uint64_t *out_bytes)
     return bytes <= SIZE_BYTES_MAX;
 }
 
+bool arguments_currency(const struct options *options, json_t *object)
+{
+    const char *text = json_string_value(json_object_get(object, "currency"));
+    char currency[MONEY_CURRENCY_SIZE];
+
+    if (text == NULL)
+        return true;
+    if (money_currency(text, currency))
+        return json_object_set_new(object, "currency", json_string(currency)) == 0;
+    report_error(options, "its three letters of ISO 4217, such as EUR",
+                 "\"%s\" is not the code of a currency", text);
+    return false;
+}
+
+bool arguments_amount(const struct options *options, const char *word, const char *currency,
+                      int64_t *out_amount)
+{
+    char example[MONEY_TEXT_SIZE];
+    char remedy[2 * MONEY_TEXT_SIZE];
+
+    if (money_parse(word, currency, out_amount))
+        return true;
+    (void)snprintf(remedy, sizeof remedy, "write it like %s",
+                   money_format(125050, currency, example));
+    report_error(
+        options, remedy,
+        "\"%s\" is no amount: that has no comma, and no more decimals than its currency", word);
+    return false;
+}
+
 bool arguments_id(const struct options *options, const char *word)
+{
+    return arguments_id_of(options, word, "chapterctl members list --search TEXT   to find it");
+}
+
+bool arguments_id_of(const struct options *options, const char *word, const char *remedy)
 {
     uint8_t id[ID_SIZE];
 
     if (uuid_parse(slice_of_text(word), id))
         return true;
-    report_error(options, "chapterctl members list --search TEXT   to find it",
+    report_error(options, remedy,
                  "\"%s\" is not an id, such as 01890a5d-ac96-774b-bcce-b302099a8057", word);
     return false;
 }

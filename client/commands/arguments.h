@@ -50,6 +50,13 @@ void arguments_warn_unknown(const struct options *options, const json_t *fields,
                             const char *consequence);
 /* A UUID in any case; reports what is none. */
 bool arguments_id(const struct options *options, const char *word);
+/* The same for what is no member; remedy: the command that lists those. */
+bool arguments_id_of(const struct options *options, const char *word, const char *remedy);
+/* Puts the object's "currency", if it has one, in capitals. */
+bool arguments_currency(const struct options *options, json_t *object);
+/* In the currency's smallest unit. */
+bool arguments_amount(const struct options *options, const char *word, const char *currency,
+                      int64_t *out_amount);
 bool arguments_code(const struct options *options, const char *word);
 /* The same for a date, which becomes the argument "date". */
 bool arguments_date(const struct options *options, const char *word, json_t *args);

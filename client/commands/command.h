@@ -47,7 +47,7 @@
       "  --for        election: each chapter freezes its roll\n"                               \
       "  --rate       what a chapter owes for each active member; below 0: is owed\n"          \
       "  e.g. chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"     \
-      "Declared again, the new terms replace the old.\n")                                      \
+      "Declared again, what is not named stays as it was.\n")                                  \
     X(command_days_open, "days", "open", "DATE",                                               \
       "says that a day has begun, where HQ doubts its clock (HQ)", 0,                          \
       "Days open by themselves; status says when this is needed.\n")                           \

@@ -268,14 +268,13 @@ static bool take_rate(const struct options *options, const char *word, const cha
     const char *kind = member_kind_name(member_kind_of(slice_of(word, size)));
     int64_t amount;
 
-    if (kind != NULL && word[size] == '=' && json_object_get(rates, kind) == NULL &&
-        money_parse(word + size + 1, currency, &amount))
-        return json_object_set_new(rates, kind, json_integer(amount)) == 0;
-    report_error(options, "--rate individual=12.50 --rate organization=300 --rate affiliate=0",
-                 "\"%s\" is not a rate: each kind once, with a point and no more decimals than "
-                 "the currency has",
-                 word);
-    return false;
+    if (kind == NULL || word[size] != '=' || json_object_get(rates, kind) != NULL) {
+        report_error(options, "--rate individual=12 --rate organization=300 --rate affiliate=0",
+                     "\"%s\" is not a rate: there is one for each of these three kinds", word);
+        return false;
+    }
+    return arguments_amount(options, word + size + 1, currency, &amount) &&
+           json_object_set_new(rates, kind, json_integer(amount)) == 0;
 }
 
 enum exit_code command_days_declare(struct session *session, int argc, char **argv)
@@ -290,7 +289,8 @@ enum exit_code command_days_declare(struct session *session, int argc, char **ar
     const char *currency;
 
     if (!arguments_parse(options, argc, argv, rules, COUNT_OF(rules), 1, 3, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args))
+        !arguments_date(options, arguments.words[0], arguments.args) ||
+        !arguments_currency(options, arguments.args))
         return EXIT_USAGE;
     given = json_object_get(arguments.args, "rates");
     currency = json_text(arguments.args, "currency");

@@ -116,14 +116,11 @@ enum exit_code command_funding_add(struct session *session, int argc, char **arg
     int64_t amount;
 
     if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments) ||
-        !arguments_fields(options, arguments.word_count, arguments.words, fields))
+        !arguments_fields(options, arguments.word_count, arguments.words, fields) ||
+        !arguments_currency(options, fields) ||
+        !arguments_amount(options, json_text(fields, "amount"), json_text(fields, "currency"),
+                          &amount))
         return EXIT_USAGE;
-    if (!money_parse(json_text(fields, "amount"), json_text(fields, "currency"), &amount)) {
-        report_error(options, "chapterctl help funding add",
-                     "\"amount\" is required: a number such as 1250.50, with no more decimals "
-                     "than the currency has");
-        return EXIT_USAGE;
-    }
     (void)json_object_set_new(fields, "amount", json_integer(amount));
     answer_as_number(fields, "year");
     (void)json_object_set(arguments.args, "fields", fields);
@@ -132,5 +129,5 @@ enum exit_code command_funding_add(struct session *session, int argc, char **arg
 
 enum exit_code command_funding_remove(struct session *session, int argc, char **argv)
 {
-    return answer_removal(session, "funding.remove", argc, argv);
+    return answer_removal(session, "funding.remove", "chapterctl funding list", argc, argv);
 }

@@ -9,6 +9,8 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 
+#define LISTED_BY "chapterctl offices list --all"
+
 static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 3 },
                                                { "BODY", "body", NULL, 0, 6 },
                                                { "SEAT", "seat", NULL, 0, 0 },
@@ -68,7 +70,7 @@ enum exit_code command_offices_end(struct session *session, int argc, char **arg
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
     if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
+        !arguments_id_of(options, arguments.words[0], LISTED_BY))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     return answer_change(session, "offices.end", arguments.args, "office",
@@ -77,5 +79,5 @@ enum exit_code command_offices_end(struct session *session, int argc, char **arg
 
 enum exit_code command_offices_remove(struct session *session, int argc, char **argv)
 {
-    return answer_removal(session, "offices.remove", argc, argv);
+    return answer_removal(session, "offices.remove", LISTED_BY, argc, argv);
 }

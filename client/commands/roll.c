@@ -171,6 +171,8 @@ enum exit_code command_roll_prove(struct session *session, int argc, char **argv
     return EXIT_OK;
 }
 
+static const char other_day[] = "it is of another day than the certificate";
+
 /* What was signed of the line's chapter and day. */
 struct signed_roll {
     const char *problem; /* NULL: all is well so far */
@@ -184,7 +186,7 @@ static void find_in_certificate(const struct certificate *certificate,
                                 const struct roll_line *line, struct signed_roll *out)
 {
     if (certificate->result.terms.date != line->date)
-        out->problem = "it is of another day than the certificate";
+        out->problem = other_day;
     out->closed = true;
     for (size_t i = 0; i < certificate->result.count; i++) {
         const struct tally *tally = &certificate->tallies[i];
@@ -239,7 +241,9 @@ static void print_verdict(const struct options *options, const struct roll_line 
     if (options->form == OUTPUT_JSON)
         print_json(stdout, verdict);
     else if (roll->problem != NULL)
-        report_error(options, "ask the member's chapter for the line again",
+        report_error(options,
+                     roll->problem == other_day ? "take the certificate of the election's day"
+                                                : "ask the member's chapter for the line again",
                      "the line is not valid: %s", roll->problem);
     else
         print_line("Valid: number %lu of %llu on the roll of %s of %s, an %s.  Who shows the "

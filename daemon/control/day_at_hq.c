@@ -21,6 +21,8 @@
 #include <string.h>
 
 #define OPEN_WAIT_MS 120000
+#define AHEAD_YEARS_MAX                                                                        \
+    5 /* a day cannot be taken back, and a later one is a slip of the finger */
 
 static enum status may_act(struct request *request)
 {
@@ -51,10 +53,13 @@ static enum status read_rates(struct request *request, struct day_terms *out)
     char quote[CONTROL_QUOTE_SIZE];
     struct mp_reader reader;
 
-    if (!currency->given && !rates->given && out->purpose != FOR_DUES)
+    if (!currency->given && !rates->given &&
+        (out->purpose != FOR_DUES || out->currency[0] != '\0'))
         return OK;
     if (!currency->given || !rates->given)
         return request_error(request, USAGE, remedy, "dues need a currency and rates");
+    if (!slice_is_text(currency->text, out->currency))
+        memset(out->rates, 0, sizeof out->rates);
     if (!slice_copy_text(currency->text, out->currency, sizeof out->currency) ||
         strspn(out->currency, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 3)
         return request_error(request, USAGE, remedy, "\"%s\" is not the code of a currency",
@@ -81,11 +86,28 @@ static enum status read_rates(struct request *request, struct day_terms *out)
     return OK;
 }
 
+/* What is not named stays as it was declared: who corrects a rate calls off no election. */
+static enum status read_terms(struct request *request, struct day_terms *out)
+{
+    const int32_t date = (int32_t)ARGUMENT(request, date)->number;
+    const struct argument *purpose = ARGUMENT(request, purpose);
+    struct ledger_day held;
+    const enum status status = ledger_get_day(request->node, date, &held);
+
+    if (status != OK)
+        return request_store_error(request, status);
+    *out = held.day.result.terms;
+    out->date = date;
+    if (purpose->given && (out->purpose = day_purpose_of(purpose->text)) == FOR_COUNT)
+        return request_error(request, USAGE, "chapterctl help days declare",
+                             "a day is for dues, election or report");
+    return read_rates(request, out);
+}
+
 /* R23.2 */
 enum status control_days_declare(struct request *request, struct mp_writer *writer)
 {
-    struct day_terms terms = { .date = (int32_t)ARGUMENT(request, date)->number,
-                               .purpose = day_purpose_of(ARGUMENT(request, purpose)->text) };
+    struct day_terms terms = { .date = 0 };
     const struct calendar *calendar = calendar_of(request->node);
     const int32_t today = midnight_today();
     const int32_t earliest =
@@ -94,10 +116,7 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
     char text[DATE_TEXT_SIZE];
     enum status status;
 
-    if (terms.purpose == FOR_COUNT)
-        return request_error(request, USAGE, "chapterctl help days declare",
-                             "a day is for dues, election or report");
-    if ((status = read_rates(request, &terms)) != OK || (status = may_act(request)) != OK)
+    if ((status = read_terms(request, &terms)) != OK || (status = may_act(request)) != OK)
         return status;
     if (today == 0)
         return request_error(request, REFUSED, "set the clock of this computer",
@@ -110,6 +129,10 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
                              "chapter that is away for a week knows of it",
                              DAY_NOTICE_DAYS);
     }
+    if (terms.date > today + AHEAD_YEARS_MAX * 366)
+        return request_error(request, REFUSED, "look at the year, and at this computer's clock",
+                             "%s is more than %d years ahead", date_format(terms.date, text),
+                             AHEAD_YEARS_MAX);
     if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, terms.date) == NULL)
         return request_error(request, REFUSED, "the first of each month counts without it",
                              "no more days can be declared: there are %zu", calendar->count);

@@ -65,7 +65,8 @@
       "silent|older|forked|shut-out|late|different|malformed|wrong-key|too-large|replaced|"    \
       "not-here}]")                                                                            \
     X("days.declare", "{date, purpose?: dues|election|report, currency?, rates?: {kind: "      \
-                      "amount in the smallest unit}} -> as days.show (HQ)")                    \
+                      "amount in the smallest unit}} -> as days.show; what is not named "      \
+                      "stays as it was declared (HQ)")                                         \
     X("days.open", "{date} -> as days.show: where HQ doubts its clock (HQ)")                   \
     X("days.close", "{date, without?: [code]} -> as days.show: for good; without names "       \
                     "exactly the missing (HQ)")                                                \

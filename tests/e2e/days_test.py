@@ -54,6 +54,38 @@ def alarms(node):
     return json.dumps(node.status())
 
 
+def warned(node, text):
+    wait_until(lambda: text in alarms(node), HEARD, text, 0.1)
+
+
+def test_the_warning_of_lapses_follows_the_members():
+    with Dated() as f:
+        f.hq.ctl("days", "declare", "2031-06-27")
+        f.hq.ctl("members", "lapse")  # the day's own job is over
+        ids = fill(f.hq, 8, expires="2031-06-26")
+        warned(f.hq, "8 members expire before 2031-06-27")
+        f.hq.stop()
+        warned(f.hq.start(), "8 members expire")
+        f.hq.ctl("members", "edit", ids[0], "expires=2032-06-26")
+        warned(f.hq, "7 members expire")
+        for member in ids[1:3]:
+            f.hq.ctl("members", "edit", member, "status=lapsed")
+        wait_until(lambda: "members expire" not in alarms(f.hq), HEARD, "five need no word", 0.1)
+
+
+def test_declared_again():
+    def terms(*words):
+        day = f.hq.json("days", "declare", JULY, *words)
+        return [day["for"], day["currency"], day["rates"]["individual"], day["rates"]["affiliate"]]
+
+    with Dated() as f:
+        terms("--for", "election", "--currency", "eur", "--rate", "individual=10", "affiliate=3")
+        equal(terms("--currency", "EUR", "--rate", "individual=11"), ["election", "EUR", 1100, 300])
+        equal(terms("--for", "dues"), ["dues", "EUR", 1100, 300])
+        equal(terms("--currency", "JPY", "--rate", "individual=900"), ["dues", "JPY", 900, 0])
+        refused(f.hq, ["days", "declare", "2301-07-01"], "years ahead")
+
+
 def test_a_day_with_dues():
     with Dated() as f:
         hq, fr, lu, qc = f.hq, f.join("fr"), f.join("lu", listen=False), f.join("qc")
@@ -69,8 +101,7 @@ def test_a_day_with_dues():
         fill(hq, 2, kind="organization")
         f.agree()
         f.pass_to("2031-06-25")
-        lu.ctl("members", "lapse")
-        check("7 members expire before " + JULY in alarms(lu), alarms(lu))
+        warned(lu, "7 members expire before " + JULY)
         qc.stop()
         f.pass_to(JULY)
         day = f.signed(JULY, missing=["qc"])
@@ -326,7 +357,8 @@ def test_with_a_version_that_knows_no_days():
 
 
 if __name__ == "__main__":
-    main(test_a_day_with_dues, test_three_months_without_hq, test_wrong_clocks,
+    main(test_the_warning_of_lapses_follows_the_members, test_declared_again,
+         test_a_day_with_dues, test_three_months_without_hq, test_wrong_clocks,
          test_a_false_tally_is_seen_everywhere, test_who_hears_of_days_after_they_were,
          test_a_machine_that_was_set_back_counts_again,
          test_a_full_chapter_signs_and_a_revoked_one_is_left_out, test_a_roll,

@@ -104,7 +104,7 @@ def test_funding():
         add(hq, "funding", source="registry", year=2025, amount="30000000", currency="USD")
         add(hq, "funding", source="registry", year=2026, amount="0.1", currency="USD")
         add(hq, "funding", source="meetings", year=2026, amount="-0.05", currency="USD")
-        yen = add(hq, "funding", source="meetings", year=2026, amount="700", currency="JPY")
+        yen = add(hq, "funding", source="meetings", year=2026, amount="700", currency="jpy")
         check(sums(hq) == [("meetings", "JPY", 700), ("meetings", "USD", -5),
                            ("registry", "USD", 3000000010)], sums(hq))
         check({"700", "-0.05", "30000000.10"} <= set(hq.ctl("funding")[1].split()), "as text")
@@ -114,9 +114,11 @@ def test_funding():
         check(sums(fr) == [("meetings", None, None), ("registry", None, None)], sums(fr))
         check(f.files_contain("hq", "amount") and not f.files_contain("fr", "amount"), "amounts")
         refused(fr, 1, "only HQ", "funding add source=a year=2026 amount=1 currency=EUR")
-        for wrong in ("1,000 currency=EUR", "1.5 currency=JPY", "1 currency=euro", "1",
+        for wrong in ("1,000 currency=EUR", "1.5 currency=JPY", "1",
                       "9" * 15 + " currency=EUR", "9" * 30 + " currency=EUR"):
             refused(hq, 2, "amount", "funding add source=a year=2026 amount=" + wrong)
+        refused(hq, 2, "code of a currency", "funding add source=a year=2026 amount=1 currency=euro")
+        refused(hq, 2, "funding list", "funding remove meetings")
         refused(hq, 2, "year", "funding add source=a year=26 amount=1 currency=EUR")
         refused(hq, 2, "source or year", "funding --by month")
         refused(hq, 1, "no income", "funding remove " + yen)
