@@ -47,6 +47,8 @@ target_link_options(names PRIVATE -fno-sanitize=all)
 # A tenth of its cycles where each costs some times more; all of them run without sanitizers.
 if(CMAKE_C_FLAGS MATCHES "sanitize")
     set_property(TEST e2e_crash_test APPEND PROPERTY ENVIRONMENT CHAPTERD_CRASH=0.1)
+    # They start thousands of programs, which takes six minutes there on a busy machine.
+    set_tests_properties(e2e_import_test e2e_input_test PROPERTIES TIMEOUT 1200)
 endif()
 
 # The real size, and waits of their own for what heals: longer than the others at the worst.
