@@ -24,6 +24,9 @@
 #define XPUB_HWM 128
 #define XPUB_RCVHWM SUBSCRIPTIONS_MAX /* they come in bursts */
 #define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
+/* A subscriber finds a dead connection by its own heartbeat, which no data holds up.  XPUB's
+ * only clears away what is left. */
+#define XPUB_HEARTBEAT_MS 60000
 #define REBIND_WAIT_MS 2000
 #define REBIND_POLL_MS 5
 
@@ -78,6 +81,7 @@ static enum status open_xpub(struct transport *transport)
 {
     const struct socket_option options[] = {
         TCP_OPTIONS,
+        { ZMQ_HEARTBEAT_IVL, XPUB_HEARTBEAT_MS },
         { ZMQ_BACKLOG, BACKLOG },
         { ZMQ_SNDHWM, XPUB_HWM },
         { ZMQ_RCVHWM, XPUB_RCVHWM },
