@@ -12,8 +12,10 @@
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
 
-#define IDLE_MS 2000   /* without news it looks, too: the database may have been replaced */
-#define ROUND_MS 25    /* at least: under load, many heads share a transaction */
+#define IDLE_MS 2000 /* without news it looks, too: the database may have been replaced */
+/* At least: under load many heads share a transaction, and the daemon keeps most of the disk.
+ * A change waits so long at the worst, and should be there within 100 ms. */
+#define ROUND_MS 70
 #define HEARD_MS 30000 /* the table about says so often that this program is alive */
 #define LONG_MS 5000   /* after a round that took longer, the log says how far behind it is */
 #define PAUSE_MS_MIN 50
