@@ -5,7 +5,10 @@
  * metas, of which the one with the newer transaction counts.  It names two trees: the list of
  * free pages, and the tables, each a tree of its own.  What is checked is what LMDB relies on:
  * every page is in the file, is the page that it should be, is used once, and has its entries
- * inside of it.  Whether the entries are right is for those who read them. */
+ * inside of it.  Whether the entries are right is for those who read them.
+ *
+ * Nearly all pages are leaves of tables.  They are read last, in the order of the file and many
+ * at once. */
 #include "daemon/io/store/check.h"
 
 #include "daemon/io/file.h"
@@ -26,10 +29,12 @@
 #define PAGE_SIZE_MAX 65536
 #define KEY_SIZE_MAX 511
 #define LEVELS_MAX 32 /* as many as LMDB's cursors have */
+#define RUN_SIZE PAGE_SIZE_MAX
 
 enum { PAGE_BRANCH = 0x01, PAGE_LEAF = 0x02, PAGE_OVERFLOW = 0x04, PAGE_META = 0x08 };
 #define PAGE_KINDS (PAGE_BRANCH | PAGE_LEAF | PAGE_OVERFLOW | PAGE_META)
 enum { NODE_BIG = 0x01, NODE_TABLE = 0x02 };
+enum tree_kind { TREE_FREE_LIST, TREE_OF_TABLES, TREE_TABLE };
 
 struct page {
     size_t number;
@@ -71,13 +76,15 @@ struct check {
     int fd;
     size_t page_size;
     size_t page_count;
-    uint8_t *used; /* a bit for each page */
+    uint8_t *used;   /* a bit for each page */
+    uint8_t *leaves; /* the same: of tables, and still to be read */
     uint8_t *level[LEVELS_MAX];
 };
 
 static void check_done(struct check *check)
 {
     free(check->used);
+    free(check->leaves);
     for (size_t i = 0; i < LEVELS_MAX; i++)
         free(check->level[i]);
 }
@@ -171,12 +178,12 @@ static enum status check_long_list(struct check *check, size_t first, size_t siz
     return status;
 }
 
-static enum status check_tree(struct check *check, const struct tree *tree, bool is_free_list,
+static enum status check_tree(struct check *check, const struct tree *tree, enum tree_kind kind,
                               size_t level);
 
 /* room: from the node's begin to the page's end */
 static enum status check_entry(struct check *check, const uint8_t *at, size_t room,
-                               bool is_free_list, size_t level)
+                               enum tree_kind kind, size_t level)
 {
     struct node node;
     struct tree table;
@@ -195,61 +202,43 @@ static enum status check_entry(struct check *check, const uint8_t *at, size_t ro
     if (node.flags == NODE_BIG) {
         memcpy(&first, at, sizeof first);
         status = check_long_value(check, first, size);
-        return status == OK && is_free_list ? check_long_list(check, first, size) : status;
+        return status == OK && kind == TREE_FREE_LIST ? check_long_list(check, first, size)
+                                                      : status;
     }
-    if (is_free_list)
+    if (kind == TREE_FREE_LIST)
         return node.flags == 0 ? check_free_pages(check, at, size) : STORE_DAMAGED;
-    if (node.flags != NODE_TABLE)
+    if (node.flags != NODE_TABLE || kind != TREE_OF_TABLES)
         return node.flags == 0 ? OK : STORE_DAMAGED;
     if (size != sizeof table)
         return STORE_DAMAGED;
     memcpy(&table, at, sizeof table);
-    return check_tree(check, &table, false, level + 1);
+    return check_tree(check, &table, TREE_TABLE, level + 1);
 }
 
-static enum status read_page(struct check *check, size_t number, size_t level, bool is_leaf)
-{
-    struct page page;
-    enum status status;
-
-    if (level >= LEVELS_MAX || !use_page(check, number))
-        return STORE_DAMAGED;
-    if (check->level[level] == NULL && (check->level[level] = malloc(check->page_size)) == NULL)
-        return NO_MEMORY;
-    status = read_at(check, (uint64_t)number * check->page_size, check->level[level],
-                     check->page_size);
-    if (status != OK)
-        return status;
-    memcpy(&page, check->level[level], sizeof page);
-    return page.number == number &&
-                   (page.flags & PAGE_KINDS) == (is_leaf ? PAGE_LEAF : PAGE_BRANCH) &&
-                   page.lower > sizeof page && page.lower <= page.upper &&
-                   page.upper <= check->page_size
-               ? OK
-               : STORE_DAMAGED;
-}
+static enum status check_page(struct check *check, size_t number, size_t depth,
+                              enum tree_kind kind, size_t level);
 
 /* depth: levels from here on down, 1 for a leaf */
-static enum status check_page(struct check *check, size_t number, size_t depth,
-                              bool is_free_list, size_t level)
+static enum status check_bytes(struct check *check, const uint8_t *bytes, size_t number,
+                               size_t depth, enum tree_kind kind, size_t level)
 {
-    enum status status = read_page(check, number, level, depth == 1);
-    const uint8_t *bytes;
+    enum status status = OK;
     struct page page;
     struct node node;
     uint16_t at;
 
-    if (status != OK)
-        return status;
-    bytes = check->level[level];
     memcpy(&page, bytes, sizeof page);
+    if (page.number != number ||
+        (page.flags & PAGE_KINDS) != (depth == 1 ? PAGE_LEAF : PAGE_BRANCH) ||
+        page.lower <= sizeof page || page.lower > page.upper || page.upper > check->page_size)
+        return STORE_DAMAGED;
     for (size_t place = sizeof page; place + 1 < page.lower && status == OK;
          place += sizeof at) {
         memcpy(&at, bytes + place, sizeof at);
         if (at < page.upper || at + sizeof node > check->page_size)
             return STORE_DAMAGED;
         if (depth == 1) {
-            status = check_entry(check, bytes + at, check->page_size - at, is_free_list, level);
+            status = check_entry(check, bytes + at, check->page_size - at, kind, level);
             continue;
         }
         memcpy(&node, bytes + at, sizeof node);
@@ -258,19 +247,65 @@ static enum status check_page(struct check *check, size_t number, size_t depth,
         number = (size_t)node.high << 16 | node.low;
         if (sizeof number > 4)
             number |= (size_t)((uint64_t)node.flags << 32);
-        status = check_page(check, number, depth - 1, is_free_list, level + 1);
+        status = check_page(check, number, depth - 1, kind, level + 1);
     }
     return status;
 }
 
-static enum status check_tree(struct check *check, const struct tree *tree, bool is_free_list,
+static enum status check_page(struct check *check, size_t number, size_t depth,
+                              enum tree_kind kind, size_t level)
+{
+    enum status status;
+
+    if (level >= LEVELS_MAX || !use_page(check, number))
+        return STORE_DAMAGED;
+    if (depth == 1 && kind == TREE_TABLE) {
+        check->leaves[number / 8] |= (uint8_t)(1u << number % 8);
+        return OK;
+    }
+    if (check->level[level] == NULL && (check->level[level] = malloc(check->page_size)) == NULL)
+        return NO_MEMORY;
+    status = read_at(check, (uint64_t)number * check->page_size, check->level[level],
+                     check->page_size);
+    return status == OK ? check_bytes(check, check->level[level], number, depth, kind, level)
+                        : status;
+}
+
+static bool is_leaf(const struct check *check, size_t number)
+{
+    return number < check->page_count && (check->leaves[number / 8] & 1u << number % 8) != 0;
+}
+
+/* Nothing between them is read: a free page may never have been written. */
+static enum status check_leaves(struct check *check)
+{
+    const size_t size = check->page_size;
+    uint8_t *run = malloc(RUN_SIZE);
+    enum status status = run == NULL ? NO_MEMORY : OK;
+
+    for (size_t first = 0; first < check->page_count && status == OK;) {
+        size_t count = 0;
+
+        while ((count + 1) * size <= RUN_SIZE && is_leaf(check, first + count))
+            count++;
+        if (count != 0)
+            status = read_at(check, (uint64_t)first * size, run, count * size);
+        for (size_t i = 0; i < count && status == OK; i++)
+            status = check_bytes(check, run + i * size, first + i, 1, TREE_TABLE, 0);
+        first += count != 0 ? count : 1;
+    }
+    free(run);
+    return status;
+}
+
+static enum status check_tree(struct check *check, const struct tree *tree, enum tree_kind kind,
                               size_t level)
 {
     if (tree->root == NO_ROOT)
         return OK;
     if (tree->depth == 0 || tree->depth > LEVELS_MAX || level >= LEVELS_MAX)
         return STORE_DAMAGED;
-    return check_page(check, tree->root, tree->depth, is_free_list, level);
+    return check_page(check, tree->root, tree->depth, kind, level);
 }
 
 /* The newer one of both. */
@@ -324,12 +359,14 @@ static enum status check_all(struct check *check)
     if (meta.last_page < 1 || meta.last_page > meta.map_size / check->page_size)
         return STORE_DAMAGED;
     check->page_count = meta.last_page + 1;
-    if ((check->used = calloc(check->page_count / 8 + 1, 1)) == NULL)
+    if ((check->used = calloc(check->page_count / 8 + 1, 1)) == NULL ||
+        (check->leaves = calloc(check->page_count / 8 + 1, 1)) == NULL)
         return NO_MEMORY;
     check->used[0] = 3; /* the metas */
-    if ((status = check_tree(check, &meta.free, true, 0)) != OK)
+    if ((status = check_tree(check, &meta.free, TREE_FREE_LIST, 0)) != OK ||
+        (status = check_tree(check, &meta.tables, TREE_OF_TABLES, 0)) != OK)
         return status;
-    return check_tree(check, &meta.tables, false, 0);
+    return check_leaves(check);
 }
 
 enum status check_pages(int fd)
