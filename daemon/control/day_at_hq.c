@@ -21,8 +21,7 @@
 #include <string.h>
 
 #define OPEN_WAIT_MS 120000
-#define AHEAD_YEARS_MAX                                                                        \
-    5 /* a day cannot be taken back, and a later one is a slip of the finger */
+#define AHEAD_YEARS_MAX 5 /* a day cannot be taken back; a later one is mistyped */
 
 static enum status may_act(struct request *request)
 {
