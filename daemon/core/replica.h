@@ -107,8 +107,8 @@ struct replica_input {
     uint64_t seq;
     uint64_t request;
     bool clean;
-    /* Of a mismatch: it came in the answer to a want, not in an event that came unasked. */
     bool first; /* a claim in the first hello of a link: no event is on its way */
+    /* Of a mismatch: it came in the answer to a want, not in an event that came unasked. */
     bool answer;
 };
 
