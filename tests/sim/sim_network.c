@@ -326,6 +326,13 @@ static void tell_dialler(const struct sim_connection *connection, enum transport
     sim_packet_queue(packet);
 }
 
+/* What was on its way is lost, and may be asked for again at once. */
+static void note_end(const struct sim_connection *connection)
+{
+    world.broke_at_ms[connection->dialler][connection->listener] = world.now_ms;
+    world.broke_at_ms[connection->listener][connection->dialler] = world.now_ms;
+}
+
 static void break_connection(struct sim_connection *connection)
 {
     if (!connection->up)
@@ -334,8 +341,7 @@ static void break_connection(struct sim_connection *connection)
     connection->life++;
     connection->silent_since_ms = 0;
     connection->retry_at_ms = world.now_ms + RETRY_CONNECT_MS;
-    world.broke_at_ms[connection->dialler][connection->listener] = world.now_ms;
-    world.broke_at_ms[connection->listener][connection->dialler] = world.now_ms;
+    note_end(connection);
     memset(connection->flying, 0, sizeof connection->flying);
     tell_dialler(connection, TRANSPORT_DOWN);
 }
@@ -362,10 +368,13 @@ void transport_hang_up(struct transport *transport, transport_link link)
     for (int i = 0; i < world.connection_count; i++) {
         struct sim_connection *connection = &world.connections[i];
 
-        if (connection->used && connection->dial_link == link)
+        if (connection->used && connection->dial_link == link) {
+            if (connection->up)
+                note_end(connection);
             connection->used = false;
-        else if (connection->used && connection->serve_link == link)
+        } else if (connection->used && connection->serve_link == link) {
             break_connection(connection);
+        }
     }
 }
 
