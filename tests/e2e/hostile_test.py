@@ -81,13 +81,19 @@ class Ledger:
 
 
 def test_flipped_bytes():
+    def write():
+        """How many bytes pass in a given time depends on the machine."""
+        ledger.write(150, time.monotonic() + 10)
+        until = time.monotonic() + 60
+        while f.proxy.flipped < 10 and time.monotonic() < until:
+            ledger.write(10, until)
+
     with Proxied(SEED) as f:
         fr, lu, qc = f.join("fr"), f.join("lu", listen=False), f.join("qc", listen=False)
         f.agree()
         ledger = Ledger(fr)
         f.proxy.flip_every = 128 << 10
-        writer = threading.Thread(target=ledger.write, args=(150, time.monotonic() + 10),
-                                  daemon=True)
+        writer = threading.Thread(target=write, daemon=True)
         writer.start()
         ledger.import_file(os.path.join(f.dir, "m.csv"), 2000)
         compared = 0
