@@ -22,7 +22,7 @@
 #define LAPSES_PER_SLICE 1024
 #define FORESEE_AFTER_START_MS 5000 /* catching up goes first */
 #define FORESEE_PAUSE_MS 1000
-#define FORESEE_MEMBERS_PER_MS 10 /* the pause grows with the work: it stays under 1 % */
+#define FORESEE_MEMBERS_PER_MS 10 /* the pause grows with the work */
 
 enum lapse_phase { LAPSE_COUNTING, LAPSE_WRITING };
 
