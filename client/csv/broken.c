@@ -121,6 +121,21 @@ static enum skip skip_byte(enum skip state, uint8_t byte, char separator)
     return SKIP_STRAY;
 }
 
+/* Inside a cell one byte alone means something, and the cell may be of any size. */
+static enum skip skip_piece(enum skip state, const struct csv_piece *piece, char separator)
+{
+    const uint8_t *const end = piece->data + piece->text_size;
+
+    for (const uint8_t *at = piece->data; at < end && state != SKIP_STRAY; at++) {
+        if (state == SKIP_PLAIN || state == SKIP_QUOTED)
+            at = memchr(at, state == SKIP_PLAIN ? separator : '"', (size_t)(end - at));
+        if (at == NULL)
+            break;
+        state = skip_byte(state, *at, separator);
+    }
+    return state;
+}
+
 /* Skips the whole row, because one of its cells is too large. */
 static enum status skip_row(struct csv_reader *reader)
 {
@@ -130,8 +145,7 @@ static enum status skip_row(struct csv_reader *reader)
 
     csv_lines_seek(&reader->lines, reader->row_offset, reader->row.line);
     while ((status = csv_lines_take(&reader->lines, &piece)) == OK) {
-        for (size_t i = 0; i < piece.text_size && state != SKIP_STRAY; i++)
-            state = skip_byte(state, piece.data[i], reader->separator);
+        state = skip_piece(state, &piece, reader->separator);
         if (state == SKIP_STRAY)
             return csv_broken_resume(reader);
         if (piece.ends_line && state != SKIP_QUOTED)
