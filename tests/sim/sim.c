@@ -151,6 +151,42 @@ static int minimise(const struct options *options)
 /* --- bugs --------------------------------------------------------------------------------- */
 
 #ifdef CHAPTERD_BUGS
+/* Where the mistakes show that few runs meet.  If the nodes have changed so that one does not
+ * show there any more, it is searched for like all others. */
+static const uint64_t likely_seeds[BUG_COUNT] = {
+    [BUG_BATCH_KEPT] = 108,
+    [BUG_CENSUS_KEPT] = 95,
+    [BUG_FREEZE_FORGOTTEN] = 340,
+    [BUG_FROZEN_TAKEN] = 475,
+    [BUG_FROZEN_SERVED] = 116,
+    [BUG_CLOSED_TAKEN] = 176,
+    [BUG_UNREAD_ROSTER_SIGNS] = 309,
+    [BUG_REFUSED_BATCH_OPEN] = 1119,
+    [BUG_TIERS_NOT_PUT_ANEW] = 85,
+    [BUG_FORMER_KEY_GOOD] = 140,
+    [BUG_VOID_HEAD_LEFT] = 1557,
+    [BUG_KEY_IN_FORCE_EARLY] = 264,
+    [BUG_MOVER_LET_GO_UNHEARD] = 102,
+    [BUG_MOVER_FORGOTTEN] = 89,
+    [BUG_EARLY_FIGURES_KEPT] = 183,
+    [BUG_LATER_TALLY_COUNTS] = 95,
+    [BUG_COMPARED_BEYOND_HORIZON] = 478,
+};
+
+static void hunt(const struct sim_batch *batch, enum bug bug, struct sim_totals *out_totals,
+                 uint64_t *out_seed, char out_failure[512])
+{
+    struct sim_batch likely = *batch;
+
+    bug_made = bug;
+    likely.first = likely_seeds[bug];
+    likely.seeds = 1;
+    if (likely.first != 0)
+        sim_run_batch(&likely, out_totals, out_seed, out_failure);
+    if (likely.first == 0 || out_totals->failures == 0)
+        sim_run_batch(batch, out_totals, out_seed, out_failure);
+}
+
 static int try_bugs(const struct options *options)
 {
     struct sim_batch batch = options->batch;
@@ -163,8 +199,7 @@ static int try_bugs(const struct options *options)
         char failure[512];
         uint64_t seed = 0;
 
-        bug_made = (enum bug)bug;
-        sim_run_batch(&batch, &totals, &seed, failure);
+        hunt(&batch, (enum bug)bug, &totals, &seed, failure);
         missed += totals.failures == 0;
         if (totals.failures != 0)
             printf("%-24s seed %-6llu %s\n", bugs[bug].name, (unsigned long long)seed, failure);

@@ -19,11 +19,17 @@ struct worker {
     pid_t pid;
     uint64_t seed; /* under way */
     uint64_t next;
-    bool failed;
+    _Atomic bool failed; /* set after failed_seed: the other workers read both */
     uint64_t failed_seed;
     char failure[512];
     struct sim_totals totals;
 };
+
+/* The workers of the batch that is under way. */
+static struct {
+    const struct worker *workers;
+    int count;
+} crew;
 
 static double now_s(void)
 {
@@ -125,19 +131,28 @@ static void run_one(const struct sim_batch *batch, struct worker *worker)
     if (sim_failed()) {
         worker->totals.failures++;
         if (!worker->failed) {
-            worker->failed = true;
             worker->failed_seed = seed;
+            worker->failed = true;
             memcpy(worker->failure, world.failure, sizeof worker->failure);
         }
         report(batch, seed, nodes_of(batch, seed), world.failure);
     }
 }
 
+/* Lower seeds are still run: the first that fails is the same with any number of jobs. */
+static bool failed_before(const struct worker *worker)
+{
+    for (int i = 0; i < crew.count; i++)
+        if (crew.workers[i].failed && crew.workers[i].failed_seed < worker->next)
+            return true;
+    return false;
+}
+
 static bool over(const struct sim_batch *batch, const struct worker *worker, double began_s)
 {
     return (batch->seeds != 0 && worker->next >= batch->first + batch->seeds) ||
            (batch->seconds > 0 && now_s() - began_s >= batch->seconds) ||
-           (batch->stop && worker->failed);
+           (batch->stop && failed_before(worker));
 }
 
 static void work(const struct sim_batch *batch, struct worker *worker, double began_s)
@@ -179,8 +194,8 @@ static void note_death(const struct sim_batch *batch, struct worker *worker, int
     worker->totals.runs++;
     worker->totals.failures++;
     if (!worker->failed) {
-        worker->failed = true;
         worker->failed_seed = worker->seed;
+        worker->failed = true;
         memcpy(worker->failure, failure, sizeof failure);
     }
     report(batch, worker->seed, nodes_of(batch, worker->seed), failure);
@@ -215,6 +230,8 @@ void sim_run_batch(const struct sim_batch *batch, struct sim_totals *out_totals,
     const double began_s = now_s();
     int running = jobs;
 
+    crew.workers = workers;
+    crew.count = jobs;
     for (int i = 0; i < jobs; i++) {
         workers[i].next = batch->first + (uint64_t)i;
         start_worker(batch, &workers[i], began_s);
