@@ -47,28 +47,24 @@ target_link_options(names PRIVATE -fno-sanitize=all)
 # A tenth of its cycles where each costs some times more; all of them run without sanitizers.
 if(CMAKE_C_FLAGS MATCHES "sanitize")
     set_property(TEST e2e_crash_test APPEND PROPERTY ENVIRONMENT CHAPTERD_CRASH=0.1)
-    # They start thousands of programs, which takes six minutes there on a busy machine.
-    set_tests_properties(e2e_import_test e2e_input_test PROPERTIES TIMEOUT 1200)
+    # It reads and writes long lists, which takes minutes there on a busy machine.
+    set_tests_properties(e2e_import_test PROPERTIES TIMEOUT 1200)
 endif()
 
 # The real size, and waits of their own for what heals: longer than the others at the worst.
 set_tests_properties(e2e_size_test e2e_churn_test PROPERTIES TIMEOUT 900)
-foreach(name check claims commands completion config days demo doctor epoch erase explain export feeds
-        group idle input keys lists metrics moves operator readme rejects removals report review
-        spreadsheet terminal tiers trouble trust undo unreachable watchdog web browser)
+foreach(name browser check claims commands completion config days demo doctor epoch erase explain
+        export feeds group idle input keys lists metrics moves operator packed pg pg_once readme redo
+        rejects removals report review seats silence spreadsheet terminal tiers transfers trouble
+        trust undo unreachable watchdog web)
     set_tests_properties(e2e_${name}_test PROPERTIES RUN_SERIAL FALSE)
 endforeach()
-set_tests_properties(e2e_pg_test e2e_pg_once_test PROPERTIES RUN_SERIAL FALSE)
-
-set_tests_properties(e2e_seats_test e2e_transfers_test PROPERTIES RUN_SERIAL FALSE)
-
-set_tests_properties(e2e_packed_test e2e_redo_test PROPERTIES RUN_SERIAL FALSE)
 
 # It links what was built here, with the sanitizers that are in it.
 set_property(TEST e2e_outside_test APPEND PROPERTY ENVIRONMENT
     "CHAPTERD_BUILD=${PROJECT_BINARY_DIR}" "CFLAGS=${CMAKE_C_FLAGS}" "CC=${CMAKE_C_COMPILER}")
 
 # Those that wait longest begin first, so that none is left to wait alone at the end.
-foreach(name explain idle terminal tiers unreachable)
+foreach(name explain idle silence terminal tiers unreachable)
     set_tests_properties(e2e_${name}_test PROPERTIES COST 100)
 endforeach()

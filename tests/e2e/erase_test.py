@@ -9,7 +9,7 @@ import time
 import uuid
 
 from federation import CLEARED, MENDED, Federation, check, main, wait_until
-from hostile_test import Proxied
+from proxy import Proxied
 
 CANARY = {"name": "Canary Name Q7", "email": "canary.q7@example.org", "city": "Canaryville Q7",
           "notes": "canary note q7", "external_id": "canary-ext-q7", "country": "FR",
