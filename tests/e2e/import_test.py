@@ -391,17 +391,19 @@ def test_an_export_while_members_change():
     with Federation() as f:
         count = 10000 if SLOW == 1 else 4000
         sums(f.hq, write_people(f, "m.csv", count), "--apply")
-        ids = [m["id"] for m in f.hq.json("members", "list", "--limit", "2000")]
+        ids = [m["id"] for m in f.hq.json("members", "list")]
         done = threading.Event()
 
         def change(stdin):
-            for n in itertools.count():
-                for i in ids if not done.is_set() else ():
-                    stdin.write(json.dumps({"op": "put", "id": i, "fields": {
-                        "joined": "2001-02-%02d" % (1 + n % 28)}}) + "\n")
-                if done.is_set():
-                    stdin.close()
-                    return
+            """Those who stand first, and more slowly than an export reads: else it never ends."""
+            for n, i in enumerate(itertools.cycle(ids)):
+                stdin.write(json.dumps({"op": "put", "id": i, "fields": {
+                    "joined": "2001-02-%02d" % (1 + n // count % 28)}}) + "\n")
+                if n % 50 == 0:
+                    stdin.flush()
+                    if done.wait(0.02 * SLOW):
+                        stdin.close()
+                        return
 
         writer = subprocess.Popen([CHAPTERCTL, "-s", f.hq.socket, "members", "apply", "-"],
                                   stdin=subprocess.PIPE, stdout=subprocess.DEVNULL, text=True)
