@@ -16,6 +16,8 @@ list(FILTER io_sources EXCLUDE REGEX "/(sandbox[a-z_]*|clock|fault)\\.c$") # the
 set(bugs_sources ${node_sources} ${core_sources} ${io_sources})
 add_executable(sim_bugs ${sim_sources} ${bugs_sources})
 target_compile_definitions(sim_bugs PRIVATE CHAPTERD_BUGS)
+# Else clang-tidy reads each of these files twice, and editors may take the wrong form.
+set_target_properties(sim_bugs PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
 target_link_libraries(sim_bugs PRIVATE proto PkgConfig::LMDB PkgConfig::SODIUM
     UNISTRING::UNISTRING PkgConfig::ZSTD m)
 target_link_options(sim_bugs PRIVATE ${sim_link_options})
