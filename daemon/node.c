@@ -471,12 +471,12 @@ static enum status commit(struct node *node)
     if (BUG(SENT_BEFORE_COMMIT))
         turn_out_flush(node);
     if (status == OK && node->turn->txn.handle != NULL && node->turn->txn.writing) {
-        const bool early = commit_promises_nothing(node) || BUG(PROMISED_BEFORE_FLUSH);
+        const bool only_copies = commit_only_copies(node);
 
         /* A key file changes only after the data file says so, which a lost log cannot undo. */
         if ((status = census_flush(node)) == OK && (status = removals_flush(node)) == OK)
             status = node->signing->has_next ? store_commit_turn(&node->turn->txn)
-                                             : commit_turn(node, early);
+                                             : commit_turn(node, only_copies);
         if (status == OK) {
             node->turn->counters.turns++;
             node->turn->full_since_ms = 0;
@@ -486,7 +486,8 @@ static enum status commit(struct node *node)
     if (status != OK)
         return turn_dropped(node, status);
     store_abort(&node->turn->txn);
-    turn_out_flush(node);
+    if ((status = commit_send(node)) != OK)
+        return status;
     if (node->agenda->roster_changed && !BUG(ROSTER_NOT_READ)) {
         node->agenda->roster_changed = false;
         if ((status = roster_load(node)) != OK || (status = keys_follow(node)) != OK)
@@ -498,7 +499,8 @@ static enum status commit(struct node *node)
     if ((status = cleared_turn(node)) != OK)
         return status;
     store_abort(&node->turn->txn);
-    turn_out_flush(node);
+    if ((status = commit_send(node)) != OK)
+        return status;
     return commit_checkpoint_if_due(node);
 }
 

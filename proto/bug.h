@@ -36,6 +36,7 @@
     X(LOG_NOT_FLUSHED, "a turn is acknowledged without a flush of the log")                    \
     X(LOG_NOT_REMOVED, "the log outlasts an erasure")                                          \
     X(PROMISED_BEFORE_FLUSH, "every turn's messages leave before the flush")                   \
+    X(HINT_BEFORE_FLUSH, "a hint leaves before the flush, like an event that is passed on")    \
     X(READ_WITHOUT_LOG, "reads see the last checkpoint")                                       \
     X(DELETE_NOT_LOGGED, "deletes are not in the log")                                         \
     X(LAST_RECORD_SKIPPED, "the log's last record is not replayed")                            \

@@ -87,7 +87,13 @@ enum status store_commit_turn(struct store_txn *txn) MUST_CHECK;
 #define STORE_REDO_NAME "redo.log"
 #define STORE_REDO_SIZE (2u * 1024 * 1024)
 enum status store_log_turn(struct store_txn *txn, uint32_t log_size) MUST_CHECK;
+/* The same for a turn that only copies what other nodes have: the turns before it need not be
+ * flushed first, so one flush serves many. */
+enum status store_log_copy(struct store_txn *txn, uint32_t log_size) MUST_CHECK;
 enum status store_flush(struct store *store) MUST_CHECK; /* OK or IO */
+bool store_is_flushed(const struct store *store);
+/* A commit or a flush has failed in the disk: the daemon must stop. */
+bool store_has_failed(const struct store *store);
 /* OK: all turns are in the data file.  No read may be open but snapshots.  AGAIN: a write is
  * open, and its commit will see to it.  NO_SPACE: the log keeps them. */
 enum status store_checkpoint(struct store *store) MUST_CHECK;

@@ -9,6 +9,7 @@
 #include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/wire.h"
 
 #include <string.h>
@@ -34,6 +35,7 @@ static void send_hint(struct node *node, uint32_t index)
 
         if (link->dialled || !link->hints)
             continue;
+        node->turn->out_has_hint = !BUG(HINT_BEFORE_FLUSH);
         if (!node->self->is_hq) {
             turn_publish(node, "", mp_writer_bytes(writer));
             return;

@@ -15,37 +15,50 @@
 #define CHECKPOINT_AFTER_MS 1000
 #define CHECKPOINT_AGAIN_MS (10 * FULL_PAUSE_MS) /* other work pauses after each that fails */
 
-bool commit_promises_nothing(struct node *node)
+/* Is a message waiting that tells another node more than the events that are passed on? */
+static bool sends_a_promise(struct node *node)
 {
     const struct turn *turn = node->turn;
 
-    if (store_writes(&turn->txn) != turn->writes_of_events || node->agenda->roster_changed)
-        return false;
     for (size_t i = 0; i < turn->out_count; i++) {
         const struct outgoing *out = &turn->out[i];
         const bool to_node = out->kind == OUT_PUBLISH || links_find(node, out->link) != NULL;
 
         if (to_node && wire_type_of(slice_of(out->bytes, out->size)) != WIRE_EVENT)
-            return false;
-        if (out->kind == OUT_PUBLISH && out->topic[0] == '\0') /* a hint says "I have it" */
-            return false;
+            return true;
     }
-    return true;
+    return turn->out_has_hint;
 }
 
-enum status commit_turn(struct node *node, bool early)
+bool commit_only_copies(const struct node *node)
+{
+    return store_writes(&node->turn->txn) == node->turn->writes_of_events &&
+           !node->agenda->roster_changed;
+}
+
+enum status commit_turn(struct node *node, bool only_copies)
 {
     struct turn *turn = node->turn;
     /* A node that has lost its log must at least know that it ever signed. */
     const uint32_t log_size = turn->has_signed ? node->self->config.log_size : 0;
-    const enum status status = store_log_turn(&turn->txn, log_size);
+    const enum status status = only_copies ? store_log_copy(&turn->txn, log_size)
+                                           : store_log_turn(&turn->txn, log_size);
 
     if (status != OK)
         return status;
     turn->has_signed = feeds_own_mark(node)->seq != 0;
-    if (early)
-        turn_out_flush(node);
-    return BUG(LOG_NOT_FLUSHED) ? OK : store_flush(turn->store);
+    return only_copies || BUG(LOG_NOT_FLUSHED) ? OK : store_flush(turn->store);
+}
+
+enum status commit_send(struct node *node)
+{
+    struct store *store = node->turn->store;
+
+    if (!store_is_flushed(store) && sends_a_promise(node) && !BUG(PROMISED_BEFORE_FLUSH) &&
+        store_flush(store) != OK)
+        return IO;
+    turn_out_flush(node);
+    return OK;
 }
 
 enum status commit_checkpoint(struct node *node)
@@ -59,7 +72,7 @@ enum status commit_checkpoint_if_due(struct node *node)
 {
     struct turn *turn = node->turn;
     const int64_t now = turn_now(node);
-    enum status status = store_flush(turn->store); /* IO if one that was asked for failed */
+    enum status status = store_has_failed(turn->store) ? IO : OK; /* one that was asked for */
 
     if (turn->checkpoint_at_ms != 0 && now >= turn->checkpoint_at_ms) {
         turn->checkpoint_at_ms = 0;

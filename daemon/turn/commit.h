@@ -7,12 +7,14 @@
 
 struct node;
 
-/* Has this turn only taken over other nodes' events, and does it only pass them on and answer
- * local programs?  Then it promises nothing: what a loss of power takes of it comes again.  To
- * be asked before the counts that follow from the turn's rows are put. */
-bool commit_promises_nothing(struct node *node);
-/* As store_commit_turn.  early: the turn's messages leave before the disk is flushed. */
-enum status commit_turn(struct node *node, bool early) MUST_CHECK;
+/* Has this turn only taken over other nodes' events?  What a loss of power takes of those comes
+ * again.  To be asked before the counts that follow from the turn's rows are put. */
+bool commit_only_copies(const struct node *node);
+/* As store_commit_turn.  only_copies: its flush is left to the next promise or checkpoint. */
+enum status commit_turn(struct node *node, bool only_copies) MUST_CHECK;
+/* The turn's messages leave: after a flush, unless they only pass events on and answer local
+ * programs.  Other than OK is fatal. */
+enum status commit_send(struct node *node) MUST_CHECK;
 /* As store_checkpoint, for whoever needs a snapshot.  It ends the turn's transaction for
  * reading, and the slices read in it. */
 enum status commit_checkpoint(struct node *node) MUST_CHECK;

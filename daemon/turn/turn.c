@@ -99,6 +99,7 @@ void turn_out_drop(struct node *node)
         free(node->turn->out[i].bytes);
     node->turn->out_count = 0;
     node->turn->out_bytes = 0;
+    node->turn->out_has_hint = false;
 }
 
 /* A failure to send is no error: hello and want make up for what is lost. */

@@ -41,6 +41,7 @@ struct turn {
     struct outgoing *out;
     size_t out_count, out_capacity;
     size_t out_bytes;
+    bool out_has_hint;       /* it has the form of an event, but says "I have it" */
     struct mp_writer writer; /* scratch for one message */
     struct id_set *id_set;   /* scratch: ids of one list */
     struct change *changes;  /* scratch: EVENT_CHANGES_MAX, of one list */

@@ -134,7 +134,32 @@ def test_what_waits_for_the_flush():
         wait_until(shown_early, 60, "another's change is shown before the flush")
 
 
+def test_events_of_others_share_a_flush():
+    with Federation() as f:
+        lu = f.join("lu")
+        fr = f.join("fr", listen=False, start=False)  # it has nobody to send hints to
+        meddle = Meddle(f)
+        fr.start(prefix=meddle.prefix).wait_roster()
+        write(lu, "First")
+
+        def shown(control, number):
+            seq = lu.ask("members.apply", **put("E%d" % number))["results"][0]["seq"]
+            control.send("log", {"chapter": "lu", "after": {"lu": seq - 1}, "wait_ms": 20000})
+            return control.socket.poll(1000) and control.receive(MENDED)[1] == 0
+
+        def three_are_shown():  # not if a beat or a checkpoint comes between
+            f.agree()
+            with Control(fr.socket) as control:
+                meddle.begin("slow-flush")
+                result = all(shown(control, number) for number in range(3))
+                meddle.end()
+            return result
+
+        wait_until(three_are_shown, 60, "three changes are shown, one by one, without a flush")
+
+
 if __name__ == "__main__":
     main(test_a_kill_a_stop_and_no_log, test_a_chapter_that_lost_its_log_recovers,
          test_backup_and_verify_while_every_turn_writes,
-         test_a_backup_has_what_no_checkpoint_can_take, test_what_waits_for_the_flush)
+         test_a_backup_has_what_no_checkpoint_can_take, test_what_waits_for_the_flush,
+         test_events_of_others_share_a_flush)

@@ -356,9 +356,11 @@ void sim_run_batch(const struct sim_batch *batch, struct sim_totals *out_totals,
 /* sim_redo.c */
 uint32_t sim_log_size(int index);
 void sim_check_flushed(int from, struct slice message);
-void sim_check_logged(const struct sim_node *sim);    /* after a turn */
-void sim_check_log_whole(const struct sim_node *sim); /* when it ends */
-void sim_check_log_missed(struct sim_node *sim);      /* when it has started */
+/* The seqs of the own feed and of HQ's, added: a turn that moves either must be flushed. */
+uint64_t sim_seqs_to_flush(struct node *node);
+void sim_check_logged(const struct sim_node *sim, uint64_t seqs_before); /* after a turn */
+void sim_check_log_whole(const struct sim_node *sim);                    /* when it ends */
+void sim_check_log_missed(struct sim_node *sim); /* when it has started */
 /* sim_shrink.c: a smaller plan that fails, too. */
 void sim_shrink(struct sim_plan *plan);
 

@@ -139,6 +139,7 @@ void sim_start(int index)
 enum status sim_turn(struct sim_node *sim)
 {
     const bool crashed = sim->crashed;
+    const uint64_t seqs = sim_seqs_to_flush(sim->node);
     enum status status;
 
     world.inside_node = true;
@@ -146,7 +147,7 @@ enum status sim_turn(struct sim_node *sim)
     world.inside_node = false;
     if (status == OK) {
         sim->crashed = crashed;
-        sim_check_logged(sim);
+        sim_check_logged(sim, seqs);
     }
     return status;
 }

@@ -23,19 +23,31 @@ void sim_check_flushed(int from, struct slice message)
     struct wire_event event;
     struct head head;
 
-    if (sim->node == NULL || !sim->node->turn->store->redo.unflushed)
+    if (sim->node == NULL || store_is_flushed(sim->node->turn->store))
         return;
-    if (wire_peek_event(message, &event) != OK || head_read(event.head, &head) != OK ||
-        strcmp(head.origin, sim->code) == 0 || strcmp(head.origin, "hq") == 0)
+    if (wire_read_event(message, &event) != OK || head_read(event.head, &head) != OK ||
+        event.since == head.seq || strcmp(head.origin, sim->code) == 0 ||
+        strcmp(head.origin, "hq") == 0)
         sim_fail("%s sends a message of type %u before its log is flushed", sim->code,
                  wire_type_of(message));
 }
 
-void sim_check_logged(const struct sim_node *sim)
+uint64_t sim_seqs_to_flush(struct node *node)
+{
+    const uint32_t hq = feeds_find(node, "hq");
+
+    return feeds_own_mark(node)->seq +
+           (hq != NO_PEER ? feeds_mark(node, hq, TIER_FEDERATION)->seq : 0);
+}
+
+/* Events of other chapters may wait for a flush, if one is planned. */
+void sim_check_logged(const struct sim_node *sim, uint64_t seqs_before)
 {
     const struct store *store = sim->node->turn->store;
+    const bool may_wait =
+        sim_seqs_to_flush(sim->node) == seqs_before && sim->node->turn->checkpoint_at_ms != 0;
 
-    if (store->redo.unflushed ||
+    if ((!store_is_flushed(store) && !may_wait) ||
         (store->writer.handle != NULL && !store_checkpoint_is_due(store)))
         sim_fail("%s ends a turn with something that is not durable", sim->code);
 }

@@ -86,9 +86,10 @@ static inline enum status apply(struct store_txn *txn, const struct change *chan
 }
 
 static uint32_t history_log_size; /* 0: turns go without the redo log */
+static unsigned history_copies;   /* so many in a row stand between the turns */
 
-/* The next turn; *seq is what is durable afterwards. */
-static inline enum status history_turn(struct store *store, uint64_t *seq)
+/* The next turn; *seq is what is durable afterwards.  A copy is not flushed. */
+static inline enum status history_turn_or_copy(struct store *store, uint64_t *seq, bool is_copy)
 {
     struct store_txn txn = { 0 };
     uint8_t bytes[256];
@@ -112,10 +113,17 @@ static inline enum status history_turn(struct store *store, uint64_t *seq)
         store_abort(&txn);
         return status;
     }
+    if (is_copy)
+        return store_log_copy(&txn, history_log_size);
     if ((status = store_log_turn(&txn, history_log_size)) == OK &&
         (status = store_flush(store)) == OK)
         *seq = at;
     return status;
+}
+
+static inline enum status history_turn(struct store *store, uint64_t *seq)
+{
+    return history_turn_or_copy(store, seq, false);
 }
 
 /* --- what must be there ------------------------------------------------------------------ */
@@ -205,7 +213,7 @@ static inline uint64_t history_check(struct place *place, uint64_t acknowledged)
     assert_ok(store_begin_read(place->store, &place->txn));
     assert_ok(store_get_meta_uint(&place->txn, "seq", &seq));
     assert_true(seq >= acknowledged);
-    assert_true(seq <= acknowledged + 2 * OPS_A_TURN_MAX);
+    assert_true(seq <= acknowledged + (2 + history_copies) * OPS_A_TURN_MAX);
     check_rows(&place->txn, seq);
     check_recount(&place->txn);
     store_abort(&place->txn);

@@ -511,8 +511,8 @@ static void record_history(struct place *place, uint64_t seq)
     calls = calloc(CALLS_MAX, sizeof *calls);
     assert_non_null(calls);
     strike.mode = RECORD;
-    for (int turn = 0; turn < 60; turn++) {
-        assert_ok(history_turn(place->store, &seq));
+    for (unsigned turn = 0; turn < 60; turn++) {
+        assert_ok(history_turn_or_copy(place->store, &seq, turn % (history_copies + 1) != 0));
         record((struct call){ .kind = CALL_ACKNOWLEDGE, .seq = seq }, NULL);
     }
     strike.mode = PASS;
@@ -569,6 +569,9 @@ int main(int argc, char **argv)
         EMPTY(making_refused_at_every_call),
         EMPTY(every_image_opens_and_holds_what_was_acknowledged),
     };
+    const struct CMUnitTest images[] = {
+        EMPTY(every_image_opens_and_holds_what_was_acknowledged),
+    };
 
     if (argc == 3) {
         kills_wanted = strtol(argv[1], NULL, 10);
@@ -579,5 +582,9 @@ int main(int argc, char **argv)
     kills_wanted /= 2; /* there are fewer than half as many calls */
     images_wanted /= 2;
     history_log_size = 192 * 1024; /* for two or three turns */
-    return cmocka_run_group_tests_name("with the redo log", tests, NULL, NULL);
+    if (cmocka_run_group_tests_name("with the redo log", tests, NULL, NULL) != 0)
+        return 1;
+    history_log_size *= 4;
+    history_copies = 3;
+    return cmocka_run_group_tests_name("with copies that wait for a flush", images, NULL, NULL);
 }

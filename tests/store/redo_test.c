@@ -132,6 +132,49 @@ static void damage_before_a_whole_record_is_seen(void **state)
     assert_start(*state, 2, true);
 }
 
+/* Turns 5 to 7, of which the disk may have got any. */
+static void log_three_copies(struct place *place)
+{
+    for (uint64_t number = 5; number <= 7; number++) {
+        begin_turn(place, number, 6000);
+        assert_ok(store_log_copy(&place->txn, LOG_SIZE));
+        assert_false(store_is_flushed(place->store));
+    }
+}
+
+static void spoil_turn(struct place *place, size_t number)
+{
+    take(place, STORE_REDO_NAME, &other);
+    other.bytes[REDO_BLOCK + (number - 2) * TURN_SPACE + 100] ^= 1;
+    put_back(place, STORE_REDO_NAME, &other);
+}
+
+static void copies_outlive_the_process_and_end_at_the_first_torn_one(void **state)
+{
+    log_three_copies(*state);
+    assert_start(*state, 7, false);
+    spoil_turn(*state, 6);
+    assert_start(*state, 5, false);
+    spoil_turn(*state, 5);
+    assert_start(*state, 4, false);
+}
+
+static void damage_before_a_copy_is_seen(void **state)
+{
+    log_three_copies(*state);
+    spoil_turn(*state, 5);
+    spoil_turn(*state, 4);
+    assert_start(*state, 3, true);
+}
+
+static void damage_to_a_copy_before_a_turn_is_seen(void **state)
+{
+    log_three_copies(*state);
+    turn(*state, 8);
+    spoil_turn(*state, 6);
+    assert_start(*state, 5, true);
+}
+
 static void a_shortened_log_is_seen(void **state)
 {
     redo.size = REDO_BLOCK + TURN_SPACE;
@@ -296,6 +339,9 @@ int main(void)
         LOGGED(a_turn_leaves_the_data_file_alone),
         LOGGED(a_record_cut_at_each_sector_never_was),
         LOGGED(damage_before_a_whole_record_is_seen),
+        LOGGED(copies_outlive_the_process_and_end_at_the_first_torn_one),
+        LOGGED(damage_before_a_copy_is_seen),
+        LOGGED(damage_to_a_copy_before_a_turn_is_seen),
         LOGGED(a_shortened_log_is_seen),
         LOGGED(a_lost_log_is_remembered_until_the_marker_is_renewed),
         LOGGED(an_old_log_is_seen),

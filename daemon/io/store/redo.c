@@ -103,7 +103,6 @@ enum status redo_append(struct store *store)
         return status_of_write(store, error) == NO_SPACE ? AGAIN : IO;
     }
     redo->writes += store->writer.writes;
-    redo->unflushed = true;
     return OK;
 }
 
@@ -279,7 +278,7 @@ static enum status next_round(struct store *store, MDB_txn *txn)
         return status;
     redo->state = REDO_OPEN;
     redo->file.round += !BUG(ROUND_NOT_COUNTED);
-    redo->file.end = REDO_BLOCK;
+    redo_file_rewind(&redo->file);
     return OK;
 }
 

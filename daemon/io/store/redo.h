@@ -25,8 +25,7 @@ enum redo_state {
 
 struct redo {
     enum redo_state state;
-    bool lost;      /* it was not whole at the start, and the data file does not say so yet */
-    bool unflushed; /* its last record is */
+    bool lost; /* it was not whole at the start, and the data file does not say so yet */
     bool checkpoint_asked;
     unsigned pause;   /* turns until it is tried again to make one */
     size_t writes;    /* in the records of this round */

@@ -2,7 +2,10 @@
 /* redo_file.c - the file of the redo log.
  *
  *   header   "chapterd redo 1\0", round 8, checksum 16
- *   record   round 8, its own offset 4, size 4, body, checksum 16
+ *   record   round 8, place 4, size 4, body, checksum 16
+ *
+ * The place is the record's own offset, plus the number of blocks before it that were not
+ * flushed when it was written: a loss of power may keep it and tear those.
  *
  * Each begins a block of its own, so a torn write never touches what was acknowledged.  A
  * checksum is BLAKE2b of what precedes it, keyed by the log's id, which the data file alone
@@ -121,7 +124,7 @@ int redo_file_append(struct redo_file *file, size_t body_size)
 
     ASSERT(redo_file_fits(file, body_size));
     pack_u64(&packer, file->round);
-    pack_u32(&packer, file->end);
+    pack_u32(&packer, file->end + (file->end - file->flushed) / REDO_BLOCK);
     pack_u32(&packer, (uint32_t)body_size);
     sum_of(file, file->record, size, file->record + size);
     if ((error = write_at(file->fd, file->record, size + REDO_SUM_SIZE, file->end)) == 0)
@@ -129,49 +132,69 @@ int redo_file_append(struct redo_file *file, size_t body_size)
     return error;
 }
 
-int redo_file_flush(const struct redo_file *file)
+int redo_file_flush(struct redo_file *file)
 {
-    return fdatasync(file->fd) == 0 ? 0 : errno;
+    if (fdatasync(file->fd) != 0)
+        return errno;
+    file->flushed = file->end;
+    return 0;
 }
 
+void redo_file_rewind(struct redo_file *file)
+{
+    file->end = REDO_BLOCK;
+    file->flushed = REDO_BLOCK;
+}
+
+struct record {
+    uint64_t round;
+    uint32_t flushed; /* so far the file was when it was written */
+    struct slice body;
+};
+
 /* A whole record of this round or, if later is set, of any after it, too. */
-static int read_record(struct redo_file *file, uint32_t at, bool later, struct slice *out_body)
+static int read_record(struct redo_file *file, uint32_t at, bool later, struct record *out)
 {
     struct unpacker lead = unpacker_of(slice_of(file->record, REDO_LEAD_SIZE));
     uint8_t *body = file->record + REDO_LEAD_SIZE;
     uint8_t sum[REDO_SUM_SIZE];
     uint64_t round;
+    uint32_t unflushed;
     size_t size;
     int error = read_at(file->fd, file->record, REDO_LEAD_SIZE, at);
 
     if (error != 0)
         return error;
     round = unpack_u64(&lead);
+    unflushed = unpack_u32(&lead) - at;
     if ((round < file->round && !BUG(OLD_ROUND_REPLAYED)) || (round > file->round && !later) ||
-        unpack_u32(&lead) != at || (size = unpack_u32(&lead)) > REDO_BODY_MAX)
+        unflushed >= at / REDO_BLOCK || (size = unpack_u32(&lead)) > REDO_BODY_MAX)
         return ENOENT;
     if ((error = read_at(file->fd, body, size + REDO_SUM_SIZE, at + REDO_LEAD_SIZE)) != 0)
         return error;
     sum_of(file, file->record, REDO_LEAD_SIZE + size, sum);
     if (memcmp(sum, body + size, sizeof sum) != 0)
         return ENOENT;
-    *out_body = slice_of(body, size);
+    *out = (struct record){ round, at - unflushed * REDO_BLOCK, slice_of(body, size) };
     return 0;
 }
 
 int redo_file_read(struct redo_file *file, uint32_t *at, struct slice *out_body)
 {
-    const int error = read_record(file, *at, false, out_body);
+    struct record record = { 0 };
+    const int error = read_record(file, *at, false, &record);
 
-    if (error == 0)
-        *at += space_of(out_body->size);
-    return error;
+    if (error != 0)
+        return error;
+    *at += space_of(record.body.size);
+    *out_body = record.body;
+    return 0;
 }
 
 /* --- the file ----------------------------------------------------------------------------- */
 
-/* The first record that is not whole was never acknowledged, unless a whole one stands behind
- * it: then ENOENT. */
+/* The first record that is not whole was never acknowledged, unless a whole one behind it
+ * says that it had been flushed: then ENOENT. */
 static int find_end(struct redo_file *file)
 {
     struct slice body = SLICE_NONE;
@@ -179,9 +202,15 @@ static int find_end(struct redo_file *file)
 
     while (error == 0)
         error = redo_file_read(file, &file->end, &body);
-    for (uint64_t at = file->end; at < file->size && error == ENOENT; at += REDO_BLOCK)
-        if ((error = read_record(file, (uint32_t)at, true, &body)) == 0)
+    file->flushed = file->end;
+    for (uint64_t at = file->end; at < file->size && (error == 0 || error == ENOENT);
+         at += REDO_BLOCK) {
+        struct record record = { 0 };
+
+        if ((error = read_record(file, (uint32_t)at, true, &record)) == 0 &&
+            (record.round != file->round || record.flushed > file->end))
             return ENOENT;
+    }
     return error == ENOENT ? 0 : error;
 }
 
@@ -190,9 +219,9 @@ int redo_file_open(struct redo_file *file, bool *out_whole)
     struct stat found = { 0 };
     int error;
 
-    file->end = REDO_BLOCK;
+    redo_file_rewind(file);
     file->fd = open(file->path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-    /* Whoever was killed may not have flushed its last record, which is to count now. */
+    /* Whoever was killed may not have flushed its last records, which are to count now. */
     if (file->fd < 0 || fstat(file->fd, &found) != 0 || fdatasync(file->fd) != 0)
         error = errno;
     else if ((error = find_end(file)) == 0)
@@ -221,7 +250,7 @@ int redo_file_make(struct redo_file *file, uint32_t size)
 {
     int error = redo_file_remove(file);
 
-    ASSERT(size > REDO_BLOCK && size % REDO_BLOCK == 0);
+    ASSERT(size > REDO_BLOCK && size % REDO_BLOCK == 0 && size / REDO_BLOCK <= REDO_BLOCK);
     if (error != 0)
         return error;
     file->round = 0;
@@ -240,7 +269,7 @@ void redo_file_close(struct redo_file *file)
 {
     file_close(&file->fd);
     file->fd = -1;
-    file->end = REDO_BLOCK;
+    redo_file_rewind(file);
 }
 
 int redo_file_remove(struct redo_file *file)

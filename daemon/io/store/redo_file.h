@@ -21,7 +21,8 @@ struct redo_file {
     uint8_t id[REDO_ID_SIZE]; /* random; the key of its checksums */
     uint64_t round;           /* checkpoints since it was made */
     uint32_t size;
-    uint32_t end; /* where the next record of this round goes */
+    uint32_t end;     /* where the next record of this round goes */
+    uint32_t flushed; /* where it was at the last flush */
     /* The one that is gathered or was read; its body begins at REDO_LEAD_SIZE. */
     uint8_t record[REDO_RECORD_MAX];
 };
@@ -36,9 +37,11 @@ void redo_file_close(struct redo_file *file);
 int redo_file_remove(struct redo_file *file);
 
 bool redo_file_fits(const struct redo_file *file, size_t body_size);
-/* Writes file->record.  It must be flushed before the next one is written. */
+/* Writes file->record. */
 int redo_file_append(struct redo_file *file, size_t body_size) MUST_CHECK;
-int redo_file_flush(const struct redo_file *file) MUST_CHECK;
+int redo_file_flush(struct redo_file *file) MUST_CHECK;
+/* The next record is the first of its round. */
+void redo_file_rewind(struct redo_file *file);
 /* The record of this round at *at, which then goes on to the next.  ENOENT: there is none. */
 int redo_file_read(struct redo_file *file, uint32_t *at, struct slice *out_body) MUST_CHECK;
 /* Before a checkpoint: the header says that the next round may have begun.  To be flushed. */

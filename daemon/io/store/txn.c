@@ -80,8 +80,9 @@ enum status store_begin_write(struct store *store, struct store_txn *out_txn)
     enum status status;
 
     ASSERT(!store->writer.open && store->writer.readers == 0);
-    if ((status = store_flush(store)) != OK ||
-        (status = room_left(store, &store->writer.room)) != OK ||
+    if (store->failed)
+        return IO;
+    if ((status = room_left(store, &store->writer.room)) != OK ||
         (status = acquire(store)) != OK)
         return status;
     store->writer.open = true;
@@ -106,7 +107,7 @@ static void end_turn(struct store_txn *txn)
     txn->handle = NULL;
 }
 
-static enum status keep_turn(struct store *store, uint32_t log_size)
+static enum status keep_turn(struct store *store, uint32_t log_size, bool is_copy)
 {
     enum status status = AGAIN;
 
@@ -115,12 +116,17 @@ static enum status keep_turn(struct store *store, uint32_t log_size)
             mdb_txn_abort(release(store));
         return OK;
     }
+    /* So damage to a record before this one is never taken for a write that was cut short. */
+    if (!is_copy && store_flush(store) != OK)
+        return IO;
     if (log_size != 0)
         status = redo_append(store);
-    return status == AGAIN ? redo_checkpoint(store, release(store), log_size) : status;
+    if (status != AGAIN || (status = store_flush(store)) != OK)
+        return status;
+    return redo_checkpoint(store, release(store), log_size);
 }
 
-enum status store_log_turn(struct store_txn *txn, uint32_t log_size)
+static enum status log_turn(struct store_txn *txn, uint32_t log_size, bool is_copy)
 {
     struct store *store = txn->store;
     enum status status;
@@ -132,7 +138,7 @@ enum status store_log_turn(struct store_txn *txn, uint32_t log_size)
     if (status == OK && fault_at("store.commit.full"))
         status = NO_SPACE;
     if (status == OK)
-        status = keep_turn(store, log_size);
+        status = keep_turn(store, log_size, is_copy);
     if (status != OK && store->writer.handle != NULL && !BUG(FAILED_TURN_KEPT))
         mdb_txn_abort(release(store));
     end_turn(txn);
@@ -141,16 +147,35 @@ enum status store_log_turn(struct store_txn *txn, uint32_t log_size)
     return noted(store, status);
 }
 
+enum status store_log_turn(struct store_txn *txn, uint32_t log_size)
+{
+    return log_turn(txn, log_size, false);
+}
+
+enum status store_log_copy(struct store_txn *txn, uint32_t log_size)
+{
+    return log_turn(txn, log_size, true);
+}
+
 enum status store_commit_turn(struct store_txn *txn)
 {
-    return store_log_turn(txn, 0);
+    return log_turn(txn, 0, false);
+}
+
+bool store_has_failed(const struct store *store)
+{
+    return store->failed;
+}
+
+bool store_is_flushed(const struct store *store)
+{
+    return store->redo.file.flushed == store->redo.file.end;
 }
 
 enum status store_flush(struct store *store)
 {
-    if (store->failed || (store->redo.unflushed && redo_file_flush(&store->redo.file) != 0))
+    if (store->failed || (!store_is_flushed(store) && redo_file_flush(&store->redo.file) != 0))
         return noted(store, IO);
-    store->redo.unflushed = false;
     return OK;
 }
 
