@@ -109,6 +109,23 @@ def test_link_held_until_stale():
     links_held("up", "down", seconds=95, stale=True)
 
 
+def test_a_router_forgets_its_connections():
+    """Nobody is told; new ones pass.  The subscription is not left to find that out by itself."""
+    with Proxied(SEED) as f:
+        ports = [f.hq.port, f.hq.port + 1]
+        f.proxy.label = "before"
+        lu = f.join("lu", listen=False)
+        wait_until(lambda: f.proxy.live("before") == ports, MENDED, "lu's link stands")
+        f.proxy.label = "after"
+        f.proxy.hold("before", "up", "down")
+        wait_until(lambda: f.proxy.live("after"), 30, "lu dials again")
+        wait_until(lambda: f.proxy.live("after") == ports, 3, "lu subscribes again")
+        check(f.hq.add(name="Ann")["ok"], "HQ writes")
+        f.agree()
+        f.all_current([lu])
+
+
 if __name__ == "__main__":
     main(test_link_held_in_both_directions, test_link_held_towards_the_chapter,
-         test_link_held_from_the_chapter, test_link_held_until_stale)
+         test_link_held_from_the_chapter, test_link_held_until_stale,
+         test_a_router_forgets_its_connections)

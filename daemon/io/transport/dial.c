@@ -25,6 +25,9 @@
 
 #define DEALER_HWM 256
 #define SUB_HWM 512
+/* A line that fails takes both connections, and the DEALER notices.  This is for a SUB whose
+ * connection dies alone. */
+#define SUB_HEARTBEAT_MS 30000
 
 #define EVENTS                                                                                 \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
@@ -37,6 +40,7 @@ static void *dial_socket(struct transport *transport, const struct dial *dial,
     const int type = dial->type;
     const struct socket_option options[] = {
         TCP_OPTIONS,
+        { ZMQ_HEARTBEAT_IVL, type == ZMQ_SUB ? SUB_HEARTBEAT_MS : HEARTBEAT_MS },
         { ZMQ_CONNECT_TIMEOUT, CONNECT_TIMEOUT_MS },
         /* A SUB would drop subscriptions silently; SUBSCRIPTIONS_MAX bounds them. */
         { ZMQ_SNDHWM, type == ZMQ_SUB ? 0 : DEALER_HWM },

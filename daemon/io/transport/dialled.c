@@ -58,7 +58,9 @@ static void succeeded(struct transport *transport, struct dialled *dialled, stru
         return;
     dialled->turn = 0;
     dialled->grace_at_ms = now_ms + SUB_GRACE_MS;
-    if (!sub->connected && !sub->refused && sub->search == NULL)
+    /* A SUB from before the DEALER's loss may be just as dead, and not know it yet. */
+    if ((!sub->connected && !sub->refused && sub->search == NULL) ||
+        (sub->up && sub->connected_ms < dialled->lost_ms))
         sub_now(transport, dialled, now_ms);
 }
 
@@ -83,6 +85,8 @@ static void failed(struct transport *transport, struct dialled *dialled, struct 
     if (dial->type == ZMQ_DEALER) {
         dialled->denied |= event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
         dialled->turn += stranger;
+        if (dial->up)
+            dialled->lost_ms = zclock_mono();
     } else if (dial->up) {
         dialled->grace_at_ms = zclock_mono() + SUB_GRACE_MS;
     }

@@ -20,6 +20,7 @@ struct dialled {
     struct dial sub;
     struct topics topics;
     int64_t grace_at_ms; /* from here on the link is up without the SUB, too */
+    int64_t lost_ms;     /* when the DEALER last lost a connection that stood */
     bool up;             /* as judged from both sockets */
     bool up_told;        /* what transport_receive last said of it */
     bool bounced;        /* it went down since then, even if it is up again */

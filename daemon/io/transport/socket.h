@@ -9,6 +9,7 @@
 
 #define LINGER_MS 200 /* for what is unsent when a socket is closed */
 #define BACKLOG 1024
+#define HEARTBEAT_MS 10000
 
 struct socket_option {
     int name;
@@ -34,13 +35,14 @@ void socket_endpoint(char out[ENDPOINT_SIZE], const char *host, uint16_t port);
 
 #define CURVE_OVERHEAD 33 /* command name, nonce, MAC and flags around each frame */
 /* Options of every TCP socket.  HEARTBEAT_TIMEOUT ends links to hosts that vanished, TCP_MAXRT
- * ends those to peers that read nothing any more. */
+ * ends those to peers that read nothing any more.  The interval is the shorter time: a DEALER
+ * whose own heartbeat waits behind its data on a slow line lives on that of the ROUTER. */
 /* clang-format off */
 #define TCP_OPTIONS              \
     { ZMQ_IPV6, 1 },             \
     { ZMQ_LINGER, LINGER_MS },   \
     { ZMQ_HANDSHAKE_IVL, 5000 }, \
-    { ZMQ_HEARTBEAT_IVL, 5000 }, \
+    { ZMQ_HEARTBEAT_IVL, HEARTBEAT_MS }, \
     { ZMQ_HEARTBEAT_TIMEOUT, 15000 }, \
     { ZMQ_TCP_MAXRT, 30000 }
 /* clang-format on */
