@@ -22,6 +22,8 @@
 
 #define ANSWER_HQ_AFTER_MS 5000 /* R15.9: from one beat to the next that answers HQ's */
 #define OWN_BEAT_SPACING_MS 1000
+/* A chapter's time would be up just as HQ's next beat comes, and it would send two. */
+#define WAIT_FOR_HQ_MS 1000
 #define EPOCH_SHIFT 32 /* of boot */
 #define STARTS_MAX (UINT64_C(1) << 31)
 
@@ -57,7 +59,8 @@ void beats_send_own(struct node *node)
     const int64_t now = turn_now(node);
     struct beat beat = { .epoch = mark->epoch, .seq = mark->seq };
 
-    node->agenda->beat_at_ms = now + BEAT_INTERVAL_MS;
+    node->agenda->beat_at_ms =
+        now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
     node->agenda->last_beat_ms = now;
     if (mark->seq == 0 || !node->self->boot_counted || node->signing->recovering ||
         own->replica.feed.freeze != FREEZE_NONE)
