@@ -13,6 +13,7 @@
  *
  * Prints one JSON object. */
 #include <inttypes.h>
+#include <poll.h>
 #include <unistd.h>
 #include <zmq.h>
 
@@ -338,54 +339,66 @@ static void ask_update(struct update *update, void *client)
     send_request(client, writer);
 }
 
-static void sample(struct update *update, const zmq_pollitem_t *item)
+static int socket_option(void *socket, int name)
 {
-    if (update->sampling && (item->revents & ZMQ_POLLIN) != 0) {
+    int value = 0;
+    size_t size = sizeof value;
+
+    MUST(zmq_getsockopt(socket, name, &value, &size) == 0);
+    return value;
+}
+
+static void sample(struct update *update)
+{
+    if (!update->sampling && now_ns() >= update->next_sample) {
+        ask_seq(update->watched, update->chapter);
+        update->sampling = true;
+        update->next_sample += SAMPLE_MS * INT64_C(1000000);
+    }
+    if (socket_option(update->watched, ZMQ_EVENTS) & ZMQ_POLLIN) {
         const uint64_t seq = told_seq(receive_result(update->watched));
 
         MUST(update->samples < SAMPLES_MAX);
         update->lag[update->samples++] =
             seq < update->acknowledged_seq ? (int64_t)(update->acknowledged_seq - seq) : 0;
         update->sampling = false;
-    }
-    if (!update->sampling && now_ns() >= update->next_sample) {
-        ask_seq(update->watched, update->chapter);
-        update->sampling = true;
-        update->next_sample += SAMPLE_MS * INT64_C(1000000);
+        (void)socket_option(update->watched, ZMQ_EVENTS); /* which resets its descriptor */
     }
 }
 
 /* Every reply that is there makes room for another request, until the time is over. */
-static void take_replies(struct update *update, zmq_pollitem_t *item, bool more)
+static void take_replies(struct update *update, void *client, int64_t until)
 {
-    int events = item->revents;
-    size_t size = sizeof events;
-
-    while ((events & ZMQ_POLLIN) != 0) {
-        update->acknowledged_seq = put_seq(receive_result(item->socket), update->ops);
+    while (socket_option(client, ZMQ_EVENTS) & ZMQ_POLLIN) {
+        update->acknowledged_seq = put_seq(receive_result(client), update->ops);
         update->done += update->ops;
-        if (more)
-            ask_update(update, item->socket);
-        MUST(zmq_getsockopt(item->socket, ZMQ_EVENTS, &events, &size) == 0);
+        if (now_ns() < until || update->samples < SAMPLES_MIN)
+            ask_update(update, client);
     }
 }
 
+/* Not by zmq_poll, which asks each socket twice: that would take cores from the daemons. */
 static void run_updates(struct update *update, int64_t until)
 {
-    zmq_pollitem_t items[CLIENTS_MAX + 1] = { 0 };
+    struct pollfd items[CLIENTS_MAX + 1];
     const int count = (int)update->client_count;
 
-    for (int i = 0; i < count; i++)
-        items[i] = (zmq_pollitem_t){ .socket = update->clients[i], .events = ZMQ_POLLIN };
-    items[count] = (zmq_pollitem_t){ .socket = update->watched, .events = ZMQ_POLLIN };
+    for (int i = 0; i <= count; i++)
+        items[i] =
+            (struct pollfd){ socket_option(i < count ? update->clients[i] : update->watched,
+                                           ZMQ_FD),
+                             POLLIN, POLLIN };
     for (uint64_t w = 0; w < update->window; w++)
         for (int i = 0; i < count; i++)
             ask_update(update, update->clients[i]);
-    while (update->done < update->asked) {
-        MUST(zmq_poll(items, count + 1, SAMPLE_MS) >= 0);
+    for (;;) {
         for (int i = 0; i < count; i++)
-            take_replies(update, &items[i], now_ns() < until || update->samples < SAMPLES_MIN);
-        sample(update, &items[count]);
+            if (items[i].revents != 0)
+                take_replies(update, update->clients[i], until);
+        sample(update);
+        if (update->done == update->asked)
+            return;
+        MUST(poll(items, (nfds_t)count + 1, SAMPLE_MS) >= 0);
     }
 }
 
