@@ -120,6 +120,27 @@ static void test_topics_change_for_ever(void **state)
     assert_int_equal(hq->count[TRANSPORT_FLOOD] + fr->count[TRANSPORT_DOWN], 0);
 }
 
+/* Whatever part of the queue libzmq still takes for used. */
+static void test_a_beat_of_each_chapter_at_once_is_not_dropped(void **state)
+{
+    enum { BURST = 121, ROUNDS = 20 };
+    struct world *world = *state;
+    struct end *hq = &world->end[0];
+    struct end *fr = &world->end[1];
+
+    (void)connect_two(world);
+    publish_until(world, hq, fr, "fr", "first");
+    publish_text(hq, "fr", "last");
+    await_published(world, fr, "last");
+    fr->count[TRANSPORT_PUBLISHED] = 0;
+    for (int round = 1; round <= ROUNDS; round++) {
+        for (int i = 0; i < BURST; i++)
+            publish_text(hq, "fr", "beat");
+        await(world, fr, TRANSPORT_PUBLISHED, round * BURST);
+        pump_for(world, 5);
+    }
+}
+
 static void test_publishing_without_a_port_is_nothing(void **state)
 {
     struct world *world = *state;
@@ -490,6 +511,7 @@ int main(void)
         LINKED(test_messages_go_both_ways_with_proven_keys),
         LINKED(test_all_subscribers_get_what_is_published),
         LINKED(test_topics_change_for_ever),
+        LINKED(test_a_beat_of_each_chapter_at_once_is_not_dropped),
         LINKED(test_publishing_without_a_port_is_nothing),
         LINKED(test_a_link_comes_back_after_a_restart),
         LINKED(test_dialling_before_the_peer_is_there),

@@ -18,10 +18,12 @@
 
 /* Queues count messages of up to EVENT_SIZE_MAX, so these are budgets of memory.  ROUTER's is
  * for bursts of small messages: a `want` has at most WANT_CREDIT_MAX chunks in flight.  XPUB
- * drops messages at a slow subscriber, which makes up for them by heads and deltas. */
+ * drops messages at a slow subscriber, which makes up for them by heads and deltas.  libzmq
+ * learns only at every half of the limit that messages have left, so a burst may find no more
+ * than that half free: it must hold a beat of each chapter, since all answer HQ's at once. */
 #define ROUTER_HWM 128
 #define ROUTER_RCVHWM 16 /* full: the peer waits */
-#define XPUB_HWM 128
+#define XPUB_HWM 256
 #define XPUB_RCVHWM SUBSCRIPTIONS_MAX /* they come in bursts */
 #define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
 /* A subscriber finds a dead connection by its own heartbeat, which no data holds up.  XPUB's
