@@ -7,6 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/own/authors.h"
 #include "daemon/records/midnight.h"
+#include "daemon/sync/beats.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/node.h"
@@ -137,6 +138,9 @@ static void run(struct node *node, struct request *request)
     const uint64_t seq = authors_seq(node);
     enum status status;
 
+    /* Those do not tell how fresh a feed is, and should not wait for its signatures. */
+    if (request->command->kind != COMMAND_WRITES && request->command->kind != COMMAND_FOLLOWS)
+        beats_take_all_waiting(node);
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
     write_preamble(&writer, request, OK);
     status = request->command->handle(request, &writer);

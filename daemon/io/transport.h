@@ -76,6 +76,8 @@ enum status transport_send(struct transport *transport, transport_link link, str
 /* To all subscribers; topic is the origin's code, "" for the node's own matters. */
 enum status transport_publish(struct transport *transport, const char *topic,
                               struct slice data);
+/* False: nobody would get what is published under that topic now. */
+bool transport_has_subscriber(struct transport *transport, const char *topic);
 /* Dials a peer's ROUTER and XPUB; redials by itself with growing pauses.  A name is looked up
  * off this thread, and all its addresses are tried.  INVALID address. */
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],

@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
+#include "daemon/sync/beats.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -48,6 +49,7 @@ static void look_at_other(struct node *node, const char *code, struct move_sight
 
     if (index == NO_PEER)
         return;
+    beats_take_waiting(node, index);
     feed = &node->feeds->list[index]->replica;
     state = freshness_state(feed, &node->feeds->hq_beats, node->self->is_hq, turn_now(node));
     sight->other_current = state == STATE_CURRENT;

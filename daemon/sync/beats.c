@@ -147,6 +147,94 @@ static void note_hq_beat(struct node *node, const struct beat *beat)
     agenda_beat(node, restarted ? OWN_BEAT_SPACING_MS : ANSWER_HQ_AFTER_MS);
 }
 
+/* What a relay forged is charged to the relay, not to the origin. */
+static bool is_signed(struct node *node, uint32_t peer, struct node_feed *feed,
+                      const struct beat *beat, struct slice envelope)
+{
+    if (!allow_beat(node, feed) || !allow_signature(node, peer))
+        return false;
+    node->turn->counters.signatures_checked++;
+    if (!roster_signed(node, beat->origin, beat->epoch, beat->seq, envelope, beat_verify) &&
+        !BUG(BEAT_NOT_VERIFIED)) {
+        feed->refused++;
+        allow_unproven(node, peer);
+        return false;
+    }
+    allow_beat_taken(node, feed);
+    return true;
+}
+
+static void keep(struct node_feed *feed, uint32_t peer, const struct beat *beat,
+                 struct slice envelope, int64_t at_ms)
+{
+    feed->replica.beat = *beat;
+    feed->replica.beat_at_ms = at_ms;
+    feed->beat_peer = peer;
+    memcpy(feed->beat.bytes, envelope.data, envelope.size);
+    feed->beat.size = (uint16_t)envelope.size;
+}
+
+/* --- beats that wait (R15.10) ------------------------------------------------------------- */
+
+/* Does it say no more than that its origin, whose head this node has, is still there? */
+static bool only_repeats(const struct node_feed *feed, const struct beat *beat)
+{
+    const struct beat *held = &feed->replica.beat;
+    const struct feed_mark *mark = &feed->replica.feed.tier[TIER_FEDERATION];
+
+    return feed->beat.size != 0 && beat->boot == held->boot && beat->counter > held->counter &&
+           beat->epoch == held->epoch && beat->seq == held->seq && beat->epoch == mark->epoch &&
+           beat->seq == mark->seq && memcmp(beat->head_hash, mark->hash, HASH_SIZE) == 0 &&
+           memcmp(beat->federation, held->federation, HASH_SIZE) == 0;
+}
+
+/* Else each node would check a signature of each chapter twice a minute, mostly for nobody.
+ * Only HQ's link may do this, since a forged beat would take the place of a good one. */
+static bool let_wait(struct node *node, const struct link *link, uint32_t index,
+                     const struct beat *beat, struct slice envelope)
+{
+    struct waiting_beat *waiting = &node->beats->waiting[index];
+
+    if (!links_is_to_hq(node, link) || index == node->feeds->own ||
+        strcmp(beat->origin, "hq") == 0 || envelope.size > SIGNED_BEAT_SIZE_MAX ||
+        !only_repeats(node->feeds->list[index], beat) ||
+        (waiting->envelope.size != 0 && beat->counter <= waiting->counter) ||
+        links_have_subscriber(node, beat->origin))
+        return false;
+    memcpy(waiting->envelope.bytes, envelope.data, envelope.size);
+    waiting->envelope.size = (uint16_t)envelope.size;
+    waiting->counter = beat->counter;
+    waiting->at_ms = turn_now(node);
+    parents_note_beat(node, link, index, waiting->at_ms);
+    return true;
+}
+
+void beats_take_waiting(struct node *node, uint32_t index)
+{
+    struct waiting_beat *waiting = &node->beats->waiting[index];
+    const struct slice envelope = slice_of(waiting->envelope.bytes, waiting->envelope.size);
+    struct node_feed *feed = node->feeds->list[index];
+    struct beat beat;
+    uint32_t hq;
+
+    if (envelope.size == 0)
+        return;
+    waiting->envelope.size = 0;
+    hq = feeds_find_peer(node, "hq");
+    if (beat_read(envelope, &beat) == OK && is_signed(node, hq, feed, &beat, envelope))
+        keep(feed, hq, &beat, envelope, waiting->at_ms);
+    else
+        parents_graft(node, index);
+}
+
+void beats_take_all_waiting(struct node *node)
+{
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        beats_take_waiting(node, i);
+}
+
+/* --- beats that are taken at once --------------------------------------------------------- */
+
 /* R15.2, R15.3 */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope)
@@ -158,6 +246,7 @@ void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
     if (index == NO_PEER || envelope.size > SIGNED_BEAT_SIZE_MAX ||
         memcmp(beat->federation, node->self->federation, HASH_SIZE) != 0)
         return;
+    beats_take_waiting(node, index);
     feed = node->feeds->list[index];
     roster_term_of(node, beat->origin, &term);
     if (feed_leaps(&feed->replica.feed.tier[TIER_FEDERATION], &term, beat->seq) ||
@@ -166,26 +255,13 @@ void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
     if (!(feed->replica.own ? is_news_of_me(node, beat)
                             : beat_is_newer(beat, &feed->replica.beat)))
         return;
-    /* What a relay forged is charged to the relay, not to the origin. */
-    if (!allow_beat(node, feed) || !allow_signature(node, peer))
+    if (!is_signed(node, peer, feed, beat, envelope))
         return;
-    node->turn->counters.signatures_checked++;
-    if (!roster_signed(node, beat->origin, beat->epoch, beat->seq, envelope, beat_verify) &&
-        !BUG(BEAT_NOT_VERIFIED)) {
-        feed->refused++;
-        allow_unproven(node, peer);
-        return;
-    }
-    allow_beat_taken(node, feed);
     if (feed->replica.own) {
         note_own_beat(node, beat);
         return;
     }
-    feed->replica.beat = *beat;
-    feed->replica.beat_at_ms = turn_now(node);
-    feed->beat_peer = peer;
-    memcpy(feed->beat.bytes, envelope.data, envelope.size);
-    feed->beat.size = (uint16_t)envelope.size;
+    keep(feed, peer, beat, envelope, turn_now(node));
     feeds_tell(node, &(struct replica_input){ .kind = INPUT_HEARD,
                                               .feed = index,
                                               .tiers = TIERS_FEDERATION,
@@ -248,13 +324,13 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
         node->turn->counters.messages_malformed++;
         return;
     }
-    beats_note(node, link->peer, &beat, wire.beat);
     index = feeds_find(node, beat.origin);
-    if (index == NO_PEER)
+    if (index == NO_PEER || let_wait(node, link, index, &beat, wire.beat))
         return;
+    beats_note(node, link->peer, &beat, wire.beat);
     show_newer(node, link, index, &beat);
     if (is_newest(node->feeds->list[index], wire.beat)) {
-        parents_note_beat(node, link, index);
+        parents_note_beat(node, link, index, node->feeds->list[index]->replica.beat_at_ms);
         if (node->self->is_hq && strcmp(node->feeds->peers[link->peer]->code, beat.origin) == 0)
             show_on_other_links(node, link, index);
         /* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */

@@ -3,15 +3,20 @@
 #ifndef CHAPTERD_SYNC_BEATS_H
 #define CHAPTERD_SYNC_BEATS_H
 
-#include "proto/mp.h"
+#include "proto/head.h"
 
-struct beat;
 struct link;
 struct node;
 
 struct beats {
     uint64_t counter;
     uint64_t hq_seen_boot, hq_seen_counter; /* newest beat of HQ heard: echoed */
+    /* R15.10: by feed, the newest beat whose signature was not checked yet. */
+    struct waiting_beat {
+        struct signed_beat envelope; /* size 0: none */
+        uint64_t counter;
+        int64_t at_ms; /* when it came */
+    } waiting[ORIGINS_MAX];
 };
 
 void beats_send_own(struct node *node); /* now */
@@ -21,5 +26,8 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
 /* A beat that peer handed over, in whatever message. */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
                 struct slice envelope);
+/* To be called before it is judged or told how fresh another chapter's feed is. */
+void beats_take_waiting(struct node *node, uint32_t index);
+void beats_take_all_waiting(struct node *node);
 
 #endif

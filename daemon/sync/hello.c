@@ -180,6 +180,7 @@ static void send_hello(struct node *node, struct link *link, bool reply)
         hello.capabilities |= WIRE_VOUCHES;
     if (node->self->config.packs)
         hello.capabilities |= WIRE_UNPACKS;
+    beats_take_all_waiting(node);
     wire_write_hello_begin(writer, &hello, count);
     for (size_t i = 0; i < count; i++) {
         struct wire_hello_entry entry;

@@ -16,12 +16,11 @@
 
 #define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000) /* before operators are told of silence */
 
-void parents_note_beat(struct node *node, const struct link *link, uint32_t index)
+void parents_note_beat(struct node *node, const struct link *link, uint32_t index,
+                       int64_t first_ms)
 {
-    /* A beat that is repeated becomes no younger. */
     if (links_is_to_hq(node, link) && index != node->feeds->own)
-        node->parents->of[index].until_ms =
-            node->feeds->list[index]->replica.beat_at_ms + BEAT_OVERDUE_MS;
+        node->parents->of[index].until_ms = first_ms + BEAT_OVERDUE_MS;
 }
 
 void parents_graft(struct node *node, uint32_t index)

@@ -17,8 +17,10 @@ struct parents {
     int64_t hello_sent_ms;
 };
 
-/* The newest beat of that feed came over that link, whether first or not. */
-void parents_note_beat(struct node *node, const struct link *link, uint32_t index);
+/* The newest beat of that feed came over that link, whether first or not.  first_ms: when it
+ * first came, for one that is repeated becomes no younger. */
+void parents_note_beat(struct node *node, const struct link *link, uint32_t index,
+                       int64_t first_ms);
 /* Something of that feed has not come: every link brings it, until HQ hands on a beat. */
 void parents_graft(struct node *node, uint32_t index);
 /* Something of that feed from that peer was applied: the topic to publish it under. */

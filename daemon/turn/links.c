@@ -173,6 +173,14 @@ void links_publish(struct node *node, const char *topic, struct slice message)
             turn_send(node, node->links->list[i].handle, message);
 }
 
+bool links_have_subscriber(const struct node *node, const char *topic)
+{
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].one_port)
+            return true;
+    return transport_has_subscriber(node->turn->transport, topic);
+}
+
 void links_flood(struct node *node, const char *topic, struct slice message, enum links_set to)
 {
     links_publish(node, topic, message);

@@ -91,6 +91,8 @@ void links_drop(struct node *node, struct link *link, enum links_reason reason);
 void links_drop_incoming(struct node *node, uint32_t peer);
 /* To all who subscribe, and over its link to each that cannot. */
 void links_publish(struct node *node, const char *topic, struct slice message);
+/* False: links_publish would reach nobody. */
+bool links_have_subscriber(const struct node *node, const char *topic);
 enum links_set { LINKS_DIALLED, LINKS_ALL };
 /* Publishes a message, and sends it over links, too, since perhaps nobody has subscribed to
  * this node: over those that it dialled, or over all on which somebody was met. */

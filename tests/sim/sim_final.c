@@ -4,6 +4,7 @@
 
 #include "daemon/core/freshness.h"
 #include "daemon/records/persons.h"
+#include "daemon/sync/beats.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/agenda.h"
@@ -107,8 +108,9 @@ static bool tiers_meet(void)
 
 static bool all_current(int index)
 {
-    const struct node *node = world.nodes[index].node;
+    struct node *node = world.nodes[index].node;
 
+    beats_take_all_waiting(node); /* as a request does */
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct node_feed *feed = node->feeds->list[i];
         const enum feed_state state = freshness_state(&feed->replica, &node->feeds->hq_beats,

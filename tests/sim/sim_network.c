@@ -261,6 +261,18 @@ enum status transport_publish(struct transport *transport, const char *topic, st
     return OK;
 }
 
+bool transport_has_subscriber(struct transport *transport, const char *topic)
+{
+    for (int i = 0; i < world.connection_count; i++) {
+        const struct sim_connection *connection = &world.connections[i];
+
+        if (connection->used && connection->up && connection->listener == transport->owner &&
+            !connection->deaf_to[place_of_topic(topic)])
+            return true;
+    }
+    return false;
+}
+
 void transport_subscribe(struct transport *transport, transport_link link,
                          const struct transport_topics *topics)
 {

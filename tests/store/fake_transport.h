@@ -32,6 +32,13 @@ enum status transport_publish(struct transport *transport, const char *topic, st
     return OK;
 }
 
+bool transport_has_subscriber(struct transport *transport, const char *topic)
+{
+    (void)transport;
+    (void)topic;
+    return false;
+}
+
 void transport_subscribe(struct transport *transport, transport_link link,
                          const struct transport_topics *topics)
 {

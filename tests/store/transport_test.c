@@ -120,6 +120,41 @@ static void test_topics_change_for_ever(void **state)
     assert_int_equal(hq->count[TRANSPORT_FLOOD] + fr->count[TRANSPORT_DOWN], 0);
 }
 
+static void await_subscriber(struct world *world, const char *topic, bool wanted)
+{
+    const int64_t until = now_ms() + PATIENCE_MS;
+
+    while (transport_has_subscriber(world->end[0].transport, topic) != wanted) {
+        if (now_ms() >= until)
+            fail_msg("a subscriber of \"%s\": not %d", topic, wanted);
+        pump(world);
+    }
+}
+
+static void test_a_publisher_knows_which_topics_nobody_wants(void **state)
+{
+    static struct transport_topics topics = { 3, { "", "fr", "lu" } };
+    struct world *world = *state;
+    struct end *ends = world->end;
+    transport_link links[3] = { 0, connect_two(world) };
+
+    await_subscriber(world, "qc", true); /* a link begins with all */
+    admit_key(&ends[0], ends[2].config.curve_public);
+    open_again(&ends[2]);
+    links[2] = dial(&ends[2], &ends[0]);
+    publish_until(world, &ends[0], &ends[2], "qc", "event");
+    for (int i = 1; i <= 2; i++)
+        transport_subscribe(ends[i].transport, links[i], &topics);
+    await_subscriber(world, "qc", false);
+    topics.count = 2;
+    transport_subscribe(ends[1].transport, links[1], &topics);
+    pump_for(world, SILENCE_MS);
+    assert_true(transport_has_subscriber(ends[0].transport, "lu"));
+    transport_close(&ends[2].transport);
+    await_subscriber(world, "lu", false);
+    assert_true(transport_has_subscriber(ends[0].transport, "fr"));
+}
+
 /* Whatever part of the queue libzmq still takes for used. */
 static void test_a_beat_of_each_chapter_at_once_is_not_dropped(void **state)
 {
@@ -511,6 +546,7 @@ int main(void)
         LINKED(test_messages_go_both_ways_with_proven_keys),
         LINKED(test_all_subscribers_get_what_is_published),
         LINKED(test_topics_change_for_ever),
+        LINKED(test_a_publisher_knows_which_topics_nobody_wants),
         LINKED(test_a_beat_of_each_chapter_at_once_is_not_dropped),
         LINKED(test_publishing_without_a_port_is_nothing),
         LINKED(test_a_link_comes_back_after_a_restart),

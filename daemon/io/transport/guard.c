@@ -56,6 +56,7 @@ static struct subscriber *meet(struct transport *transport, const uint8_t key[KE
 {
     struct subscriber *free = NULL;
     struct subscriber *oldest = &transport->guard.subscriber[0];
+    size_t place;
 
     for (size_t i = 0; i < LINKS_MAX; i++) {
         struct subscriber *subscriber = &transport->guard.subscriber[i];
@@ -76,6 +77,10 @@ static struct subscriber *meet(struct transport *transport, const uint8_t key[KE
         free = oldest;
     }
     forget(free);
+    place = (size_t)(free - transport->guard.subscriber);
+    memset(&transport->guard.interest[place], 0, sizeof transport->guard.interest[place]);
+    if (place >= transport->guard.subscribers_high)
+        transport->guard.subscribers_high = place + 1;
     free->since = ++transport->guard.subscribers_met;
     free->connection = *connection;
     memcpy(free->key, key, KEY_SIZE);
@@ -114,6 +119,8 @@ static void take_subscription(struct transport *transport, zmq_msg_t *frame)
     if (connection.fd < 0 || !connection_key(frame, key))
         return; /* a connection ended, and what it had is cancelled */
     subscriber = meet(transport, key, &connection);
+    interest_note(&transport->guard.interest[subscriber - transport->guard.subscriber],
+                  slice_of(zmq_msg_data(frame), zmq_msg_size(frame)));
     if (subscriber->subscriptions == 0)
         end_surplus(transport, key);
     if (++subscriber->subscriptions <= SUBSCRIPTIONS_MAX &&
@@ -135,6 +142,17 @@ void guard_subscriptions(struct transport *transport)
         take_subscription(transport, &frame);
     }
     zmq_msg_close(&frame);
+}
+
+bool transport_has_subscriber(struct transport *transport, const char *topic)
+{
+    const struct guard *guard = &transport->guard;
+
+    for (size_t i = 0; i < guard->subscribers_high; i++)
+        if (guard->subscriber[i].since != 0 && interest_covers(&guard->interest[i], topic) &&
+            connection_is_open(&guard->subscriber[i].connection))
+            return true;
+    return false;
 }
 
 void guard_forget_all(struct transport *transport)

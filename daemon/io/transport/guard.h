@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guard.h - keys that have to wait, and subscribers that ask for too much. */
+/* guard.h - keys that have to wait, and subscribers: what they ask for, and who too much. */
 #ifndef CHAPTERD_TRANSPORT_GUARD_H
 #define CHAPTERD_TRANSPORT_GUARD_H
 
 #include "daemon/io/transport/connection.h"
+#include "daemon/io/transport/interest.h"
 
 #define PAUSES_MAX 64
 
@@ -19,6 +20,8 @@ struct pause {
 };
 struct guard {
     struct subscriber subscriber[LINKS_MAX];
+    struct interest interest[LINKS_MAX]; /* of each; apart, so that most is never touched */
+    size_t subscribers_high;             /* no place from here on was ever used */
     uint64_t subscribers_met;
     struct pause pause[PAUSES_MAX];
     size_t pause_next;

@@ -87,8 +87,8 @@ static enum status open_xpub(struct transport *transport)
         { ZMQ_BACKLOG, BACKLOG },
         { ZMQ_SNDHWM, XPUB_HWM },
         { ZMQ_RCVHWM, XPUB_RCVHWM },
-        { ZMQ_XPUB_VERBOSE, 1 }, /* of each connection, not of each topic */
-        { ZMQ_XPUB_NODROP, 0 },  /* one slow subscriber must not hold up all */
+        { ZMQ_XPUB_VERBOSER, 1 }, /* of each connection, not of each topic */
+        { ZMQ_XPUB_NODROP, 0 },   /* one slow subscriber must not hold up all */
     };
     enum status status;
 
