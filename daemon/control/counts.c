@@ -164,7 +164,7 @@ static enum status add_row(struct rows *rows, const char *key, const char *name,
     }
     row = &rows->list[rows->count++];
     memset(row, 0, sizeof *row);
-    (void)snprintf(row->key, sizeof row->key, "%s", key);
+    memcpy(row->key, key, strnlen(key, sizeof row->key - 1));
     row->name = name;
     row->kinds = *kinds;
     return OK;
@@ -215,7 +215,7 @@ static enum status rows_by_value(const struct dimension *dimension, bool month,
         if (value != 0 && month)
             (void)snprintf(key, sizeof key, "%04u-%02u", value / 12, value % 12 + 1);
         else if (value != 0)
-            (void)snprintf(key, sizeof key, "%s", country);
+            memcpy(key, country, sizeof country);
         if (!month)
             name = country_name(country);
         status = add_row(rows, key, name, &found->kinds);
