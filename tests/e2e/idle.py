@@ -2,12 +2,11 @@
 """What idle daemons cost, in figures that do not depend on the machine: wake-ups, messages and
 signatures checked, a minute.  The share of a core does depend on it: it is printed, not asserted.
 
-Ceilings are twice what is usual.  A chapter that beats just before HQ does beats again 5 s later,
-and the busier the machine, the more chapters do."""
+Ceilings are twice what is usual or more: on a busy machine beats come late, and are asked for."""
 
 import collections
+import ctypes
 import glob
-import os
 import time
 
 from federation import check
@@ -31,15 +30,19 @@ def wakeups(pid):
 
 
 def core_seconds(pid):
-    with open("/proc/%d/stat" % pid) as stat:
-        fields = stat.read().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+    """Of all its threads.  Not by /proc's ticks, of which an idle daemon has a few a minute."""
+    clock = ctypes.c_int()
+    check(ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) == 0, "%d has ended" % pid)
+    return time.clock_gettime(clock.value)
 
 
-def cost_so_far(node):
-    """Since its start.  To ask costs two messages and a few wake-ups itself."""
+def cost_so_far(node, with_asking):
+    """Since its start.  To ask costs two messages, a few wake-ups, and the signatures of the beats
+    that wait: its processor time is outside the minute."""
     woken, used = wakeups(node.process.pid), core_seconds(node.process.pid)
     counters = node.ask("status")["counters"]
+    if with_asking:
+        used = core_seconds(node.process.pid)
     return Cost(woken, counters["sent_messages"] + counters["received_messages"],
                 counters["signatures_checked"], used)
 
@@ -47,9 +50,9 @@ def cost_so_far(node):
 def idle_minute(nodes):
     """The cost of each."""
     time.sleep(SETTLE_S)
-    before = [cost_so_far(node) for node in nodes]
+    before = [cost_so_far(node, True) for node in nodes]
     time.sleep(MINUTE_S)
-    return [Cost(*(b - a for a, b in zip(first, cost_so_far(node))))
+    return [Cost(*(b - a for a, b in zip(first, cost_so_far(node, False))))
             for node, first in zip(nodes, before)]
 
 
