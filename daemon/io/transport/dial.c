@@ -25,9 +25,6 @@
 
 #define DEALER_HWM 256
 #define SUB_HWM 512
-/* A line that fails takes both connections, and the DEALER notices.  This is for a SUB whose
- * connection dies alone. */
-#define SUB_HEARTBEAT_MS 30000
 
 #define EVENTS                                                                                 \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \

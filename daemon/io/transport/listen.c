@@ -27,8 +27,10 @@
 #define XPUB_RCVHWM SUBSCRIPTIONS_MAX /* they come in bursts */
 #define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
 /* A subscriber finds a dead connection by its own heartbeat, which no data holds up.  XPUB's
- * only clears away what is left. */
+ * only clears away what is left.  It may wait behind data, so it waits for longer than the
+ * subscriber's next one takes to come. */
 #define XPUB_HEARTBEAT_MS 60000
+#define XPUB_PATIENCE_MS (SUB_HEARTBEAT_MS + 15000)
 #define REBIND_WAIT_MS 2000
 #define REBIND_POLL_MS 5
 
@@ -84,6 +86,7 @@ static enum status open_xpub(struct transport *transport)
     const struct socket_option options[] = {
         TCP_OPTIONS,
         { ZMQ_HEARTBEAT_IVL, XPUB_HEARTBEAT_MS },
+        { ZMQ_HEARTBEAT_TIMEOUT, XPUB_PATIENCE_MS },
         { ZMQ_BACKLOG, BACKLOG },
         { ZMQ_SNDHWM, XPUB_HWM },
         { ZMQ_RCVHWM, XPUB_RCVHWM },

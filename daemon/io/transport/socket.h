@@ -10,6 +10,9 @@
 #define LINGER_MS 200 /* for what is unsent when a socket is closed */
 #define BACKLOG 1024
 #define HEARTBEAT_MS 10000
+/* A line that fails takes both connections, and the DEALER notices.  This is for a SUB whose
+ * connection dies alone. */
+#define SUB_HEARTBEAT_MS 30000
 
 struct socket_option {
     int name;
