@@ -476,7 +476,7 @@ static void save_image(const char *path, const struct image *image)
 }
 
 /* The disk after the power went at call `last`: what was synced before is whole, the rest of
- * the writes came sector by sector, or not, or all of them. */
+ * the writes came sector by sector, or write by write, or not, or all of them. */
 static uint64_t build_image(const struct image *base, struct image *image, bool of_log,
                             size_t last, uint32_t random)
 {
@@ -497,9 +497,9 @@ static uint64_t build_image(const struct image *base, struct image *image, bool 
 
         if (calls[i].kind != CALL_WRITE || calls[i].of_log != of_log)
             continue;
-        if (whole || random % 4 == 0)
+        if (whole || random % 5 == 0 || (random % 5 == 1 && (mix(random + i) & 1)))
             put_call(image, &calls[i], 0, false);
-        else if (random % 4 != 1)
+        else if (random % 5 > 2)
             put_call(image, &calls[i], random + (uint32_t)i, true);
     }
     return acknowledged;
