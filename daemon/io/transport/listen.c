@@ -5,7 +5,6 @@
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/status.h"
-#include "daemon/io/transport/topics.h"
 #include "daemon/io/transport/zap.h"
 
 #include <czmq.h>
@@ -24,7 +23,9 @@
 #define ROUTER_HWM 128
 #define ROUTER_RCVHWM 16 /* full: the peer waits */
 #define XPUB_HWM 256
-#define XPUB_RCVHWM SUBSCRIPTIONS_MAX /* they come in bursts */
+/* libzmq takes subscriptions for as long as this queue does not run dry, before any can be
+ * counted.  So it is no longer than a burst of one for each chapter needs. */
+#define XPUB_RCVHWM 96
 #define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
 /* A subscriber finds a dead connection by its own heartbeat, which no data holds up.  XPUB's
  * only clears away what is left.  It may wait behind data, so it waits for longer than the
