@@ -138,7 +138,7 @@ static void run(struct node *node, struct request *request)
     const uint64_t seq = authors_seq(node);
     enum status status;
 
-    /* Those do not tell how fresh a feed is, and should not wait for its signatures. */
+    /* Writers and followers are not told how fresh a feed is: they wait for no signature. */
     if (request->command->kind != COMMAND_WRITES && request->command->kind != COMMAND_FOLLOWS)
         beats_take_all_waiting(node);
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);

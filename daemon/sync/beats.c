@@ -148,8 +148,8 @@ static void note_hq_beat(struct node *node, const struct beat *beat)
 }
 
 /* What a relay forged is charged to the relay, not to the origin. */
-static bool is_signed(struct node *node, uint32_t peer, struct node_feed *feed,
-                      const struct beat *beat, struct slice envelope)
+static bool check_signature(struct node *node, uint32_t peer, struct node_feed *feed,
+                            const struct beat *beat, struct slice envelope)
 {
     if (!allow_beat(node, feed) || !allow_signature(node, peer))
         return false;
@@ -221,7 +221,7 @@ void beats_take_waiting(struct node *node, uint32_t index)
         return;
     waiting->envelope.size = 0;
     hq = feeds_find_peer(node, "hq");
-    if (beat_read(envelope, &beat) == OK && is_signed(node, hq, feed, &beat, envelope))
+    if (beat_read(envelope, &beat) == OK && check_signature(node, hq, feed, &beat, envelope))
         keep(feed, hq, &beat, envelope, waiting->at_ms);
     else
         parents_graft(node, index);
@@ -255,7 +255,7 @@ void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
     if (!(feed->replica.own ? is_news_of_me(node, beat)
                             : beat_is_newer(beat, &feed->replica.beat)))
         return;
-    if (!is_signed(node, peer, feed, beat, envelope))
+    if (!check_signature(node, peer, feed, beat, envelope))
         return;
     if (feed->replica.own) {
         note_own_beat(node, beat);

@@ -2,9 +2,9 @@
 /* redo_file.c - the file of the redo log.
  *
  *   header   "chapterd redo 1\0", round 8, checksum 16
- *   record   round 8, place 4, size 4, body, checksum 16
+ *   record   round 8, offset 4, size 4, body, checksum 16
  *
- * The place is the record's own offset, plus the number of blocks before it that were not
+ * The offset is the record's own, plus the number of blocks before it that were not
  * flushed when it was written: a loss of power may keep it and tear those.
  *
  * Each begins a block of its own, so a torn write never touches what was acknowledged.  A
@@ -146,14 +146,14 @@ void redo_file_rewind(struct redo_file *file)
     file->flushed = REDO_BLOCK;
 }
 
-struct record {
+struct redo_record {
     uint64_t round;
-    uint32_t flushed; /* so far the file was when it was written */
+    uint32_t flushed; /* all before this offset was durable at its writing */
     struct slice body;
 };
 
 /* A whole record of this round or, if later is set, of any after it, too. */
-static int read_record(struct redo_file *file, uint32_t at, bool later, struct record *out)
+static int read_record(struct redo_file *file, uint32_t at, bool later, struct redo_record *out)
 {
     struct unpacker lead = unpacker_of(slice_of(file->record, REDO_LEAD_SIZE));
     uint8_t *body = file->record + REDO_LEAD_SIZE;
@@ -175,19 +175,19 @@ static int read_record(struct redo_file *file, uint32_t at, bool later, struct r
     sum_of(file, file->record, REDO_LEAD_SIZE + size, sum);
     if (memcmp(sum, body + size, sizeof sum) != 0)
         return ENOENT;
-    *out = (struct record){ round, at - unflushed * REDO_BLOCK, slice_of(body, size) };
+    *out = (struct redo_record){ round, at - unflushed * REDO_BLOCK, slice_of(body, size) };
     return 0;
 }
 
 int redo_file_read(struct redo_file *file, uint32_t *at, struct slice *out_body)
 {
-    struct record record = { 0 };
-    const int error = read_record(file, *at, false, &record);
+    struct redo_record found = { 0 };
+    const int error = read_record(file, *at, false, &found);
 
     if (error != 0)
         return error;
-    *at += space_of(record.body.size);
-    *out_body = record.body;
+    *at += space_of(found.body.size);
+    *out_body = found.body;
     return 0;
 }
 
@@ -205,10 +205,10 @@ static int find_end(struct redo_file *file)
     file->flushed = file->end;
     for (uint64_t at = file->end; at < file->size && (error == 0 || error == ENOENT);
          at += REDO_BLOCK) {
-        struct record record = { 0 };
+        struct redo_record found = { 0 };
 
-        if ((error = read_record(file, (uint32_t)at, true, &record)) == 0 &&
-            (record.round != file->round || record.flushed > file->end))
+        if ((error = read_record(file, (uint32_t)at, true, &found)) == 0 &&
+            (found.round != file->round || found.flushed > file->end))
             return ENOENT;
     }
     return error == ENOENT ? 0 : error;

@@ -22,7 +22,7 @@ struct redo_file {
     uint64_t round;           /* checkpoints since it was made */
     uint32_t size;
     uint32_t end;     /* where the next record of this round goes */
-    uint32_t flushed; /* where it was at the last flush */
+    uint32_t flushed; /* all before this offset is durable */
     /* The one that is gathered or was read; its body begins at REDO_LEAD_SIZE. */
     uint8_t record[REDO_RECORD_MAX];
 };

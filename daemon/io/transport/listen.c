@@ -24,7 +24,7 @@
 #define ROUTER_RCVHWM 16 /* full: the peer waits */
 #define XPUB_HWM 256
 /* libzmq takes subscriptions for as long as this queue does not run dry, before any can be
- * counted.  So it is no longer than a burst of one for each chapter needs. */
+ * counted.  So it holds a burst of one for each chapter, and little more. */
 #define XPUB_RCVHWM 96
 #define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
 /* A subscriber finds a dead connection by its own heartbeat, which no data holds up.  XPUB's
