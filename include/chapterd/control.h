@@ -1,18 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* control.h - what a program says to its local daemon, over ipc://DIR/control.sock (DEALER to
- * ROUTER).
+/* control.h - Constants and tables of the control protocol, which local programs use to send
+ * commands to the daemon.
  *
- * Request: MessagePack [1, id, command, {arguments}]; one reply each, in any order, with the
- * same id: [1, id, code, {result}].  code is 0, or an enum status with {"error": text,
- * "remedy": text}.
- * All of it in the strict form of PROTOCOL.md (sorted keys, shortest integers).  Result fields
- * carry the names of the JSON contract (the manual page chapterctl(1)); a program prints them
- * as they are.
- * A client keeps at most CONTROL_REQUESTS_MAX requests under way: replies to more may be lost.
- * Arguments that a command does not know are an error.  Long lists come in pages: a request
- * without "cursor" gets the first page, a reply with "cursor" has more; reads never hold the
- * store.
- * Every command takes "who", a name of up to 31 bytes: `log` has it with the changes made. */
+ * A program connects a ZeroMQ DEALER socket to the daemon's ROUTER at ipc://DIR/control.sock.
+ * Requests and replies are MessagePack arrays:
+ *
+ *     request  [1, id, command, {arguments}]
+ *     reply    [1, id, 0, {result}]
+ *     failure  [1, id, code, {"error": text, "remedy": text}]     code is an enum status
+ *
+ * proto/CONTROL.md specifies the protocol and the arguments and result of every command. */
 #ifndef CHAPTERD_CONTROL_H
 #define CHAPTERD_CONTROL_H
 
@@ -21,305 +18,179 @@
 
 #define CONTROL_VERSION 1
 #define CONTROL_SOCKET_NAME "control.sock"
-#define CONTROL_LIKE_MAX 1000     /* texts in each list of "like" */
-#define CONTROL_LIKE_SIZE_MAX 512 /* bytes of each */
+#define CONTROL_LIKE_MAX 1000     /* strings in each list of the "like" argument */
+#define CONTROL_LIKE_SIZE_MAX 512 /* bytes in each of those strings */
 
-/* X(name, arguments and result)
- * "?" marks an optional argument; UUIDs and digests are text in results and arguments alike. */
+/* The commands: X(name, summary).  Each one must also be documented in proto/CONTROL.md. */
 #define CONTROL_TABLE(X)                                                                       \
-    X("status",                                                                                \
-      "{chapter?} -> the contract's status; feeds also carry hold_reason, head_hash,"          \
-      "epoch_records, hq_seq, fetched_bytes, refused; peers also carry address,"               \
-      "dialled, link, version; node also carries at_hq: {seq, behind_changes, "                \
-      "behind_seconds, since,"                                                                 \
-      " cause, text}, what HQ has of this chapter; plus counters {name: number} and alarms"    \
-      " [{text, remedy, level: warning|critical|passing}]; passing: may end by itself;"        \
-      " notices [{text, remedy}]: terms that end, transfers that wait")                        \
-    X("explain",                                                                               \
-      "{chapter} -> {chapter, name, state, head: {epoch, seq, time}, behind_changes,"          \
-      " behind_seconds, heard_seconds, fresh_seconds, own, cause, text, remedy,"               \
-      " path: [{chapter, direct, dialled, address, state, since_seconds, last_seen_seconds, "  \
-      "seq, newest}], trouble: {address, at, chapter, kind, second, seconds} or nil}:"         \
-      " why a feed is as it is here; cause is one of CAUSE_TABLE, kind of TROUBLE_TABLE")      \
-    X("doctor", "{} -> {findings: [{check: "                                                   \
-                "clock|files|room|names|ports|outside|readers|versions, ok, text,"             \
-                " remedy}]}: what may stand in this node's way; each check has one or more")   \
-    X("counts",                                                                                \
-      "{by?, date?} -> the contract's counts, by chapter|country|kind|status|month; after "    \
-      "very many changes persons is nil at HQ, too, until they are counted;"                   \
-      " source: now, or for a date tallies or joined, as of trend; revoked: memberships "      \
-      "among them of revoked chapters")                                                        \
-    X("trend", "{by?: chapter|country|kind} -> {by, doubling_months, doubling_since, points: " \
-               "[{date, memberships, individuals, organizations, affiliates, source: "         \
-               "tallies|joined, closed, missing}], series: [{key, name, memberships: [one "    \
-               "for each point], doubling_months}]}; joined: today's members by the month of " \
-               "joining, without those who left")                                              \
-    X("days.list", "{} -> {days: [{date, for, opened: time or nil, closed, closed_twice, "     \
-                   "currency, rates: {kind: amount}, missing: [code], memberships, "           \
-                   "individuals, organizations, affiliates}]}: ascending, with those to come") \
-    X("days.show",                                                                             \
-      "{date, deep?} -> one of those, and chapters: [{chapter, name, seq, memberships, "       \
-      "individuals, organizations, affiliates, countries, compared, changed_since, "           \
-      "removed_since (deep), counted_by: chapter|hq|nil, at, came, lapses_waiting, "           \
-      "signed_two, roll, problem}], why_missing: [{chapter, heard, problem: "                  \
-      "silent|older|forked|shut-out|late|different|malformed|wrong-key|too-large|replaced|"    \
-      "not-here}]")                                                                            \
-    X("days.declare", "{date, purpose?: dues|election|report, currency?, rates?: {kind: "      \
-                      "amount in the smallest unit}} -> as days.show; what is not named "      \
-                      "stays as it was declared (HQ)")                                         \
-    X("days.open", "{date} -> as days.show: where HQ doubts its clock (HQ)")                   \
-    X("days.close", "{date, without?: [code]} -> as days.show: for good; without names "       \
-                    "exactly the missing (HQ)")                                                \
-    X("days.certificate", "{date} -> {certificate: the file in base64, sha256}")               \
-    X("dues", "{date, chapter?} -> {date, currency, total, rows: [{chapter, name, amount, "    \
-              "counted_by, items: [{kind, count, rate, amount}]}]}: of a closed day")          \
-    X("roll.list",                                                                             \
-      "{date, cursor?} -> {members: [{number, id?, kind?, name?, email?}], cursor?}")          \
-    X("roll.prove", "{date, id} -> {chapter, date, number, line}")                             \
-    X("members.list",                                                                          \
-      "{chapter?, country?, kind?, status?, search?, like?, limit?, cursor?, private?}"        \
-      " -> {members: [...], cursor?, others_active?, reached?}; like: {email?, external_id?,"  \
-      " id?, name?}, each a list of texts: only who has one of them, as an import compares,"   \
-      " and the page's first with each field of the chapter's own naming; then others_active"  \
-      " counts the active ones that the page left out, and reached is the last seq it saw")    \
-    X("members.find",                                                                          \
-      "{search?, chapter?, status?, days?, limit?, wait_ms?} -> {found, active, complete,"     \
-      " members: [...]}: the first 50, by name, who have each word in name, email, city,"      \
-      " external_id or phone, whatever the accents; days: active and ending within so many,"   \
-      " the next first; not complete: the index was still being made after wait_ms")           \
-    X("members.get", "{id} -> {member: {...}}")                                                \
-    X("members.apply",                                                                         \
-      "{ops: [{op: put|remove, id?, fields?, again?}, ...], brief?, confirm?, import?} -> "    \
-      "{results:"                                                                              \
-      " [{id, ok, seq} or {id, ok: false, error}, ...]}, in order, once"                       \
-      " durable; brief: {done: number, failed: [{at, error}, ...]}, at the"                    \
-      " place in ops from 0; without confirm the removals of a request fail that would take"   \
-      " more than 10 % of the members within a day; import: the changes are marked with that"  \
-      " number of import.begin, and can be undone")                                            \
-    X("members.erase",                                                                         \
-      "{id} -> {id, seq, done, waits_for, confirmed: [code], missing: [code], shut_out: "      \
-      "[code], databases: [{name, node}]}; asked again it only tells how far it is")           \
-    X("members.restore", "{id} -> {id, seq}: a member who was removed within 30 days")         \
-    X("members.who_sees",                                                                      \
-      "{id} -> {id, chapter, complete, fields: [{field, tier, receivers: [code]}],"            \
-      " sealed_for?}: the chapter to which the member is offered")                             \
-    X("members.lapse", "{confirm?} -> {due, lapsed, confirmed}: what the daily job asks")      \
-    X("members.transfer", "{id, to} -> {transfer: {...}}: offers the member to that chapter")  \
-    X("members.dupes",                                                                         \
-      "{cursor?} -> {members: [{id, chapter, name, email, joined, person, kept}], cursor?}:"   \
-      " active individuals whose e-mail another one has, too; these have one person (HQ)")     \
-    X("members.dupes_keep", "{chapter, id} -> {}: from now on that one is kept (HQ)")          \
-    X("transfers.list",                                                                        \
-      "{} -> {transfers: [{id, from, to, incoming, waits, state: offered|taken|released|"      \
-      "arrived|refused|withdrawn|twice, why, since, member, name, fields}], more}: waits: for" \
-      " this chapter's answer; member: the id here, now or to come; fields: of incoming ones") \
-    X("transfers.answer",                                                                      \
-      "{id, answer: accept|refuse|withdraw, confirm?} -> {transfer: {...}, warning?}: the new" \
-      " chapter accepts (confirm: somebody erased here, or with a member's e-mail) or"         \
-      " refuses, the old one withdraws (confirm: somebody whom it has let go)")                \
-    X("offices.list",                                                                          \
-      "{all?, body?, chapter?, expiring?, cursor?} -> {offices: [{id, chapter, body, seat,"    \
-      " holder, appointed_by, begins, ends, state: coming|serving|ended}], cursor?}: by"       \
-      " chapter, who leaves next first; ended ones with all, or expiring: a year")             \
-    X("offices.add",                                                                           \
-      "{fields: {seat, holder, body?, appointed_by?, begins?, ends?}} -> {office: {...}}")     \
-    X("offices.end", "{id, ends?} -> {office: {...}}: at once, or after that day")             \
-    X("offices.remove", "{id} -> {id}: as if it had never been")                               \
-    X("funding",                                                                               \
-      "{by?: source|year} -> {by, rows: [{key, currency, amount, entries}]}: in the"           \
-      " currency's smallest unit; amount and currency are nil but at HQ")                      \
-    X("funding.list", "{} -> {income: [{id, source, year, amount, currency}]}")                \
-    X("funding.add", "{fields: {source, year, amount, currency}} -> {income: {...}} (HQ)")     \
-    X("funding.remove", "{id} -> {id} (HQ)")                                                   \
-    X("health",                                                                                \
-      "{chapter?} -> {health: [{chapter, name, state: good|at-risk|failing, since, rules:"     \
-      " [{rule: members_min|offices|days_missed_max, kept, wanted, found, since, remedy}]}]}:" \
-      " wanted and found are numbers, of offices lists of seats")                              \
-    X("health.rules", "{} -> {rules: {members_min, offices: [seat], days_missed_max, "         \
-                      "grace_days}}: nil: unset")                                              \
-    X("health.set", "{fields: {rule: as in health.rules}} -> as health.rules (HQ)")            \
-    X("import.begin", "{file} -> {import}: the number of an import; file is the list's name")  \
-    X("import.list",                                                                           \
-      "{} -> {imports: [{import, time, who, file, added, changed, removed, undoes, undone_by}" \
-      "]}: of the last 30 days, the newest first")                                             \
-    X("import.undo",                                                                           \
-      "{import, cursor?} -> {import, done, left: [{id, name, field, now, before, reason}],"    \
-      " cursor?}: puts back what nobody has changed since; import: the number of the undo,"    \
-      " done: the members of this page, field nil: the whole member")                          \
-    X("log",                                                                                   \
-      "{after?: {chapter: seq}, chapter?, member?, since?, limit?, newest?, wait_ms?} -> "     \
-      "{changes: [{chapter,"                                                                   \
-      " epoch, seq, op, type, id, fields, time}], after: {chapter: seq}}; waits for news up "  \
-      "to"                                                                                     \
-      " wait_ms when there is nothing; newest: only the last limit changes of each feed")      \
-    X("follow",                                                                                \
-      "{chapter, position?, tier?, wait_ms?} -> {changes, position}: the feed as it was"       \
-      " published, from where the client stands, as PROTOCOL.md has it in section 19")         \
-    X("heads",                                                                                 \
-      "{position?, wait_ms?} -> {chapter, federation, heads: [[chapter, tier, head]],"         \
-      " position}: the signed head of all that can be followed, tier as a number; waits while" \
-      " they are those of that position")                                                      \
-    X("databases.confirm",                                                                     \
-      "{name, address?, after: {chapter: seq}} -> {}: a database follows this node, and holds" \
-      " nothing that was removed up to these horizons; erasures wait for it from now on")      \
-    X("databases.leave", "{name} -> {}: they wait for it no more")                             \
-    X("databases.list", "{} -> {databases: [{name, address, awaited}]}")                       \
-    X("verify",                                                                                \
-      "{deep?, against?} -> {origins, ok, differences: [{chapter, expected, actual}],"         \
-      " deep, members}")                                                                       \
-    X("wait", "{lag?, chapter?, timeout_ms} -> {in_step, seconds, away: [code]}: away are"     \
-              " those that were silent for 35 s, who are not waited for")                      \
-    X("web.invite", "{name, secret, read_only?} -> {address}: a personal link to the page")    \
-    X("web.list", "{secret?} -> {links: [{name, read_only, created}]}: all, or the secret's")  \
-    X("web.revoke", "{name} -> {name, read_only, created}")                                    \
-    X("web.serve", "{address, confirm?} -> {}: where browsers find the page, for web.invite;"  \
-                   " a confirmed address gives way only to another")                           \
-    X("invite", "{chapter, name?, country?, ttl_s?, records_max?, bytes_max?, approve?}"       \
-                " -> {token, chapter, expires}")                                               \
-    X("invite.list", "{} -> {invitations: [{id, chapter, name, state: open|waiting|used|"      \
-                     "expired, expires, address, key}]} (HQ)")                                 \
-    X("invite.approve", "{invitation: id} -> {invitation: {...}} (HQ)")                        \
-    X("invite.revoke", "{invitation: id} -> {invitation: {...}} (HQ)")                         \
-    X("chapters.list",                                                                         \
-      "{} -> {chapters: [{chapter, name, country, state, address, epoch,"                      \
-      " sign_key, former_key, former_seq, curve_key, records_max, bytes_max, until_epoch, "    \
-      "until_seq}]}")                                                                          \
-    X("chapters.show", "{chapter} -> {chapter: {...}}")                                        \
-    X("chapters.edit", "{chapter, name?, country?, records_max?, bytes_max?} -> {chapter: "    \
-                       "{...}} (HQ)")                                                          \
-    X("chapters.resume", "{chapter} -> {chapter: {...}}: after a suspension (HQ)")             \
-    X("chapters.revoke", "{chapter} -> {chapter: {...}}: for good (HQ)")                       \
-    X("chapters.suspend", "{chapter} -> {chapter: {...}} (HQ)")                                \
-    X("chapters.rekey", "{chapter, ttl_s?, approve?} -> {token, chapter, expires}")            \
-    X("backup", "{file} -> {bytes, file}: an absolute path that is not there yet")             \
-    X("compact", "{} -> {after, before}: bytes of the data file")                              \
-    X("config", "{} -> {settings: {name: value}}")                                             \
-    X("config.check",                                                                          \
-      "{lines?: [text]} -> {file, wrong_count, wrong: [{line, error, remedy}], changes:"       \
-      " [{setting, from, to, restart}]}: what these lines would do in place of the"            \
-      " configuration file, or without them the file itself; nothing changes")                 \
-    X("config.reload", "{} -> as config.check: the file is in force, but for changes that"     \
-                       " need a restart; if anything is wrong with it, nothing changes")       \
-    X("feeds.export", "{chapter, cursor?, private?} -> {message: [...], cursor?}: the whole "  \
-                      "feed, a chunk each"                                                     \
-                      " time, as PROTOCOL.md has it for a file; private: the own feed's tier " \
-                      "hq, sealed for HQ")                                                     \
-    X("feeds.import",                                                                          \
-      "{message: [...]} -> {chapter, tier, outcome: more|applied|known|own|strange|busy|"      \
-      "unused|refused}: a chunk of a file, in their order")                                    \
-    X("hq",                                                                                    \
-      "{address} -> {address, former}: HQ's new address; kept only if HQ's key answers there") \
-    X("keys.rotate", "{recovery?} -> as keys.show: another signing key is made")               \
-    X("keys.show", "{} -> {sign_key, next_key, curve_key, changes_of_hq}")                     \
-    X("map.get",                                                                               \
-      "{header} -> {map: [line, ...] or nil}: which column is which field in lists "           \
-      "of this kind;"                                                                          \
-      " header: a fingerprint of its names, in hexadecimal digits")                            \
-    X("map.put",                                                                               \
-      "{header, map?} -> {}: keeps it for the next list; without map it is forgotten")         \
-    X("report", "{} -> {events: [text]}: the last lines of the daemon's log")                  \
-    X("review.add",                                                                            \
-      "{ops: [{fields, member?, reason}, ...], import?} -> {done}: rows of an import that may" \
-      " mean a member")                                                                        \
-    X("review.answer",                                                                         \
-      "{id, answer: same|new|skip} -> {member, import}: nil where nothing changed")            \
-    X("review.list",                                                                           \
-      "{cursor?} -> {reviews: [{id, fields, member, reason, import, time}], cursor?}: rows"    \
-      " that wait for an answer, and the members whom they may mean, as they are now")         \
-    X("surplus.adopt", "{id?} -> {done, left}: written again as a former state had it; all of" \
-                       " them without id")                                                     \
-    X("surplus.discard", "{id?} -> {done, left}: it stays as it is here")                      \
-    X("surplus.list",                                                                          \
-      "{} -> {surplus: [{id, epoch, seq, op: put|remove, here: gone|removed|other, name,"      \
-      " kind, country}], more}: what a former state of this chapter has otherwise, after a"    \
-      " recovery, and the daemon cannot decide")                                               \
-    X("tiers.list",                                                                            \
-      "{} -> {fields: [{field, tier, organizations, default, fixed}], changed, refused,"       \
-      " pending: {done, total} or nil}")                                                       \
-    X("tiers.set", "{fields: {field: tier or nil}} -> as tiers.list; records are put anew in"  \
-                   " the background")                                                          \
-    X("version", "{} -> {version, protocol, store_format, libraries: {name: version}}")
+    X("status", "show the state of this node, of each chapter's data and of each peer")        \
+    X("explain", "explain why a chapter's data is or is not up to date on this node")          \
+    X("doctor", "check this machine and its network for problems")                             \
+    X("counts", "count active members, now or on a past date")                                 \
+    X("trend", "show the number of members over time")                                         \
+    X("days.list", "list past and upcoming count dates")                                       \
+    X("days.show", "show each chapter's figures for a count date")                             \
+    X("days.declare", "declare or change a count date (HQ only)")                              \
+    X("days.open", "open a count date when HQ does not trust its clock (HQ only)")             \
+    X("days.close", "close a count date permanently (HQ only)")                                \
+    X("days.certificate", "return the certificate of a closed count date")                     \
+    X("dues", "compute each chapter's dues for a closed count date")                           \
+    X("roll.list", "list this chapter's members who are eligible for an election")             \
+    X("roll.prove", "return the proof that a member is eligible for an election")              \
+    X("members.list", "list members, one page at a time")                                      \
+    X("members.find", "search for members and return the first matches")                       \
+    X("members.get", "return one member")                                                      \
+    X("members.apply", "add, change or remove members of this chapter")                        \
+    X("members.erase", "erase a member on every node, or report the progress of that")         \
+    X("members.restore", "restore a member who was removed within the last 30 days")           \
+    X("members.who_sees", "show which nodes receive each field of a member")                   \
+    X("members.lapse", "mark members whose membership has expired as lapsed")                  \
+    X("members.transfer", "offer a member to another chapter")                                 \
+    X("members.dupes", "list active individuals who share an e-mail address (HQ only)")        \
+    X("members.dupes_keep", "mark a duplicate membership as intentional (HQ only)")            \
+    X("transfers.list", "list the transfers of members from and to this chapter")              \
+    X("transfers.answer", "accept, refuse or withdraw a transfer")                             \
+    X("offices.list", "list terms of office")                                                  \
+    X("offices.add", "record a term of office")                                                \
+    X("offices.end", "end a term of office, immediately or after a given date")                \
+    X("offices.remove", "delete a term of office")                                             \
+    X("funding", "sum the federation's income by source or year")                              \
+    X("funding.list", "list the income entries")                                               \
+    X("funding.add", "add an income entry (HQ only)")                                          \
+    X("funding.remove", "delete an income entry (HQ only)")                                    \
+    X("health", "check each chapter against the federation's rules")                           \
+    X("health.rules", "show the federation's rules for chapters")                              \
+    X("health.set", "change the federation's rules for chapters (HQ only)")                    \
+    X("import.begin", "start an import and return its number")                                 \
+    X("import.list", "list the imports of the last 30 days")                                   \
+    X("import.undo", "undo an import, except where the data has changed since")                \
+    X("log", "list changes, and optionally wait for new ones")                                 \
+    X("follow", "return the next changes of one chapter, exactly as they were published")      \
+    X("heads", "return the newest signed state of each chapter, or wait until one changes")    \
+    X("databases.confirm", "register an external database and report its progress")            \
+    X("databases.leave", "unregister an external database")                                    \
+    X("databases.list", "list the registered external databases")                              \
+    X("verify", "check the stored data against its signatures, and optionally against a peer") \
+    X("wait", "wait until this node is in sync")                                               \
+    X("web.invite", "create a personal link to the web UI")                                    \
+    X("web.list", "list the personal links to the web UI")                                     \
+    X("web.revoke", "revoke a personal link to the web UI")                                    \
+    X("web.serve", "record the address of the web UI")                                         \
+    X("invite", "create an invitation token for a new chapter (HQ only)")                      \
+    X("invite.list", "list the invitations (HQ only)")                                         \
+    X("invite.approve", "approve a chapter that is waiting to join (HQ only)")                 \
+    X("invite.revoke", "revoke an unused invitation (HQ only)")                                \
+    X("chapters.list", "list the chapters with their keys, addresses and limits")              \
+    X("chapters.show", "show one chapter with its keys, address and limits")                   \
+    X("chapters.edit", "change a chapter's name, country or limits (HQ only)")                 \
+    X("chapters.resume", "end a chapter's suspension (HQ only)")                               \
+    X("chapters.revoke", "remove a chapter from the federation permanently (HQ only)")         \
+    X("chapters.suspend", "suspend a chapter (HQ only)")                                       \
+    X("chapters.rekey", "create a token for a chapter to rejoin with new keys (HQ only)")      \
+    X("backup", "write a backup to a new file")                                                \
+    X("compact", "rewrite the data file without its unused space")                             \
+    X("config", "show the settings in effect")                                                 \
+    X("config.check", "check a configuration without applying it")                             \
+    X("config.reload", "apply the configuration file")                                         \
+    X("feeds.export", "return one chunk of a chapter's data for offline exchange")             \
+    X("feeds.import", "apply one chunk of an offline exchange file")                           \
+    X("hq", "set a new address for HQ, if HQ answers there")                                   \
+    X("keys.rotate", "replace this node's signing key")                                        \
+    X("keys.show", "show this node's public keys")                                             \
+    X("map.get", "return the saved column mapping for a kind of import file")                  \
+    X("map.put", "save or delete the column mapping for a kind of import file")                \
+    X("report", "return the most recent lines of the daemon's log")                            \
+    X("review.add", "queue imported rows that may match an existing member")                   \
+    X("review.answer", "decide whether a queued row is an existing member or a new one")       \
+    X("review.list", "list the imported rows that are waiting for a decision")                 \
+    X("surplus.adopt", "re-apply changes that a recovery left out")                            \
+    X("surplus.discard", "discard changes that a recovery left out")                           \
+    X("surplus.list", "list changes that a recovery left out and that need a decision")        \
+    X("tiers.list", "show who may see each member field")                                      \
+    X("tiers.set", "change who may see member fields")                                         \
+    X("version", "show the versions of the daemon, its formats and its libraries")
 
-/* X(name, what it counts): `status` shows them, since the daemon's start. */
+/* The node's counters: X(name, what it counts).  They start at 0 when the daemon starts, and
+ * the `status` command reports them. */
 #define COUNTER_TABLE(X)                                                                       \
-    X(turns, "turns that committed")                                                           \
-    X(commits_failed, "turns that could not be committed")                                     \
-    X(events_applied, "events applied")                                                        \
-    X(events_known, "events that were known already")                                          \
-    X(events_parked, "events that arrived ahead of a gap")                                     \
-    X(events_refused, "events refused: form, signature, digest or epoch")                      \
-    X(heads_signed, "heads signed")                                                            \
-    X(changes_written, "changes written here")                                                 \
-    X(changes_applied, "changes applied from others")                                          \
-    X(wants_sent, "requests for missing changes")                                              \
-    X(wants_served, "requests answered")                                                       \
-    X(chunks_received, "chunks of answers received")                                           \
-    X(changes_received, "changes in them")                                                     \
-    X(snapshots_applied, "whole feeds taken over")                                             \
-    X(mismatches, "lists that did not lead to their head")                                     \
-    X(forks, "proofs of fork")                                                                 \
-    X(cuts, "times that all connections were ended, to end some")                              \
-    X(peers_refused, "messages of peers without a place in the roster")                        \
-    X(messages_malformed, "messages whose form was wrong")                                     \
-    X(messages_too_many, "messages of peers that sent too many of a kind")                     \
-    X(messages_unknown, "messages of types that this version does not know")                   \
-    X(rows_recounted, "rows recounted by verify")                                              \
-    X(hellos, "hellos received")                                                               \
+    X(turns, "event loop iterations that committed")                                           \
+    X(commits_failed, "event loop iterations that failed to commit")                           \
+    X(events_applied, "updates from peers that were applied")                                  \
+    X(events_known, "updates from peers that were already known")                              \
+    X(events_parked, "updates held back until earlier ones arrived")                           \
+    X(events_refused, "updates rejected for a bad format, signature, digest or epoch")         \
+    X(heads_signed, "updates signed by this node")                                             \
+    X(changes_written, "changes made on this node")                                            \
+    X(changes_applied, "changes from other nodes that were applied")                           \
+    X(wants_sent, "fetch requests sent for missing changes")                                   \
+    X(wants_served, "fetch requests answered")                                                 \
+    X(chunks_received, "chunks received in answer to fetch requests")                          \
+    X(changes_received, "changes received in answer to fetch requests")                        \
+    X(snapshots_applied, "full copies of a chapter's data that were applied")                  \
+    X(mismatches, "lists of changes that did not match their signed digest")                   \
+    X(forks, "cases of two conflicting histories signed with one key")                         \
+    X(cuts, "times all incoming connections were closed in order to drop some of them")        \
+    X(peers_refused, "messages refused because the sender is not an enrolled chapter")         \
+    X(messages_malformed, "malformed messages")                                                \
+    X(messages_too_many, "messages dropped because a peer exceeded a rate limit")              \
+    X(messages_unknown, "messages of a type that this version does not know")                  \
+    X(rows_recounted, "rows checked by verify")                                                \
+    X(hellos, "hello messages received")                                                       \
     X(reissued, "records written again after a recovery")                                      \
     X(signatures_checked, "signatures checked")
 
-/* The same, of its sockets and its disk. */
+/* The counters of the network layer, in the same format. */
 #define TRAFFIC_TABLE(X)                                                                       \
-    X(cut_connections, "connections ended: strangers, keys with too many, or that misbehave")  \
-    X(dropped_messages, "messages dropped: a queue was full, or the link had gone")            \
-    X(received_bytes, "bytes received, of links and local programs")                           \
+    X(cut_connections, "connections closed as unauthenticated, excessive or misbehaving")      \
+    X(dropped_messages, "messages dropped because a queue was full or a connection was lost")  \
+    X(received_bytes, "bytes received from peers and local programs")                          \
     X(received_messages, "messages received")                                                  \
-    X(refused_handshakes, "connections refused: their key has no place in the roster")         \
+    X(refused_handshakes, "connections refused because the key is not an enrolled chapter's")  \
     X(sent_bytes, "bytes sent")                                                                \
     X(sent_messages, "messages sent")
 
-/* What `explain` may find.  X(name, word, meaning): the words are stable, later versions may
- * add some.  The first that applies is told. */
+/* The causes that `explain` can report for the state of a chapter's data: X(name, word,
+ * meaning).  It reports the first cause that applies.  The words are stable, but later versions
+ * may add more. */
 #define CAUSE_TABLE(X)                                                                         \
-    X(NONE, "none", "all is well")                                                             \
-    X(RECOVERING, "recovering",                                                                \
-      "a restored or copied directory: nothing is signed before a"                             \
-      " new epoch")                                                                            \
-    X(FORKED, "forked", "two daemons signed with one key: the feed is frozen")                 \
-    X(DIVERGED, "diverged", "it contradicts itself: the feed is frozen")                       \
+    X(NONE, "none", "no problem was found")                                                    \
+    X(RECOVERING, "recovering", "the node was restored or copied and cannot write yet")        \
+    X(FORKED, "forked", "two daemons signed with the same key, so updates are frozen")         \
+    X(DIVERGED, "diverged", "the chapter's data is inconsistent, so updates are frozen")       \
     X(REVOKED, "revoked", "HQ has revoked the chapter")                                        \
-    X(QUARANTINED, "quarantined", "HQ has suspended it, or named another daemon of it")        \
-    X(SURPLUS, "surplus", "a former state has what the feed lacks: the operator decides")      \
+    X(QUARANTINED, "quarantined", "HQ suspended the chapter or chose another daemon for it")   \
+    X(SURPLUS, "surplus", "a recovery left out changes that need the operator's decision")     \
     X(FULL_DISK, "full-disk", "this node's store or disk is full")                             \
-    X(OVER_LIMIT, "over-limit", "the feed is larger than the roster allows: it is paused")     \
-    X(DAMAGED, "damaged", "this node's copy is damaged and fetched again")                     \
-    X(REFUSED, "refused", "the other side does not know this node's key")                      \
-    X(ALONE, "alone", "this node has no connection to anybody")                                \
-    X(NEVER_MET, "never-met", "it has joined, and nothing of it was ever here")                \
+    X(OVER_LIMIT, "over-limit", "the chapter exceeds its size limit, so updates are paused")   \
+    X(DAMAGED, "damaged", "this node's copy is damaged and is being fetched again")            \
+    X(REFUSED, "refused", "the other node does not recognize this node's key")                 \
+    X(ALONE, "alone", "this node is not connected to any other node")                          \
+    X(NEVER_MET, "never-met", "the chapter has joined, but none of its data has arrived")      \
     X(STARTING, "starting", "this daemon has just started")                                    \
-    X(BEHIND, "behind", "changes are known to exist and are not here yet")                     \
-    X(UNREACHABLE, "unreachable", "nobody that this node hears has heard it")                  \
-    X(NOT_SIGNING, "not-signing", "it is connected, and signs nothing")                        \
-    X(DELAYED, "delayed", "it is heard, but what it says is old")                              \
-    X(HQ_AWAY, "hq-away", "HQ is not heard: nothing proves that this is the newest")           \
-    X(CLOCK, "clock", "its clock and this node's differ")                                      \
-    X(NOT_TAKEN, "not-taken", "HQ is connected, and does not take this chapter's changes")     \
-    X(ONE_PORT, "one-port", "it is connected over the first of its two ports alone")
+    X(BEHIND, "behind", "newer changes exist but have not arrived yet")                        \
+    X(UNREACHABLE, "unreachable", "no connected node has heard from the chapter")              \
+    X(NOT_SIGNING, "not-signing", "the chapter is connected but is not signing anything")      \
+    X(DELAYED, "delayed", "the chapter's heartbeats arrive, but they are out of date")         \
+    X(HQ_AWAY, "hq-away", "HQ is offline, so the data cannot be confirmed as current")         \
+    X(CLOCK, "clock", "the chapter's clock differs from this node's clock")                    \
+    X(NOT_TAKEN, "not-taken", "HQ is connected but is not accepting this chapter's changes")   \
+    X(ONE_PORT, "one-port", "only the first of the two ports is reachable")
 
-/* Why a node cannot be reached at an address.  X(name, word, meaning): the words are stable,
- * later versions may add some.  proto/trouble.h words them for people. */
+/* The reasons why a node cannot be reached at an address: X(name, word, meaning).  The words
+ * are stable, but later versions may add more.  proto/trouble.h builds the messages for
+ * users. */
 #define TROUBLE_TABLE(X)                                                                       \
-    X(NONE, "none", "it can be reached")                                                       \
-    X(HERE, "here", "this machine lacks descriptors or memory")                                \
-    X(NO_ROUTE, "no-route", "this machine knows no way there")                                 \
-    X(NO_NAME, "no-name", "the name has no address")                                           \
-    X(NAME_SILENT, "name-silent", "this machine's name server gives no answer")                \
+    X(NONE, "none", "the node is reachable")                                                   \
+    X(HERE, "here", "this machine is out of file descriptors or memory")                       \
+    X(NO_ROUTE, "no-route", "this machine has no route to the address")                        \
+    X(NO_NAME, "no-name", "the host name does not resolve to an address")                      \
+    X(NAME_SILENT, "name-silent", "this machine's name server does not answer")                \
     X(SILENT, "silent", "nothing answers at the address")                                      \
-    X(CLOSED, "closed", "the machine answers, and nothing listens on the port")                \
-    X(MUTE, "mute", "it takes the connection, and says nothing")                               \
-    X(OTHER_KEY, "other-key", "what listens there does not have the node's key")               \
-    X(REFUSED, "refused", "the node is there, and refuses this node's key")                    \
-    X(ONE_PORT, "one-port", "the node reaches this one's first port alone")
+    X(CLOSED, "closed", "the host answers, but nothing listens on the port")                   \
+    X(MUTE, "mute", "the host accepts the connection but sends nothing")                       \
+    X(OTHER_KEY, "other-key", "the program at the address does not have the node's key")       \
+    X(REFUSED, "refused", "the node answers but refuses this node's key")                      \
+    X(ONE_PORT, "one-port", "the node can reach only the first port of this node")
 
 #define TROUBLE_ENUM(name, word, meaning) TROUBLE_##name,
 enum trouble { TROUBLE_TABLE(TROUBLE_ENUM) TROUBLE_COUNT };

@@ -1,25 +1,28 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.h - the world's failures, one name each, shared by the daemon and its clients.
+/* status.h - Error codes shared by the daemon and its clients, and the ASSERT macro.
  *
- * Three kinds of wrong are never mixed: our own bug is an ASSERT; the world's failure is an
- * enum status, in which errno, LMDB and ZeroMQ codes end at their adapter; a peer's nonsense is
- * a verdict that is counted (see feed.h), never a status of the node. */
+ * The project keeps three kinds of failure apart:
+ *   - A bug in our own code fails an ASSERT and stops the process.
+ *   - A failure of the environment is an enum status.  The code that wraps the operating
+ *     system, LMDB or ZeroMQ translates their error codes into one.
+ *   - Invalid data from a peer is rejected and counted (see daemon/core/feed.h).  It is never
+ *     reported as a failure of this node. */
 #ifndef CHAPTERD_STATUS_H
 #define CHAPTERD_STATUS_H
 
-/* X(name, text for people: what happened) */
+/* X(name, message).  A row's position, counted from 0, is its code in the control protocol. */
 #define STATUS_TABLE(X)                                                                        \
     X(OK, "ok")                                                                                \
-    X(AGAIN, "nothing there yet")                                                              \
+    X(AGAIN, "not available yet")                                                              \
     X(NOT_FOUND, "not found")                                                                  \
-    X(EXISTS, "exists already")                                                                \
+    X(EXISTS, "already exists")                                                                \
     X(INVALID, "malformed")                                                                    \
     X(TOO_LARGE, "larger than the limit")                                                      \
     X(USAGE, "wrong usage")                                                                    \
     X(DENIED, "permission denied")                                                             \
     X(REFUSED, "refused")                                                                      \
     X(EXPIRED, "expired")                                                                      \
-    X(USED, "used already")                                                                    \
+    X(USED, "already used")                                                                    \
     X(TIMEOUT, "timed out")                                                                    \
     X(UNREACHABLE, "unreachable")                                                              \
     X(ADDRESS_IN_USE, "address in use")                                                        \
@@ -39,16 +42,18 @@ enum status { STATUS_TABLE(STATUS_ENUM) STATUS_COUNT };
 
 #define MUST_CHECK __attribute__((warn_unused_result))
 
-/* Text for people; never NULL.  Name is the enumerator, for logs ("NO_SPACE"). */
+/* status_text() returns the message for users.  status_name() returns the enumerator's name,
+ * such as "NO_SPACE", for logs.  Neither returns NULL. */
 const char *status_text(enum status status);
 const char *status_name(enum status status);
 
-/* Our own bugs stop the process in every build; never use it on input or on malloc. */
+/* Stop the process if the condition is false.  Assertions stay on in every build.  Use them for
+ * our own bugs only, never to check input or the result of malloc(). */
 #define ASSERT(condition)                                                                      \
     ((condition) ? (void)0 : status_assert_failed(#condition, __FILE__, __LINE__))
 _Noreturn void status_assert_failed(const char *condition, const char *file, int line);
 
-/* Runs release(&variable) when the variable leaves its scope. */
+/* Call release(&variable) when the variable goes out of scope. */
 #define CLEANUP(release) __attribute__((cleanup(release)))
 
 #endif
