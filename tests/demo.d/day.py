@@ -21,7 +21,7 @@ RATE = 1250
 
 def start_ahead(society, nodes, seconds):
     libraries = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    check(libraries, "libfaketime is missing: tests/run --install demo")
+    check(libraries, "libfaketime is missing. Install it with: tests/run --install demo")
     for node in nodes:
         node.start({"LD_PRELOAD": libraries[0], "FAKETIME": "%+d" % seconds,
                     "FAKETIME_DONT_FAKE_MONOTONIC": "1"})
@@ -30,7 +30,7 @@ def start_ahead(society, nodes, seconds):
 
 def agree(screen, society):
     nodes = society.running()
-    society.agreement(nodes, lambda done: screen.progress("agree", done, len(nodes)))
+    society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
 
 
 def signed(society, date, missing):
@@ -38,18 +38,18 @@ def signed(society, date, missing):
         day = society.hq.json("days", "show", date)
         return day if day["opened"] and day["missing"] == sorted(n.code for n in missing) else None
 
-    return wait_until(there, society.patience, "the tallies of " + date, 0.2)
+    return wait_until(there, society.patience, "the signed counts of " + date, 0.2)
 
 
 def declare(screen, society, date):
     france = society.nodes["fr"]
-    with screen.step("declare", "HQ declares the day by which dues are billed"):
+    with screen.step("declare", "HQ declares a count date for billing dues"):
         run_shown(screen, society.hq, "days", "declare", date, "--currency", "EUR",
                   "--rate", "individual=%.2f" % (RATE / 100))
         zoe, = france.json("members", "list", "--search", "zoe.durand@fr.example")
         eve = datetime.date.fromisoformat(date) - datetime.timedelta(1)
         france.ctl("members", "edit", zoe["id"], "expires=%s" % eve)
-        screen.line("Zoé, who is not of the samples, has paid until the evening before")
+        screen.say("Zoé's membership, added above, is set to expire the day before the count date.")
         agree(screen, society)
     return zoe["id"]
 
@@ -57,33 +57,37 @@ def declare(screen, society, date):
 def pass_midnight(screen, society, date, midnight, zoe):
     nodes = list(society.nodes.values())
     wrong, off = society.nodes["lu"], nodes[3::10]
-    with screen.step("midnight", "a week passes: the daemons start anew, under libfaketime"):
+    with screen.step("midnight", "The count date arrives"):
         society.stop_all()
         ahead = midnight - time.time() - START_SECONDS[0] - START_SECONDS[1] * len(nodes)
         start_ahead(society, [node for node in nodes if node not in (wrong, *off)], ahead)
         start_ahead(society, [wrong], ahead - 3 * DAY_SECONDS)
-        screen.line("it is seconds before midnight; Luxembourg's clock is three days behind;")
-        screen.line("switched off: %s" % " ".join(node.code for node in off))
+        screen.say("The daemons were restarted with their clocks set a week ahead (libfaketime), to"
+                   " a few seconds before midnight. Luxembourg's clock is three days slow.")
+        screen.say("%s switched off: %s" % (plural(len(off), "chapter stays", "chapters stay"),
+                                            " ".join(node.code for node in off)))
         signed(society, date, off)
         society.nodes["fr"].ctl("members", "edit", zoe, "status=active", "expires=2099-12-31")
-        screen.line("Zoé renews after midnight: too late for this day")
+        screen.say("Zoé renews after midnight, which is too late for this count date.")
         run_shown(screen, society.hq, "days", "show", date, first=9, last=5)
         start_ahead(society, off, ahead)
         day = signed(society, date, [])
-        check(all(row["compared"] for row in day["chapters"]), "a tally was not found the same")
-        screen.line("the others come back: all %d tallies are in, each the same as HQ's rows" % (
-            len(day["chapters"])))
+        check(all(row["compared"] for row in day["chapters"]),
+              "HQ could not match a signed count with its own records.")
+        screen.say("Every chapter is online again. All %d signed member counts (tallies) have arrived,"
+                   " and each matches HQ's records." % len(day["chapters"]))
 
 
 def close(screen, society, date):
     hq, quebec = society.hq, society.nodes["qc"]
     with open(os.path.join(society.dir, "samples", "expected.json"), encoding="utf-8") as file:
         expected = json.load(file)
-    with screen.step("certificate", "HQ closes the day; anybody can check it"):
+    with screen.step("certificate", "HQ closes the count date, and anyone can verify the result"):
         day = hq.json("days", "close", date)
         check(all(day[key] == expected[key] for key in KEYS),
-              "the day has %s" % {key: day[key] for key in KEYS})
-        screen.line("closed with %s: the sum of the samples" % plural(day["memberships"], "member"))
+              "The count differs from the sample data: %s" % {key: day[key] for key in KEYS})
+        screen.say("The final count is %s, which matches the sample data." % (
+            plural(day["memberships"], "membership")))
         agree(screen, society)
         run_shown(screen, quebec, "counts", "certificate", date, "-o", "certificate")
         fingerprint = hq.json("status")["node"]["federation"][:16]
@@ -91,10 +95,11 @@ def close(screen, society, date):
                      [sys.executable, CHECKER, "certificate"]):
             status, output = screen.run(society.begin, [*argv, fingerprint])
             show(screen, [os.path.basename(word) for word in argv] + [fingerprint], output)
-            check(status == 0 and str(expected["memberships"]) in output, "it is not valid")
-        screen.line("two programs that share no code find it valid")
+            check(status == 0 and str(expected["memberships"]) in output,
+                  "The certificate was not accepted, or it shows the wrong count.")
+        screen.say("Two independent programs confirm that the certificate is valid.")
         run_shown(screen, quebec, "dues", date, "qc")
-        check(quebec.json("dues", date) == hq.json("dues", date), "Québec and HQ bill differently")
+        check(quebec.json("dues", date) == hq.json("dues", date), "Québec and HQ compute different dues.")
         run_shown(screen, hq, "counts", "--trend", first=11, last=6)
 
 

@@ -8,12 +8,13 @@ import signal
 import subprocess
 import sys
 import time
+import traceback
 
 import day
 import first_act
 import seats
 import second_act
-from screen import Screen
+from screen import Screen, plural
 from society import Failed, Society, check, die_with_parent, read_chapters
 
 CHAPTERS_MIN = 3  # France, Luxembourg, Québec: the second act is theirs
@@ -41,33 +42,34 @@ def timed_step(text):
 
 def read_options(chapters):
     parser = argparse.ArgumentParser(
-        prog="tests/demo", description="A federation of HQ and 85 chapters on this machine.")
+        prog="tests/demo", description="Run a federation of HQ and 85 chapters on this machine.")
     parser.add_argument("--chapters", type=int, default=len(chapters), metavar="N",
-                        help="the first N of 85 (%d at least)" % CHAPTERS_MIN)
+                        help="use only the first N of the 85 chapters (at least %d)" % CHAPTERS_MIN)
     parser.add_argument("--members", type=int, default=MEMBERS, metavar="N",
-                        help="active individuals of all chapters together; 28,000 unless told")
+                        help="number of active individual members in total (default: 28,000)")
     parser.add_argument("--stay", action="store_true",
-                        help="leave it running, with commands to try, until Ctrl-C")
+                        help="keep the federation running until Ctrl-C, and show commands to try")
     parser.add_argument("--bin", help=argparse.SUPPRESS)  # without it only options are checked
     parser.add_argument("--step", type=timed_step, action="append", default=[],
                         help=argparse.SUPPRESS)
     parser.add_argument("--patience", type=float, default=300, help=argparse.SUPPRESS)
     options = parser.parse_args()
     if not CHAPTERS_MIN <= options.chapters <= len(chapters):
-        parser.error("--chapters takes %d to %d" % (CHAPTERS_MIN, len(chapters)))
+        parser.error("--chapters must be between %d and %d" % (CHAPTERS_MIN, len(chapters)))
     if options.members < 40 * options.chapters:
-        parser.error("--members takes %d or more for so many chapters" % (40 * options.chapters))
+        parser.error("--members must be at least %d for %d chapters" % (
+            40 * options.chapters, options.chapters))
     return options
 
 
 def summary(screen, figures, begun):
-    screen.heading("measured on this machine")
+    screen.heading("Measured on this machine")
     for figure in figures:
-        screen.line("%-32s %9s" % figure)
-    screen.heading("time")
+        screen.line("%-44s %9s" % figure)
+    screen.heading("Time per step")
     for name, seconds in screen.steps:
         screen.line("%-16s %6.1f s" % (name, seconds))
-    screen.line("%-16s %6.1f s, without packages and build" % ("all", time.monotonic() - begun))
+    screen.line("%-16s %6.1f s, excluding packages and build" % ("total", time.monotonic() - begun))
 
 
 def stay(screen, society):
@@ -81,32 +83,40 @@ def stay(screen, society):
 
 
 def show_pages(screen, society):
-    screen.heading("or open in a browser")
+    screen.heading("Or open the web UI in a browser")
     for node in (society.hq, society.nodes["fr"]):
         server = society.begin(node.argv("-q", "web", "--listen", "127.0.0.1:%d" % society.ports.take()),
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True,
                                preexec_fn=die_with_parent)
         address = server.stdout.readline().strip()
-        check(address, "the page of %s is not served" % node.place)
+        check(address, "The web UI of %s did not start." % node.place)
         screen.line("  %s:" % node.place)
         print("  " + address, flush=True)  # in one piece, however narrow the terminal
 
 
 def show_what_to_try(screen, society):
-    screen.heading("it runs until you press Ctrl-C; in another terminal, try")
+    screen.heading("The federation runs until you press Ctrl-C. Try this in another terminal")
     for text in ("export PATH=%s:$PATH" % os.path.dirname(society.chapterctl),
                  "cd %s" % society.dir,
                  "chapterctl -s hq/control.sock status -v | less",
                  "chapterctl -s qc/control.sock log -f",
                  "chapterctl -s fr/control.sock members add name=Zoé country=FR",
                  "chapterctl -s hq/control.sock members list --search Zoé",
-                 "chapterctl -s lu/control.sock members list --search Zoé   # may see no names",
+                 "chapterctl -s lu/control.sock members list --search Zoé   # cannot see names",
                  "chapterctl -s lu/control.sock counts --by country",
                  "chapterctl -s qc/control.sock explain lu"):
         screen.line("  " + text)
 
 
+def report_failure(screen, society, text):
+    findings = society.post_mortem()
+    screen.heading("FAILED")
+    for line in (text.rstrip(), "", *findings):
+        screen.line(line)
+
+
 def play(screen, options, chapters):
+    """Returns whether the demo succeeded."""
     begun = time.monotonic()
     with Society(options.bin, chapters[:options.chapters], options.patience) as society:
         try:
@@ -114,19 +124,26 @@ def play(screen, options, chapters):
             figures += second_act.play(screen, society)
             day.play(screen, society)
             seats.play(screen, society)
+            society.running()  # fails if a daemon has died
             summary(screen, figures, begun)
             if options.stay:
                 stay(screen, society)
-            screen.heading("the end")
-            ended = society.stop_all()
-            screen.line("all %d daemons ended cleanly, none had logged an error" % ended)
-            screen.line("%s is removed" % society.dir)
+            screen.heading("Cleaning up")
+            screen.say("Stopped %s cleanly. None logged an error." % (
+                plural(society.stop_all(), "daemon")))
+            screen.line("Removing %s" % society.dir)
             on_signals(signal.SIG_IGN)
-        except BaseException:
+            return True
+        except (Interrupted, BrokenPipeError):
             on_signals(signal.SIG_IGN)
             with contextlib.suppress(OSError):
-                screen.line("ending all processes, removing %s" % society.dir)
+                screen.line("Stopping all processes and removing %s" % society.dir)
             raise
+        except Exception as error:
+            on_signals(signal.SIG_IGN)
+            report_failure(screen, society,
+                           str(error) if isinstance(error, Failed) else traceback.format_exc())
+            return False
 
 
 def main():
@@ -138,14 +155,10 @@ def main():
     screen.steps = options.step
     on_signals(interrupt)
     try:
-        play(screen, options, chapters)
-    except Failed as failed:
-        screen.heading("FAILED")
-        screen.line(str(failed))
-        sys.exit(1)
+        sys.exit(0 if play(screen, options, chapters) else 1)
     except Interrupted as interrupted:
         with contextlib.suppress(OSError):
-            screen.line("interrupted; every process is ended, every file removed")
+            screen.line("Interrupted. All processes have been stopped and all files removed.")
         sys.exit(128 + interrupted.args[0])
     except BrokenPipeError:  # whoever read this has seen enough
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())

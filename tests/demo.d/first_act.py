@@ -33,12 +33,13 @@ def run_shown(screen, node, *args, **parts):
     """A command at a node, as its operator would see it."""
     status, output = screen.run(node.society.begin, node.argv(*args))
     show(screen, node.argv(*args), output, **parts)
-    check(status == 0, "chapterctl %s at %s: exit code %d" % (" ".join(args), node.code, status))
+    check(status == 0, "chapterctl %s at %s failed with exit code %d." % (
+        " ".join(args), node.code, status))
 
 
 def make_samples(screen, society, options):
     """What the samples hold, as expected.json says."""
-    with screen.step("sample members"):
+    with screen.step("sample members", "Generating sample members"):
         argv = [sys.executable, os.path.join(SAMPLES, "generate.py"), "--chapters",
                 ",".join(row["id"] for row in society.chapters),
                 "--members", str(options.members), "--out", "samples"]
@@ -46,13 +47,15 @@ def make_samples(screen, society, options):
         check(status == 0, errors.strip())
         with open(os.path.join(society.dir, "samples", "expected.json"), encoding="utf-8") as file:
             expected = json.load(file)
-        screen.line("tests/samples/generate.py makes %s for %s and HQ:" % (
-            plural(sum(expected["rows"].values()), "row"), plural(expected["chapters"], "chapter")))
-        screen.line("%s in %s, and what is not active;" % (
-            plural(expected["individuals"], "active individual"),
-            plural(expected["countries"], "country").replace("countrys", "countries")))
-        screen.line("they are %s, of whom %s belong to two chapters" % (
-            plural(expected["persons"], "person"), format(expected["shared"], ",")))
+        screen.say("Generated %s for %s and headquarters (HQ)." % (
+            plural(sum(expected["rows"].values()), "made-up record"),
+            plural(expected["chapters"], "chapter")))
+        screen.say("They include %s in %s." % (
+            plural(expected["individuals"], "active individual membership"),
+            plural(expected["countries"], "country", "countries")))
+        screen.say("Those memberships belong to %s, because %s in two chapters." % (
+            plural(expected["persons"], "person", "people"),
+            plural(expected["shared"], "person is", "people are")))
         nodes = len(society.nodes)
         society.check_room(nodes * (NODE_BYTES + MEMBER_BYTES * sum(expected["rows"].values())))
         need_descriptors(DESCRIPTORS[0] + DESCRIPTORS[1] * nodes)
@@ -60,7 +63,7 @@ def make_samples(screen, society, options):
 
 
 def found(screen, society):
-    with screen.step("headquarters"):
+    with screen.step("headquarters", "Setting up headquarters"):
         society.found(lambda argv, output: show(screen, argv, output))
 
 
@@ -68,8 +71,10 @@ def join_all(screen, society):
     """When all were joined."""
     chapters = [node for node in society.nodes.values() if node is not society.hq]
     listening = sum(node.listens for node in chapters)
-    with screen.step("join", "%s join with tokens: %d can be dialled, %d only dial out" % (
-            plural(len(chapters), "chapter"), listening, len(chapters) - listening)):
+    with screen.step("join", "%d chapters join with invitation tokens" % len(chapters)):
+        screen.say("%s incoming connections. %s out, as if behind a firewall." % (
+            plural(listening, "chapter accepts", "chapters accept"),
+            plural(len(chapters) - listening, "chapter only connects", "chapters only connect")))
         join_shown(screen, society, chapters[0])
         screen.command(chapters[0].start())
         chapters[0].wait_answer()
@@ -81,9 +86,9 @@ def join_all(screen, society):
         society.each(Node.wait_answer, chapters,
                      lambda done: screen.progress("answering", done, len(chapters)))
         society.each(lambda node: node.ctl("wait", "--timeout", "60"), chapters,
-                     lambda done: screen.progress("in step", done, len(chapters)))
-        screen.line("and the others alike: %d processes run, each knows the roster" % (
-            len(society.running())))
+                     lambda done: screen.progress("in sync", done, len(chapters)))
+        screen.say("The other chapters joined in the same way. %d daemons are running, and each"
+                   " has the list of chapters." % len(society.running()))
     return time.monotonic()
 
 
@@ -98,7 +103,7 @@ def join_shown(screen, society, node):
 
 
 def import_all(screen, society, expected):
-    with screen.step("import", "every chapter imports its CSV file"):
+    with screen.step("import", "Every chapter imports its CSV file"):
         nodes = [society.nodes[code] for code in expected["rows"]]
         run_shown(screen, nodes[1], "import", "samples/%s.csv" % nodes[1].code, "--apply",
                   first=4, last=2)
@@ -114,19 +119,19 @@ def import_all(screen, society, expected):
         added = sum(result["added"] for result in results)
         rejected = sum(result["rejected"] for result in results)
         wanted = sum(expected["rows"][node.code] for node in rest)
-        check((added, rejected) == (wanted, 0), "%d rows were added and %d rejected, of %d" % (
-            added, rejected, wanted))
-        screen.line("and %d others alike: %s added, none rejected" % (
+        check((added, rejected) == (wanted, 0), "Of %d rows, the imports added %d and rejected %d." % (
+            wanted, added, rejected))
+        screen.say("The other %d nodes imported %s and rejected none." % (
             len(rest), plural(added, "member")))
 
 
 def agree(screen, society, all_joined):
     """Waits for it; how long after all had joined."""
     nodes = society.running()
-    with screen.step("agree", "until all %d agree" % len(nodes)):
-        society.agreement(nodes, lambda done: screen.progress("agree", done, len(nodes)))
+    with screen.step("sync", "Waiting until all %d nodes are in sync" % len(nodes)):
+        society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
         seconds = time.monotonic() - all_joined
-        screen.line("all %d nodes stand where each origin stands, %.1f s after all had joined" % (
+        screen.say("All %d nodes have every change, %.1f s after the last chapter joined." % (
             len(nodes), seconds))
     return seconds
 
@@ -134,27 +139,31 @@ def agree(screen, society, all_joined):
 def prove(screen, society):
     """Every node's digest of every feed is the same, and is that of its rows."""
     nodes = society.running()
-    with screen.step("proof"):
+    with screen.step("verify", "Verifying that all nodes hold the same data"):
         views = society.each(Node.feeds, nodes,
                              lambda done: screen.progress("asking", done, len(nodes)))
         for code in society.nodes:
             found = collections.Counter(view.get(code) for view in views)
             check(len(found) == 1 and None not in found,
-                  "the nodes differ about the feed of %s: %s" % (code, found))
-        screen.line("%d nodes print the same digest for each of the %d feeds, %s in all:" % (
-            len(nodes), len(views[0]), format(sum(map(len, views)), ",")))
+                  "The nodes disagree about the data of %s: %s" % (code, found))
+        screen.say("Each node publishes its changes as a feed and keeps a checksum (digest) of every"
+                   " feed. All %d nodes report the same digest for each of the %d feeds (%s digests"
+                   " compared). Here are three:" % (
+                       len(nodes), len(views[0]), format(sum(map(len, views)), ",")))
+        screen.line("  feed  change  digest")
         for place in ("hq", "fr", "lu"):
             _, seq, digest = views[0][place]
-            screen.line("  %-2s %6d %s" % (place, seq, digest))
+            screen.line("  %-4s %7d  %s" % (place, seq, digest))
 
         def recount(node):
             result = node.json("verify", "--deep")
             check(result["deep"] and result["ok"] == result["origins"] == len(society.nodes) and
-                  not result["differences"], "verify --deep at %s: %s" % (node.code, result))
+                  not result["differences"], "verify --deep failed at %s: %s" % (node.code, result))
 
         society.each(recount, nodes,
-                     lambda done: screen.progress("recounting", done, len(nodes)))
-        screen.line("at each, chapterctl verify --deep recounts all from its rows: right")
+                     lambda done: screen.progress("verifying", done, len(nodes)))
+        screen.say("On every node, chapterctl verify --deep recomputed the digests from the stored"
+                   " records and found no difference.")
 
 
 def has_names(hq):
@@ -166,38 +175,38 @@ def has_names(hq):
 def count(screen, society, expected):
     chapters = len(society.nodes) - 1
     hq = society.hq
-    with screen.step("counts", "HQ counts"):
+    with screen.step("counts", "HQ counts the members"):
         wait_until(lambda: hq.json("counts")["chapters_current"] == chapters, 60,
-                   "%d of %d chapters are current at HQ" % (chapters, chapters), 0.2)
-        wait_until(lambda: has_names(hq), 60, "HQ has names and addresses of all, counted", 0.2)
+                   "all %d chapters to be current at HQ" % chapters, 0.2)
+        wait_until(lambda: has_names(hq), 60, "HQ to receive and count all names", 0.2)
         run_shown(screen, hq, "counts", "--by", "kind")
         run_shown(screen, hq, "counts", "--by", "country", first=5 + COUNTRIES_SHOWN)
         totals = hq.json("counts")
         for key in ("memberships", "individuals", "organizations", "affiliates", "countries",
                     "persons"):
-            check(totals[key] == expected[key], "HQ counts %s %s, and the samples hold %s" % (
+            check(totals[key] == expected[key], "HQ counts %s %s, but the sample data has %s." % (
                 totals[key], key, expected[key]))
         rows = 0
         for by in GROUPINGS:
             found = {row["key"]: row["memberships"] for row in hq.json("counts", "--by", by)["rows"]}
-            check(found == expected["by_" + by], "HQ counts by %s otherwise than the samples" % by)
+            check(found == expected["by_" + by], "HQ's counts by %s differ from the sample data." % by)
             rows += len(found)
-        screen.line("%s memberships of individuals are %s distinct persons:" % (
+        screen.say("HQ recognizes that the %s individual memberships belong to %s distinct people." % (
             format(totals["individuals"], ","), format(totals["persons"], ",")))
-        screen.line("%s are members of two chapters" % (
-            format(totals["individuals"] - totals["persons"], ",")))
-        screen.line("each figure is what the samples hold, in all and in %d groups" % rows)
+        screen.say("%s in two chapters." % (
+            plural(totals["individuals"] - totals["persons"], "person is", "people are")))
+        screen.say("The totals and all %d subtotals match the sample data." % rows)
 
 
 def status(screen, society):
-    with screen.step("status", "the status at Québec"):
+    with screen.step("status", "The status as Québec sees it"):
         run_shown(screen, society.nodes["qc"], "status")
 
 
 def cost(screen, society):
     """(share of a core, bytes of private memory) of all daemons, idle"""
     nodes = society.running()
-    with screen.step("idle", "what %d idle daemons cost" % len(nodes)):
+    with screen.step("idle", "Measuring %d idle daemons" % len(nodes)):
         few = len(nodes) < FEW_NODES
         time.sleep(0 if few else SETTLE_SECONDS)
         begun = time.monotonic()
@@ -206,10 +215,10 @@ def cost(screen, society):
         used = sum(node.cpu_seconds() for node in nodes) - before
         share = used / (time.monotonic() - begun)
         memory = sum(node.private_memory() for node in nodes)
-        screen.line("%s of one core together, and %s of private memory (RssAnon)" % (
-            percent(share), size_text(memory)))
-        screen.line("(HQ %s), as /proc says over %s" % (
-            size_text(society.hq.private_memory()), seconds_text(time.monotonic() - begun)))
+        screen.say("Over %s, the daemons together used %s of one CPU core." % (
+            seconds_text(time.monotonic() - begun), percent(share)))
+        screen.say("They hold %s of private memory (RssAnon), of which HQ holds %s." % (
+            size_text(memory), size_text(society.hq.private_memory())))
     return share, memory
 
 
@@ -224,6 +233,6 @@ def play(screen, society, options):
     status(screen, society)
     count(screen, society, expected)
     share, memory = cost(screen, society)
-    return [Figure("from all joined to all agree", seconds_text(agreed)),
-            Figure("all daemons idle, of one core", percent(share)),
-            Figure("their private memory", size_text(memory))]
+    return [Figure("From the last join until all are in sync", seconds_text(agreed)),
+            Figure("Share of one core used by all idle daemons", percent(share)),
+            Figure("Private memory of all daemons", size_text(memory))]

@@ -24,8 +24,8 @@ ROWS = 1000  # of the terminal that commands see: what they write may scroll by
 COLOR = re.compile("\033\\[[0-9;]*m")
 
 
-def plural(number, word):
-    return "%s %s%s" % (format(number, ","), word, "" if number == 1 else "s")
+def plural(number, one, many=None):
+    return "%s %s" % (format(number, ","), one if number == 1 else many or one + "s")
 
 
 def size_text(size):
@@ -63,6 +63,11 @@ class Screen:
     def line(self, text=""):
         self.clear()
         print(text, flush=True)
+
+    def say(self, text):
+        """Prose, wrapped to the width of the terminal."""
+        for part in textwrap.wrap(text, self.width - 1) if self.live else [text]:
+            self.line(part)
 
     def heading(self, text):
         self.line()
@@ -114,7 +119,7 @@ class Screen:
         lines = text.splitlines()
         hidden = len(lines) - first - last if first is not None else 0
         if hidden > 1:
-            lines[first:first + hidden] = ["... (%d lines more)" % hidden]
+            lines[first:first + hidden] = ["... (%d more lines)" % hidden]
         for shown in lines:
             for part in self.fit(shown):
                 self.line(part)

@@ -17,7 +17,7 @@ def words(fields):
 
 def enter(screen, society):
     """The samples, once all nodes have them."""
-    with screen.step("offices", "trustees, officers, income and rules are entered"):
+    with screen.step("offices", "Entering trustees, officers, income and chapter rules"):
         today = society.hq.json("counts")["as_of"][:10]
         status, output, errors = society.run(
             [sys.executable, os.path.join(SAMPLES, "association.py"), "samples", today])
@@ -27,46 +27,48 @@ def enter(screen, society):
                  for fields in offices]
         entries = terms + [("hq", "funding", fields) for fields in samples["income"]]
         society.each(lambda entry: society.nodes[entry[0]].ctl(entry[1], "add", *words(entry[2])),
-                     entries, lambda done: screen.progress("enter", done, len(entries)))
-        screen.line("%s and ten years of income" % plural(len(terms), "term"))
+                     entries, lambda done: screen.progress("entering", done, len(entries)))
+        screen.say("Entered %s of office and ten years of income." % plural(len(terms), "term"))
         run_shown(screen, society.hq, "health", "rules", "set", *words(samples["rules"]))
         nodes = society.running()
-        society.agreement(nodes, lambda done: screen.progress("agree", done, len(nodes)))
+        society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
     return samples
 
 
 def who_leaves(screen, society, board):
-    screen.heading("who leaves the board next, and who appoints")
+    screen.heading("Which board terms end next")
     last_day = min(term["ends"] for term in board)
     command = "offices", "list", "--body", "board", "--expiring", last_day[:4]
     run_shown(screen, society.nodes["qc"], *command)
     leaving = society.nodes["qc"].json(*command)
     check(sorted(term["holder"] for term in leaving) ==
           sorted(term["holder"] for term in board if term["ends"] == last_day), str(leaving))
-    screen.line("%d of the IETF's %d trustees leaves on %s" % (
-        *(sum(term["appointed_by"] == "IETF" for term in terms) for terms in (leaving, board)),
-        last_day))
+    ending, seats = (sum(term["appointed_by"] == "IETF" for term in terms)
+                     for terms in (leaving, board))
+    screen.say("The IETF appoints %s, and %s on %s." % (
+        plural(seats, "trustee"), plural(ending, "of them leaves", "of them leave"), last_day))
 
 
 def funding(screen, society, income):
-    screen.heading("where the money comes from")
+    screen.heading("Where the money comes from")
     run_shown(screen, society.hq, "funding")
     check(sum(row["amount"] for row in society.hq.json("funding")["rows"]) ==
-          100 * sum(int(entry["amount"]) for entry in income), "the sum is not that of the samples")
+          100 * sum(int(entry["amount"]) for entry in income), "The income differs from the sample data.")
     check(all(row["amount"] is None for row in society.nodes["fr"].json("funding")["rows"]),
-          "France sees amounts")
-    screen.line("chapters see the sources, and no amount")
+          "France can see the amounts, but only HQ should.")
+    screen.say("Chapters can see the sources of income, but not the amounts.")
 
 
 def health(screen, society):
-    screen.heading("which chapter is at risk")
+    screen.heading("Which chapters are at risk")
     lu = society.nodes["lu"]
     run_shown(screen, society.hq, "health", first=5)
     run_shown(screen, lu, "health", "lu")
     own = lu.json("health", "lu")[0]
     check(own["state"] == "at-risk" and "treasurer" in own["rules"][1]["remedy"], str(own))
-    check(lu.json("health") == society.hq.json("health"), "Luxembourg and HQ judge differently")
-    screen.line("Luxembourg lacks a treasurer, and sees what HQ sees")
+    check(lu.json("health") == society.hq.json("health"),
+          "Luxembourg and HQ show different health reports.")
+    screen.say("Luxembourg is at risk because it has no treasurer. It sees the same report as HQ.")
 
 
 def play(screen, society):

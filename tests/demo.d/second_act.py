@@ -28,7 +28,7 @@ def someone(node):
 def edits_travel(screen, society):
     """An edit at France, until the last node has it: median seconds."""
     france, nodes = society.nodes["fr"], society.running()
-    with screen.step("edits", "an edit at France arrives in Québec"):
+    with screen.step("edits", "An edit in France arrives in Québec"):
         argv = ["members", "add", "name=Zoé Durand", "email=zoe.durand@fr.example", "country=FR"]
         run_shown(screen, france, *argv)
         watch = Watch(society, nodes, "fr")
@@ -43,10 +43,10 @@ def edits_travel(screen, society):
             quebec.append(seen["qc"])
             everywhere.append(max(seen.values()))
         run_shown(screen, society.nodes["qc"], "log", "--chapter", "fr", "-n", "1")
-        screen.line("%d edits, each from the request on; chapterctl log -f at all %d nodes saw:" % (
-            EDITS, len(nodes)))
-        for what, times in (("durable at France", durable), ("seen in Québec", quebec),
-                            ("seen at the last of all %d" % len(nodes), everywhere)):
+        screen.say("France made %d edits while chapterctl log -f watched at all %d nodes. These are"
+                   " the median times from the request, with their ranges:" % (EDITS, len(nodes)))
+        for what, times in (("saved to disk in France", durable), ("seen in Québec", quebec),
+                            ("seen at all %d nodes" % len(nodes), everywhere)):
             screen.line("  %-32s %8s   (%s to %s)" % (
                 what, seconds_text(statistics.median(times)), seconds_text(min(times)),
                 seconds_text(max(times))))
@@ -65,21 +65,21 @@ def edit(society, node, watch, member, **fields):
 
 def without_hq(screen, society, watch, member):
     quebec, hq = society.nodes["qc"], society.hq
-    with screen.step("without HQ", "HQ is killed; edits go on"):
+    with screen.step("without HQ", "Chapters keep working when HQ is down"):
         pid = hq.process.pid
         watch.leave("hq")
         hq.stop(signal.SIGKILL)
-        screen.line("kill -9 %d: HQ is gone" % pid)
+        screen.say("Killed HQ's daemon with kill -9 %d." % pid)
         seen = edit(society, society.nodes["fr"], watch, member, country="LU", language="lb")
         watch.close()
-        screen.line("an edit at France is in Québec after %s, at the last of %d after %s" % (
+        screen.say("An edit in France reached Québec in %s and all %d chapters in %s." % (
             seconds_text(seen["qc"]), len(seen), seconds_text(max(seen.values()))))
         other = someone(quebec)
         watch = Watch(society, society.running(), "qc")
         seen = edit(society, quebec, watch, other, country="BE", language="nl")
         watch.close()
-        screen.line("one at Québec, which nobody can dial, at the last after %s" % (
-            seconds_text(max(seen.values()))))
+        screen.say("An edit in Québec, which accepts no incoming connections, reached all chapters"
+                   " in %s." % seconds_text(max(seen.values())))
         run_shown(screen, quebec, "explain", "hq")
         hq_returns(screen, hq, {member: ("LU", "lb"), other: ("BE", "nl")})
 
@@ -94,8 +94,8 @@ def hq_returns(screen, hq, edited):
     hq.start()
     hq.wait_answer()
     wait_until(lambda: all(has(member, *fields) for member, fields in edited.items()),
-               SEEN_SECONDS, "HQ has what was edited meanwhile")
-    screen.line("HQ runs again and has both edits, %s after its start" % (
+               SEEN_SECONDS, "HQ to receive the edits that it missed")
+    screen.say("HQ was restarted and had both edits %s later." % (
         seconds_text(time.monotonic() - begun)))
 
 
@@ -121,10 +121,10 @@ def catch_up(screen, society):
     luxembourg = society.nodes["lu"]
     work = renewals(society)
     missed = sum(number for _, _, number in work)
-    with screen.step("catching up", "Luxembourg is away, misses %s, comes back" % (
+    with screen.step("catching up", "Luxembourg goes offline, misses %s and catches up" % (
             plural(missed, "change"))):
         luxembourg.stop()
-        screen.line("chapterd of Luxembourg is stopped")
+        screen.say("Stopped Luxembourg's daemon.")
         begun = time.monotonic()
 
         def renew(item):
@@ -133,11 +133,11 @@ def catch_up(screen, society):
             return sum(json.loads(line)["ok"] for line in results)
 
         made = sum(society.each(renew, work))
-        check(made == missed, "%d changes were made, of %d" % (made, missed))
+        check(made == missed, "Only %d of %d changes succeeded." % (made, missed))
         nodes = society.running()
-        society.agreement(nodes, lambda done: screen.progress("agree", done, len(nodes)))
-        screen.line("%s renew %s; the %d others have all of it after %.1f s" % (
-            plural(len(work), "chapter"), plural(missed, "member"), len(nodes),
+        society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
+        screen.say("%s renewed %s. The %d running nodes were in sync after %.1f s." % (
+            plural(len(work), "chapter"), plural(missed, "membership"), len(nodes),
             time.monotonic() - begun))
         run_shown(screen, dialler(society, "lu"), "explain", "lu")
         come_back(screen, society, luxembourg, missed)
@@ -163,23 +163,22 @@ def come_back(screen, society, luxembourg, missed):
     status = luxembourg.json("status")
     view = {feed["chapter"]: (feed["epoch"], feed["seq"], feed["digest"])
             for feed in status["feeds"]}
-    check(view == society.nodes["fr"].feeds(), "Luxembourg is in step, but not with France")
+    check(view == society.nodes["fr"].feeds(),
+          "Luxembourg reports that it is in sync, but its data differs from France's.")
     counters = status["counters"]
     fetched = sum(feed["fetched_bytes"] for feed in status["feeds"])
     received, sent = counters["received_bytes"], counters["sent_bytes"]
     check(counters["snapshots_applied"] == 0 and counters["changes_applied"] >= missed,
-          "Luxembourg applied %d changes and %d snapshots" % (
+          "Luxembourg did not catch up from changes alone (changes: %d, snapshots: %d)." % (
               counters["changes_applied"], counters["snapshots_applied"]))
-    screen.line("Luxembourg runs again and is in step %.2f s after its start, all digests equal"
-                % seconds)
-    screen.line("it fetched %s of changes, %d bytes each; in all it received %s" % (
-        size_text(fetched), fetched / missed, size_text(received)))
-    screen.line("and sent %s" % size_text(sent))
+    screen.say("Luxembourg was restarted and was in sync %.2f s later. All digests match." % seconds)
+    screen.say("It fetched %s of changes (%d bytes per change). In total, it received %s and sent %s." % (
+        size_text(fetched), fetched / missed, size_text(received), size_text(sent)))
 
 
 def privacy(screen, society):
     """A French member's e-mail is at France and at HQ, and nowhere in Luxembourg's files."""
-    with screen.step("privacy", "who holds a French member's e-mail address"):
+    with screen.step("privacy", "Only France and HQ store a French member's e-mail address"):
         samples = os.path.join(society.dir, "samples")
         known = set()
         with open(os.path.join(samples, "lu.csv"), encoding="utf-8", newline="") as file:
@@ -188,21 +187,22 @@ def privacy(screen, society):
             email = next(row["email"] for row in csv.DictReader(file)
                          if row["email"].isascii() and row["email"].islower()
                          and row["email"] not in known)
+        screen.say("Searching the files of three nodes for %s:" % email)
         for code, held in (("fr", True), ("hq", True), ("lu", False)):
             node = society.nodes[code]
             found, searched = node.files_with(email)
-            check(bool(found) == held, "%s is in files of %s: %s" % (email, code, found))
-            screen.line("%-11s %s of files searched: %s" % (
-                node.place, size_text(searched), ("it is in " + " ".join(found)) if found
-                else "nothing"))
-        screen.line("the address is %s" % email)
+            check(bool(found) == held, "%s %s in the files of %s." % (
+                email, "is missing" if held else "was found", code))
+            screen.line("  %-11s searched %s, %s" % (
+                node.place, size_text(searched), ("found in " + " ".join(found)) if found
+                else "not found"))
 
 
 def agree_again(screen, society):
     nodes = society.running()
-    with screen.step("agree again", "at the end"):
-        society.agreement(nodes, lambda done: screen.progress("agree", done, len(nodes)))
-        screen.line("all %d nodes agree again" % len(nodes))
+    with screen.step("sync again", "Checking the nodes after these outages"):
+        society.agreement(nodes, lambda done: screen.progress("in sync", done, len(nodes)))
+        screen.say("All %d nodes are in sync again." % len(nodes))
 
 
 def play(screen, society):
@@ -212,4 +212,4 @@ def play(screen, society):
     catch_up(screen, society)
     privacy(screen, society)
     agree_again(screen, society)
-    return [Figure("an edit until all %d have it" % len(society.nodes), seconds_text(everywhere))]
+    return [Figure("Time for an edit to reach all %d nodes" % len(society.nodes), seconds_text(everywhere))]

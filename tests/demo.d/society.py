@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The demo's federation: real daemons on 127.0.0.1 in a temporary directory, spoken to by
-chapterctl alone.  Whatever happens, leaving it ends every process that it began and removes every
-file."""
+chapterctl alone.  Leaving it ends every process that it started and removes every file, except
+the daemons' logs after a failure."""
 
 import concurrent.futures
 import contextlib
@@ -24,6 +24,7 @@ PORTS = 30000, 32766   # below the range that outgoing connections take
 SOCKET_PATH_MAX = 107
 STOP_SECONDS = 20
 ANSWER_SECONDS = 60
+DYING_SECONDS = 1      # a daemon closes its connections before its exit status can be read
 
 
 class Failed(Exception):
@@ -43,9 +44,16 @@ def wait_until(question, seconds, text, pause=0.02):
     """The first true answer of question()."""
     deadline = time.monotonic() + seconds
     while not (answer := question()):
-        check(time.monotonic() < deadline, "%s: not within %d s" % (text, seconds))
+        check(time.monotonic() < deadline, "Gave up after %d s of waiting for %s." % (seconds, text))
         time.sleep(pause)
     return answer
+
+
+def ending_text(status):
+    """How a process ended, from Popen's return code."""
+    if status >= 0:
+        return "exited with status %d" % status
+    return "was killed by signal %d (%s)" % (-status, signal.strsignal(-status))
 
 
 def die_with_parent():
@@ -56,8 +64,8 @@ def need_descriptors(count):
     """For this process and its children."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if hard != resource.RLIM_INFINITY and hard < count:
-        raise Failed("a process needs up to %d open files here, and no more than %d are allowed:\n"
-                     "raise the hard limit (as root: ulimit -Hn %d), or take fewer --chapters" % (
+        raise Failed("The demo needs up to %d open files per process, but the limit is %d.\n"
+                     "Raise the hard limit (as root: ulimit -Hn %d), or use fewer --chapters." % (
                          count, hard, count))
     if soft != resource.RLIM_INFINITY and soft < count:
         resource.setrlimit(resource.RLIMIT_NOFILE, (count, hard))
@@ -106,7 +114,7 @@ class Ports:
                 self.next = port + 2 if port + 2 < PORTS[1] else PORTS[0]
                 if self.keep(port):
                     return port
-        raise Failed("no two free ports beside each other from %d to %d on 127.0.0.1" % PORTS)
+        raise Failed("No two consecutive ports from %d to %d are free on 127.0.0.1." % PORTS)
 
     def keep(self, port):
         name = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
@@ -130,6 +138,7 @@ class Node:
         self.country = country
         self.listens = listens
         self.process = None
+        self.bad_status = None  # of a daemon that did not end the way stop() asked
         self.log = os.path.join(society.dir, code + ".log")
 
     @property
@@ -145,7 +154,7 @@ class Node:
         status, output, errors = self.society.run(self.argv(*args), stdin, seconds)
         if status != 0 and self.process is not None:
             self.has_not_ended()
-        check(status == 0, "chapterctl %s at %s: exit code %s\n%s" % (
+        check(status == 0, "chapterctl %s at %s failed with exit code %s:\n%s" % (
             " ".join(args), self.code, status, (errors or output)[-1000:]))
         return output
 
@@ -175,13 +184,15 @@ class Node:
         return (os.path.exists(os.path.join(self.society.dir, self.code, "control.sock")) and
                 self.society.run(self.argv("-t", "1", "version"))[0] == 0)
 
+    def death(self):
+        """The return code of a daemon that ended unexpectedly, or None."""
+        return self.bad_status if self.process is None else self.process.poll()
+
     def has_not_ended(self):
-        status = self.process.poll()
-        check(status is None, "chapterd of %s ended with %s; the end of its log:\n%s" % (
-            self.code, status, self.log_end()))
+        check(self.death() is None, "The daemon of %s ended unexpectedly." % self.code)
 
     def wait_answer(self):
-        wait_until(self.answers, ANSWER_SECONDS, "chapterd of %s answers" % self.code)
+        wait_until(self.answers, ANSWER_SECONDS, "the daemon of %s to answer" % self.code)
 
     def log_end(self):
         with open(self.log, errors="replace") as log:
@@ -200,9 +211,11 @@ class Node:
         try:
             status = self.process.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
-            raise Failed("chapterd of %s does not end on signal %d" % (self.code, how)) from None
+            raise Failed("The daemon of %s did not stop on signal %d." % (self.code, how)) from None
         self.process = None
-        return status
+        if status != (-how if how == signal.SIGKILL else 0):
+            self.bad_status = status
+        self.has_not_ended()
 
     def private_memory(self):
         """Bytes (RssAnon)"""
@@ -244,6 +257,7 @@ class Society:
         self.lock = threading.Lock()
         self.stopping = False
         self.faked = []  # processes whose sandbox keeps libfaketime from cleaning up
+        self.keep_logs = False
         self.dir = None
         self.pool = None
         self.hq = None
@@ -274,16 +288,40 @@ class Society:
             for name in ("faketime_shm_%d", "sem.faketime_sem_%d"):
                 with contextlib.suppress(OSError):
                     os.unlink("/dev/shm/" + name % pid)
-        if self.dir is not None:
+        if self.keep_logs:
+            self.remove_all_but_logs()
+        elif self.dir is not None:
             shutil.rmtree(self.dir, ignore_errors=True)
+
+    def remove_all_but_logs(self):
+        for entry in os.scandir(self.dir):
+            if entry.is_dir():
+                shutil.rmtree(entry.path, ignore_errors=True)
+            elif not entry.name.endswith(".log"):
+                os.remove(entry.path)
+
+    def post_mortem(self):
+        """After a failure, while the daemons still run: keeps their logs, and returns lines that
+        say which daemons died and where the logs are."""
+        started = [node for node in self.nodes.values() if os.path.exists(node.log)]
+        if not started:
+            return ["No daemon had been started, so there are no logs."]
+        self.keep_logs = True
+        time.sleep(DYING_SECONDS)
+        lines = []
+        for node in started:
+            if node.death() is not None:
+                lines.append("The daemon of %s died: it %s." % (node.code, ending_text(node.death())))
+                lines += ["    " + line for line in node.log_end().splitlines()[-5:]]
+        return (lines or ["No daemon died."]) + ["The daemons' logs are kept in %s" % self.dir]
 
     def check_room(self, bytes_needed):
         longest = max(len(self.dir) + len(code) for code in self.nodes) + len("//control.sock")
-        check(longest <= SOCKET_PATH_MAX, "the path of a socket in %s would be longer than %d"
-              " characters: set TMPDIR to a shorter one" % (self.dir, SOCKET_PATH_MAX))
+        check(longest <= SOCKET_PATH_MAX, "A socket path in %s would be longer than %d"
+              " characters.\nSet TMPDIR to a shorter path." % (self.dir, SOCKET_PATH_MAX))
         free = shutil.disk_usage(self.dir).free
-        check(free > bytes_needed, "the nodes' files take up to %d MB, and %s has %d MB left:\n"
-              "set TMPDIR to a directory with more, or take fewer --chapters or --members" % (
+        check(free > bytes_needed, "The demo needs up to %d MB, but %s has only %d MB free.\n"
+              "Set TMPDIR to a larger disk, or use fewer --chapters or --members." % (
                   bytes_needed >> 20, self.dir, free >> 20))
 
     # --- processes ------------------------------------------------------------------------------
@@ -303,7 +341,7 @@ class Society:
         except subprocess.TimeoutExpired:
             child.kill()
             child.communicate()
-            raise Failed("%s takes more than %d s" % (" ".join(argv)[:200], seconds)) from None
+            raise Failed("%s took more than %d s." % (" ".join(argv)[:200], seconds)) from None
         return child.returncode, output, errors
 
     def each(self, work, items, done=None):
@@ -334,7 +372,7 @@ class Society:
             status, output, errors = self.run(argv)
             if status != 0 and "in use" in errors:
                 continue
-            check(status == 0, "chapterd init: exit code %d\n%s" % (status, errors))
+            check(status == 0, "chapterd init failed with exit code %d:\n%s" % (status, errors))
             self.hq.start()
             try:
                 self.hq.wait_answer()
@@ -346,7 +384,7 @@ class Society:
                 continue
             show(argv, output)
             return
-        raise Failed("every port that HQ tried was taken meanwhile")
+        raise Failed("Other programs took every port that HQ tried.")
 
     def invite_command(self, node):
         return self.hq.argv("invite", node.code, "--name", node.name, "--country", node.country)
@@ -355,7 +393,8 @@ class Society:
         """A token from HQ, and the directory of a chapter that used it."""
         argv = self.invite_command(node)
         status, token, errors = self.run(argv)
-        check(status == 0, "chapterctl invite %s: exit code %d\n%s" % (node.code, status, errors))
+        check(status == 0, "chapterctl invite %s failed with exit code %d:\n%s" % (
+            node.code, status, errors))
         token = token.strip()
         if show is not None:
             show(argv, token)
@@ -368,11 +407,14 @@ class Society:
                 if show is not None:
                     show(argv, output)
                 return
-            check("in use" in errors, "chapterd join, as %s: exit code %d\n%s" % (
+            check("in use" in errors, "chapterd join for %s failed with exit code %d:\n%s" % (
                 node.code, status, errors))
-        raise Failed("every port that %s tried was taken meanwhile" % node.code)
+        raise Failed("Other programs took every port that %s tried." % node.code)
 
     def running(self):
+        """The nodes whose daemons run.  Fails if a daemon has died."""
+        for node in self.nodes.values():
+            node.has_not_ended()
         return [node for node in self.nodes.values() if node.running()]
 
     def agreement(self, nodes, done):
@@ -387,20 +429,18 @@ class Society:
             done(len(nodes) - len(behind))
             if not behind:
                 return views[nodes[0].code]
-            check(time.monotonic() < deadline, "not in step after %d s: %s" % (
+            check(time.monotonic() < deadline, "These nodes are not in sync after %d s: %s" % (
                 self.patience, " ".join(node.code for node in behind)))
             time.sleep(0.05)
             views.update(zip([n.code for n in behind], self.each(Node.feeds, behind)))
 
     def stop_all(self):
         """A clean end of all daemons, of which none logged an error: how many there were."""
-        nodes = self.running()
+        nodes = [node for node in self.nodes.values() if node.running()]  # --stay lets users kill some
         for node in nodes:
             node.process.terminate()
         for node in nodes:
-            status = node.stop()
-            check(status == 0, "chapterd of %s ended with %d; the end of its log:\n%s" % (
-                node.code, status, node.log_end()))
-            check(not node.errors(), "chapterd of %s logged errors: %s" % (
+            node.stop()
+            check(not node.errors(), "The daemon of %s logged errors:\n%s" % (
                 node.code, "\n".join(node.errors()[:5])))
         return len(nodes)

@@ -36,7 +36,7 @@ class Watch:
             now = time.monotonic()
             if not ready:
                 late = [code for code in self.children if code not in (self.newest if seen is None else seen)]
-                raise Failed("a change was not seen within %d s at: %s" % (seconds, " ".join(late)))
+                raise Failed("These nodes did not see a change within %d s: %s" % (seconds, " ".join(late)))
             for key, _ in ready:
                 self.take(key.fileobj, key.data)
                 if seen is not None and self.newest.get(key.data) == change:
@@ -44,7 +44,7 @@ class Watch:
 
     def take(self, stream, code):
         block = os.read(stream.fileno(), 65536)
-        check(block != b"", "chapterctl log -f at %s ended with %s" % (
+        check(block != b"", "chapterctl log -f at %s ended early (status %s)." % (
             code, self.children[code].poll()))
         *lines, self.buffers[code] = (self.buffers[code] + block).split(b"\n")
         for line in lines:
@@ -91,7 +91,7 @@ class Writer:
         line = self.child.stdout.readline()
         took = time.monotonic() - begun
         result = json.loads(line) if line else {"ok": False}
-        check(result["ok"], "a change at %s was not made: %s" % (self.node.code, result))
+        check(result["ok"], "A change at %s failed: %s" % (self.node.code, result))
         return (result["seq"], result["id"]), begun, took
 
     def close(self):

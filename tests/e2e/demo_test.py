@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
-"""The demo's short form: it says what is so, fails where it is not so, and leaves nothing."""
+"""The demo's short form: it says what is so, fails where it is not so, and leaves nothing
+but the logs of a failure."""
 
 import contextlib
 import http.client
@@ -22,20 +23,21 @@ import society as demo  # noqa: E402
 
 SHORT = ["--chapters", "3", "--members", "500"]
 CLAIMS = (
-    "500 active individuals in 17 countries",
-    "4 processes run",
-    "all 4 nodes stand where each origin stands",
-    "4 nodes print the same digest for each of the 4 feeds, 16 in all",
-    "490 distinct persons",
-    "each figure is what the samples hold",
-    "HQ runs again and has both edits",
-    "all digests equal",
-    "all 4 nodes agree again",
-    "all 4 tallies are in, each the same as HQ's rows",
-    "two programs that share no code find it valid",
-    "1 of the IETF's 3 trustees leaves",
-    "Luxembourg lacks a treasurer, and sees what HQ sees",
-    "all 4 daemons ended cleanly, none had logged an error",
+    "500 active individual memberships in 17 countries",
+    "2 chapters accept incoming connections. 1 chapter only connects out",
+    "4 daemons are running",
+    "All 4 nodes have every change",
+    "All 4 nodes report the same digest for each of the 4 feeds (16 digests compared)",
+    "490 distinct people",
+    "subtotals match the sample data",
+    "HQ was restarted and had both edits",
+    "All digests match",
+    "All 4 nodes are in sync again",
+    "All 4 signed member counts (tallies) have arrived, and each matches HQ's records",
+    "Two independent programs confirm that the certificate is valid",
+    "The IETF appoints 3 trustees, and 1 of them leaves",
+    "Luxembourg is at risk because it has no treasurer. It sees the same report as HQ",
+    "Stopped 4 daemons cleanly. None logged an error",
 )
 
 
@@ -69,12 +71,17 @@ class Run:
                 return
         raise Failed("the demo ended before %r:\n%s" % (text, self.output))
 
-    def end(self):
-        """The exit status.  Nothing is left by then."""
+    def end(self, keeps_logs=False):
+        """The exit status.  Nothing is left by then, except the logs if they are to be kept."""
         self.output += self.process.stdout.read()
         status = self.process.wait(60 * SLOW)
         left = os.listdir(self.directory.name)
-        check(left == [], "files are left: %s" % left)
+        check(len(left) == keeps_logs, "files left: %s\n%s" % (left, self.output))
+        if keeps_logs:
+            self.logs = os.path.join(self.directory.name, left[0])
+            check("logs are kept in %s\n" % self.logs in self.output, self.output)
+            check(sorted(os.listdir(self.logs)) == ["fr.log", "hq.log", "lu.log", "qc.log"],
+                  "files left: %s" % os.listdir(self.logs))
         check(not self.processes(), "processes are left: %s" % self.processes())
         return status
 
@@ -101,9 +108,9 @@ def test_short_form():
 def test_interrupted():
     """At different moments, by different signals; also by somebody who presses on and on."""
     for text, number, again in (("chapterd1.", signal.SIGINT, False),
-                                ("== every chapter imports", signal.SIGTERM, True),
-                                ("HQ is gone", signal.SIGHUP, False),
-                                ("is stopped", signal.SIGINT, True)):
+                                ("== Every chapter imports", signal.SIGTERM, True),
+                                ("Killed HQ's daemon", signal.SIGHUP, False),
+                                ("Stopped Luxembourg's", signal.SIGINT, True)):
         with Run() as run:
             run.until(text)
             check(run.processes(), "something is to be ended")
@@ -152,18 +159,36 @@ def replaced(directory, program, script):
 
 def test_false_claims():
     """What daemons or chapterctl get wrong ends the demo, and is named."""
-    for program, script, complaint, *options in (
+    for program, script, complaint, deaths, *options in (
             ("chapterctl", "%s \"$@\" | sed 's/\"persons\":490/\"persons\":491/'",
-             "HQ counts 491 persons, and the samples hold 490"),
+             "HQ counts 491 persons, but the sample data has 490", "No daemon died."),
             ("chapterctl", "case $2$4 in lu/*status) %s \"$@\" | sed 's/\"digest\":\"[0-9a-f]/"
-             "\"digest\":\"x/' ;; *) %s \"$@\" ;; esac", "not in step", "--patience", "3"),
+             "\"digest\":\"x/' ;; *) %s \"$@\" ;; esac", "not in sync", "No daemon died.",
+             "--patience", "3"),
             ("chapterd", "case $1$3 in runlu) exit 3 ;; esac\nexec %s \"$@\"",
-             "chapterd of lu ended with 3")):
+             "The daemon of lu ended unexpectedly",
+             "The daemon of lu died: it exited with status 3."),
+            ("chapterctl", "case $4 in verify) echo not JSON ;; *) exec %s \"$@\" ;; esac",
+             "JSONDecodeError", "No daemon died.")):
         with tempfile.TemporaryDirectory() as directory, \
                 Run(*options, bin_directory=replaced(directory, program, script)) as run:
-            status = run.end()
-            check(status == 1 and "FAILED" in run.output and complaint in run.output,
+            status = run.end(keeps_logs=True)
+            check(status == 1 and all(text in run.output for text in ("FAILED", complaint, deaths)),
                   "%s: exit status %d:\n%s" % (complaint, status, run.output))
+
+
+def test_a_daemon_is_killed():
+    """The demo names the daemon and the signal, and keeps the log."""
+    with Run() as run:
+        run.until("== Measuring")
+        for pid in run.processes():
+            with open("/proc/%s/cmdline" % pid) as command:
+                if command.read().split("\0")[1:4] == ["run", "--dir", "qc"]:
+                    os.kill(int(pid), signal.SIGKILL)
+        status = run.end(keeps_logs=True)
+        check(status == 1 and run.output.count(" died") == 1 and
+              "The daemon of qc died: it was killed by signal 9" in run.output, run.output)
+        check(os.path.getsize(os.path.join(run.logs, "qc.log")) > 0, "the log is empty")
 
 
 def test_too_few_descriptors():
@@ -175,13 +200,13 @@ def test_too_few_descriptors():
 def test_options():
     """A wrong one is refused before anything is built."""
     for args, status, text in ((["--help"], 0, "--chapters 3 --members 500"),
-                               (["--chapters", "86"], 2, "--chapters takes 3 to 85"),
-                               (["--chapters", "85", "--members", "500"], 2, "--members takes"),
+                               (["--chapters", "86"], 2, "--chapters must be between 3 and 85"),
+                               (["--chapters", "85", "--members", "500"], 2, "--members must be"),
                                (["--faster"], 2, "--faster")):
         run = subprocess.run([os.path.join(HERE, "..", "demo"), *args], capture_output=True,
                              text=True, stdin=subprocess.DEVNULL, timeout=60 * SLOW)
         check(run.returncode == status and text in run.stdout + run.stderr, run)
-        check("building" not in run.stdout, run)
+        check("Building" not in run.stdout, run)
 
 
 def test_taken_ports():
@@ -202,5 +227,5 @@ def test_taken_ports():
 
 
 if __name__ == "__main__":
-    main(test_short_form, test_interrupted, test_stay, test_false_claims,
+    main(test_short_form, test_interrupted, test_stay, test_false_claims, test_a_daemon_is_killed,
          test_too_few_descriptors, test_options, test_taken_ports)
