@@ -1,0 +1,246 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Run the examples of the four guides against real daemons (see transcript.py).
+
+Each test does what its page describes only in prose, such as stopping HQ or letting a month pass.
+It also waits for the daemons wherever the next output depends on replication.
+CHAPTERD_UPDATE_GOLDEN=1 rewrites the output that the pages show."""
+
+import csv
+import glob
+import json
+import os
+import re
+import shlex
+import shutil
+
+from dated import Dated
+from federation import (BIN, CLEARED, HEARD, MENDED, Node, check, free_port_pair, main,
+                        wait_until)
+from transcript import ROOT, Shell, Transcript
+
+GUIDE = "client/doc/guide.md"
+HQ_GUIDE = "client/doc/hq.md"
+TUTORIAL = "daemon/doc/tutorial.md"
+RECOVERY_GUIDE = "daemon/doc/recovery.md"
+CHAPTER_NAMES = {"fr": "Example Society France", "lu": "Example Society Luxembourg"}
+# Values that the guide for HQ uses without first showing them in any output.
+FINGERPRINT = "c9c6188a316dc24f"
+VOTER_ID = "01c3a083-2565-7918-8050-180cdefd4be8"
+
+
+class Society(Dated):
+    """The federation of the examples. Every chapterd command shares one fake clock, including the
+    commands that a page runs. chapterctl uses the real date, so no sample membership expires."""
+
+    def __init__(self):
+        super().__init__("Example Society")
+        self.bin = self.path("bin")
+        os.mkdir(self.bin)
+        os.symlink(os.path.abspath(os.path.join(BIN, "chapterctl")), self.path("bin/chapterctl"))
+        daemon = [*super().run_under(Node(self, "hq")), os.path.abspath(BIN + "/chapterd")]
+        self.write("bin/chapterd", '#!/bin/sh\nexec %s "$@"\n' % shlex.join(daemon), 0o700)
+        self.write("bin/sudo", '#!/bin/sh\nexec "$@"\n', 0o700)  # The test owns its daemons.
+
+    def run_under(self, node):
+        return []  # bin/chapterd sets the clock.
+
+    def path(self, name):
+        return os.path.join(self.dir, name)
+
+    def write(self, name, text, mode=0o600):
+        with open(self.path(name), "w", encoding="utf-8") as file:
+            file.write(text)
+        os.chmod(self.path(name), mode)
+
+    def page(self, path, values, default_node="nowhere", directory=None):
+        """Open a page. Commands with a plain "$" prompt talk to default_node."""
+        shell = Shell(directory or self.dir, {
+            **os.environ, "PATH": self.bin + os.pathsep + os.environ["PATH"],
+            "LC_ALL": "C.UTF-8", "LANG": "C.UTF-8", "LANGUAGE": "en"})
+        return Transcript(path, shell, values,
+                          lambda code: self.path((code or default_node) + "/control.sock"))
+
+    def chapter(self, code, token=None):
+        token = token or self.invite(code, "--name", CHAPTER_NAMES[code], "--country", code.upper())
+        return self.join(code, listen=False, token=token)
+
+    def hq_address(self):
+        return {"192.0.2.10:7440": "127.0.0.1:%d" % self.hq.port}
+
+    def in_sync(self):
+        self.agree(origins=len(self.nodes))
+        self.hq_has_all()
+
+    def count_date(self, date, missing=()):
+        """Let the date begin. Wait until HQ has compared the tallies that can arrive."""
+        self.in_sync()
+        self.pass_to(date)
+        wait_until(lambda: all(row["compared"] for row in self.signed(date, missing)["chapters"]
+                               if row["chapter"] not in missing), HEARD, "HQ compares the tallies")
+
+
+class Unfounded(Society):
+    """For the tutorial, which founds the federation itself."""
+
+    def found(self):
+        pass
+
+
+def read(path):
+    with open(os.path.join(ROOT, path), encoding="utf-8") as file:
+        return file.read()
+
+
+def sample_spreadsheet():
+    """Return the table of members that the secretaries' guide shows, as CSV."""
+    table = re.search(r"^\| First name .*?\n\n", read(GUIDE), re.MULTILINE | re.DOTALL)[0]
+    rows = [row.strip("| ").split(" | ") for row in table.splitlines() if row.startswith("| ")]
+    return "".join(",".join(row) + "\n" for row in rows)
+
+
+def corrected_spreadsheet():
+    return sample_spreadsheet().replace("ines.example.org", "ines@example.org")
+
+
+def wait_for_state(node, state):
+    wait_until(lambda: node.ask("status")["node"]["state"] == state, HEARD,
+               "%s is %s" % (node.code, state))
+
+
+def wait_for_transfers(node, count):
+    wait_until(lambda: len(node.ask("transfers.list")["transfers"]) == count, CLEARED,
+               "%s lists %d transfers" % (node.code, count))
+
+
+def test_guide_for_secretaries():
+    with Society() as f, f.page(GUIDE, {"/var/backups/chapterd": f.dir}, "fr") as page:
+        lu, fr = f.chapter("lu"), f.chapter("fr")
+        f.in_sync()
+        wait_for_state(fr, "ok")
+        f.write("members.csv", sample_spreadsheet())
+        page.run("import members.csv", status=4)
+        page.run("import members.csv --apply", status=4)
+        f.write("members.csv", corrected_spreadsheet())
+
+        page.run("members transfer ")
+        wait_for_transfers(lu, 1)
+        page.run("transfers accept")
+        wait_for_transfers(lu, 0)
+        wait_for_transfers(fr, 0)
+
+        page.run("tiers set")
+        f.hq.stop()
+        wait_for_state(fr, "alone")
+        page.run("members edit")
+        f.hq.start()
+        f.in_sync()
+        wait_for_state(fr, "ok")
+
+
+def test_guide_for_headquarters():
+    with Society() as f:
+        fingerprint = {FINGERPRINT: f.hq.status()["node"]["federation"][:16]}
+        with f.page(HQ_GUIDE, {**fingerprint, **f.hq_address()}) as page:
+            page.run("invite fr")
+            fr, lu = f.chapter("fr", page.real_value("chapterd1.")), f.chapter("lu")
+            f.write("members.csv", corrected_spreadsheet())
+            fr.ctl("import", f.path("members.csv"), "--apply")
+            lu.add(name="Anna Weber", email="anna@example.org", country="FR")
+            lu.add(name="Luc Schmit", email="luc@example.org", country="LU")
+            lu.add(name="Example Library", kind="organization", country="LU")
+            f.in_sync()
+            f.all_current([f.hq])
+
+            page.run("days list")
+            f.count_date("2031-07-01")
+            f.count_date("2031-07-15")
+            page.run("days close 2031-07-15")
+            f.in_sync()
+
+            page.run_until("days close 2031-09-01")
+            f.count_date("2031-08-01")
+            f.count_date("2031-09-01")
+
+            page.run("roll export")
+            with open(f.path("roll.csv"), encoding="utf-8") as file:
+                # A roll is in random order. The page shows the proof of voter number 1.
+                page.values[VOTER_ID] = next(csv.DictReader(file))["id"]
+            page.run("roll check")
+            f.in_sync()
+            lu.stop()
+            f.count_date("2031-10-01", missing=["lu"])
+            page.run("days close 2031-10-01", status=1)
+
+
+def test_tutorial():
+    with Unfounded() as f:
+        hq, fr = Node(f, "society/hq"), Node(f, "society/fr")
+        values = {"/tmp/society": f.path("society"),
+                  "127.0.0.1:7440": "127.0.0.1:%d" % free_port_pair()}
+        with f.page(TUTORIAL, values, directory=ROOT) as page:
+            page.run_until("counts")
+            f.hq = hq
+            f.hq_has_all()
+            with open(f.path("society/samples/expected.json")) as file:
+                expected = json.load(file)["by_chapter"]["fr"] + 1
+            counted = [node.ask("counts")["memberships"] for node in (hq, fr)]
+            check(counted == [expected] * 2, "the nodes count %s, not %d" % (counted, expected))
+
+            page.run_until("status")
+            wait_until(lambda: all(peer["sent"] == peer["stored"] == peer["verified"]
+                                   for peer in hq.ask("status")["peers"]),
+                       MENDED, "fr confirms HQ's changes")
+
+
+def test_recovery_guide():
+    with Society() as f, f.page(RECOVERY_GUIDE, {"/srv": f.dir, **f.hq_address()}) as page:
+        fr = f.chapter("fr")
+        f.write("members.csv", corrected_spreadsheet())
+        f.write("recovery-key.txt", f.recovery_key + "\n")
+        fr.ctl("import", f.path("members.csv"), "--apply")
+        f.in_sync()
+        fr.ctl("backup", f.path("fr.backup"))
+
+        fr.stop()
+        page.run("chapterd restore")
+        fr.start()
+        f.in_sync()
+        wait_for_state(fr, "ok")
+
+        page.run("chapters rekey")
+        fr.stop()
+        shutil.rmtree(fr.dir)
+        f.write("token.txt", page.real_value("chapterd1.") + "\n")
+        page.run("chapterd join")
+        fr.start().wait_roster()
+        f.in_sync()
+        wait_for_state(fr, "ok")
+        page.run("members list")
+
+        f.hq.ctl("backup", f.path("hq.backup"))
+        f.hq.stop()
+        page.run("chapterd restore")
+        wait_for_state(f.hq.start(), "recovering")
+        page.run("status")
+        wait_until(lambda: [peer["state"] for peer in f.hq.ask("status")["peers"]] == ["up"],
+                   HEARD, "fr connects to the restored HQ")
+        f.hq.stop()
+        page.run("chapterd recover")
+        f.hq.start()
+        f.in_sync()
+        wait_for_state(f.hq, "ok")
+
+
+def test_bold_words_are_labels_of_the_web_ui():
+    scripts = "".join(map(read, glob.glob(os.path.join(ROOT, "client/web/page/*.js"))))
+    for path in (GUIDE, HQ_GUIDE):
+        labels = {" ".join(bold.split())
+                  for bold in re.findall(r"\*\*(.+?)\*\*", read(path), re.DOTALL)}
+        unknown = [label for label in sorted(labels) if '"%s"' % label not in scripts
+                   and '"%s"' % re.sub(r"\d+", "{count}", label) not in scripts]
+        check(not unknown, "%s names labels that the web UI lacks: %s" % (path, unknown))
+
+
+if __name__ == "__main__":
+    main(test_guide_for_secretaries, test_guide_for_headquarters, test_tutorial,
+         test_recovery_guide, test_bold_words_are_labels_of_the_web_ui)
