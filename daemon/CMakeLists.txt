@@ -7,7 +7,7 @@ set(rooms control erasure seats recovery hq days own sync records trust turn)
 list(TRANSFORM rooms APPEND /*.c OUTPUT_VARIABLE patterns)
 
 # `node` calls transport.h but links no transport: the final program chooses one.
-file(GLOB sources CONFIGURE_DEPENDS *.c ${patterns})
+file(GLOB sources CONFIGURE_DEPENDS *.c control/*/*.c ${patterns})
 add_library(node STATIC ${sources})
 target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING PkgConfig::ZSTD m)
 

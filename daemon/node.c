@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - open, load, the turn, close.  Read node_turn first. */
 #include "daemon/node.h"
-#include "daemon/control/finder.h"
+#include "daemon/control/members/finder.h"
 #include "daemon/control/requests.h"
 #include "daemon/days/days.h"
 #include "daemon/erasure/cleared.h"

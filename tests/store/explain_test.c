@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* explain_test.c - each cause of `explain`, also those that a healthy federation never shows: a
  * real HQ node, whose knowledge of others is set by hand.  Real processes: tests/e2e. */
-#include "daemon/control/finding.h"
+#include "daemon/control/diagnosis/finding.h"
 #include "daemon/trust/signing.h"
 #include "tests/store/known_fixture.h"
 

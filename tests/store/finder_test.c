@@ -3,7 +3,7 @@
  * the names in the log. */
 #include "tests/store/node_fixture.h"
 
-#include "daemon/control/finder.h"
+#include "daemon/control/members/finder.h"
 #include "daemon/turn/feeds.h"
 
 static size_t cards_held(const struct hq *hq)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* wait_test.c - `wait` returns when `counts` calls every chapter current, and names those whom
  * it did not wait for.  Real processes: tests/e2e. */
-#include "daemon/control/path.h"
+#include "daemon/control/diagnosis/path.h"
 #include "daemon/control/requests.h"
 #include "tests/store/known_fixture.h"
 

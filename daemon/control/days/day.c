@@ -1,0 +1,393 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day.c - days.list and days.show: each chapter's figures, compared or not, and who is
+ * missing. */
+#include "daemon/control/days/day.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/request.h"
+#include "daemon/control/values.h"
+#include "daemon/days/compare.h"
+#include "daemon/days/ledger.h"
+#include "daemon/io/clock.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/agenda.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+#include "proto/day.h"
+#include "proto/tally.h"
+
+#include <stdio.h>
+#include <string.h>
+
+void day_write_date(struct mp_writer *writer, const char *key, int32_t date)
+{
+    char text[DATE_TEXT_SIZE];
+
+    mp_write_key_text(writer, key, date_format(date, text));
+}
+
+enum status day_await_ledger(struct request *request)
+{
+    struct node *node = request->node;
+    struct store_txn *txn;
+
+    (void)calendar_of(node);
+    if (node->agenda->tallies_due && node->turn->full_since_ms == 0 &&
+        turn_now(node) < request->arrived_ms + PERSONS_WAIT_MS) {
+        request->due_ms = turn_now(node);
+        return AGAIN;
+    }
+    return request_read(request, &txn);
+}
+
+enum status day_of_request(struct request *request, enum day_stage stage,
+                           struct ledger_day *out)
+{
+    const int32_t date = (int32_t)ARGUMENT(request, date)->number;
+    struct node *node = request->node;
+    char remedy[CONTROL_TEXT_SIZE];
+    char text[DATE_TEXT_SIZE];
+    enum status status = day_await_ledger(request);
+
+    memset(out, 0, sizeof *out);
+    if (status != OK)
+        return status;
+    if ((status = ledger_get_day(node, date, out)) != OK)
+        return request_store_error(request, status);
+    (void)date_format(date, text);
+    if (!out->opened && calendar_find(node->calendar, date) == NULL) {
+        if (date != date_of_month(date_month(date)))
+            return request_error(request, NOT_FOUND, "chapterctl days list",
+                                 "%s is no day that counts: those are the first of each month, "
+                                 "and what HQ declares",
+                                 text);
+        if (date < midnight_coming(node))
+            return request_error(request, NOT_FOUND, "chapterctl days list",
+                                 "nobody counted on %s: HQ's daemon did not keep days then",
+                                 text);
+    }
+    if (stage >= DAY_OPENED && !out->opened)
+        return request_error(request, NOT_FOUND, "chapterctl days list",
+                             "HQ has not opened %s yet, as far as this node has heard", text);
+    if (stage < DAY_CLOSED || out->day.closed)
+        return OK;
+    (void)snprintf(remedy, sizeof remedy, "%schapterctl days close %s",
+                   node->self->is_hq ? "" : "at hq: ", text);
+    return request_error(request, REFUSED, remedy,
+                         "%s is not closed yet: its figures may still change", text);
+}
+
+/* --- a chapter ---------------------------------------------------------------------------- */
+
+struct line {
+    const char *code;
+    bool held; /* the tally that counts; else entry is the chapter's own, if there is one */
+    enum ledger_slot slot;
+    struct ledger_entry entry;
+    bool has_own, has_second;
+    struct comparison own; /* of the chapter's first */
+    uint64_t came_s;
+};
+
+static enum status read_line(struct node *node, const struct day *day, size_t index,
+                             struct line *out)
+{
+    const int32_t date = day->result.terms.date;
+    struct ledger_entry entry;
+    enum status status;
+
+    memset(out, 0, sizeof *out);
+    out->code = day->tallies[index].code;
+    out->has_second = ledger_get(node, date, out->code, LEDGER_SECOND, &entry) == OK;
+    out->has_own = ledger_get(node, date, out->code, LEDGER_FIRST, &out->entry) == OK;
+    out->own = out->entry.comparison;
+    out->came_s = out->entry.came_s;
+    status = ledger_get_counting(node, day, index, &entry, &out->slot);
+    out->held = status == OK;
+    if (out->held)
+        out->entry = entry;
+    return status == NOT_FOUND ? OK : status;
+}
+
+static bool is_signed(const struct line *line)
+{
+    return line->held && !ledger_is_hqs(line->slot);
+}
+
+/* Why the chapter's own tally is not the one that counts; NULL: it is. */
+static const char *problem_of(struct node *node, const struct day *day, const struct line *line)
+{
+    static const char *const faults[VERDICT_COUNT] = { [VERDICT_DIFFERENT] = "different",
+                                                       [VERDICT_MALFORMED] = "malformed",
+                                                       [VERDICT_WRONG_KEY] = "wrong-key",
+                                                       [VERDICT_TOO_LARGE] = "too-large" };
+    const struct roster_node *place = roster_find(node, line->code);
+    const uint32_t feed = feeds_find(node, line->code);
+    const uint32_t peer = feeds_find_peer(node, line->code);
+    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+
+    if (is_signed(line))
+        return NULL;
+    if (line->has_own && faults[line->own.verdict] != NULL)
+        return faults[line->own.verdict];
+    if (line->has_own)
+        return line->held ? "late" : "replaced";
+    if (day->closed && !line->held)
+        return "not-here";
+    if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
+        return "shut-out";
+    if (feed != NO_PEER && node->feeds->list[feed]->replica.feed.freeze != FREEZE_NONE)
+        return "forked";
+    return link != NULL && link->greeted && !node->links->contacts[peer].knows_days ? "older"
+                                                                                    : "silent";
+}
+
+static void write_text(struct mp_writer *writer, const char *key, const char *text)
+{
+    mp_write_text(writer, key);
+    if (text != NULL && text[0] != '\0')
+        mp_write_text(writer, text);
+    else
+        mp_write_nil(writer);
+}
+
+static void write_count(struct mp_writer *writer, const char *key, bool known, uint64_t count)
+{
+    mp_write_text(writer, key);
+    if (known)
+        mp_write_uint(writer, count);
+    else
+        mp_write_nil(writer);
+}
+
+static void write_time(struct mp_writer *writer, const char *key, uint64_t seconds)
+{
+    mp_write_text(writer, key);
+    value_write_time(writer, seconds != 0 ? seconds : UINT64_MAX);
+}
+
+/* When its last sign of life came, since this daemon started; 0: none did. */
+static uint64_t heard_s(const struct node *node, const char *code)
+{
+    const uint32_t feed = feeds_find(node, code);
+    const struct replica_feed *held =
+        feed == NO_PEER ? NULL : &node->feeds->list[feed]->replica;
+
+    if (held == NULL || held->beat.boot == 0)
+        return 0;
+    return (uint64_t)((clock_wall_ms() - (turn_now(node) - held->beat_at_ms)) / 1000);
+}
+
+static void write_removed(struct request *request, const struct line *line,
+                          struct mp_writer *writer)
+{
+    const uint32_t feed = feeds_find(request->node, line->code);
+    struct comparison now = { .verdict = VERDICT_NOT_HELD };
+    const bool known = ARGUMENT(request, deep)->flag && feed != NO_PEER &&
+                       compare_tally(request->node, feed, &line->entry.record, &now) == OK &&
+                       now.verdict != VERDICT_NOT_HELD;
+
+    write_count(writer, "removed_since", known, now.removed);
+}
+
+static void write_line(struct request *request, const struct line *line, const char *problem,
+                       struct mp_writer *writer)
+{
+    const struct tally_record *record = &line->entry.record;
+    const struct tally *tally = &record->tally;
+    const bool by_hq = line->held && !is_signed(line);
+    /* Of HQ's count it is worth telling only what speaks against it, or against the chapter. */
+    const bool different = line->entry.comparison.verdict == VERDICT_DIFFERENT ||
+                           (by_hq && line->own.verdict == VERDICT_DIFFERENT);
+    const enum verdict verdict = by_hq ? VERDICT_NOT_HELD : line->entry.comparison.verdict;
+    char roll[2 * HASH_SIZE + 1] = "";
+    uint64_t countries = 0;
+
+    for (size_t i = 1; i < COUNTRIES; i++)
+        countries += record->figures.by_country[i][KIND_INDIVIDUAL - 1] != 0;
+    if (tally->has_roll && line->held)
+        hex_format(tally->roll, HASH_SIZE, roll);
+    mp_write_map(writer, 18);
+    mp_write_key_uint(writer, "affiliates", tally->active[KIND_AFFILIATE - 1]);
+    write_time(writer, "at", tally->at);
+    write_time(writer, "came", line->came_s);
+    write_count(writer, "changed_since", verdict == VERDICT_CHANGED || verdict == VERDICT_SAME,
+                line->entry.comparison.changed);
+    mp_write_key_text(writer, "chapter", line->code);
+    mp_write_text(writer, "compared");
+    if (different || verdict == VERDICT_SAME)
+        mp_write_bool(writer, !different);
+    else
+        mp_write_nil(writer);
+    write_text(writer, "counted_by", by_hq ? "hq" : line->held ? "chapter" : NULL);
+    mp_write_key_uint(writer, "countries", countries);
+    mp_write_key_uint(writer, "individuals", tally->active[KIND_INDIVIDUAL - 1]);
+    mp_write_key_uint(writer, "lapses_waiting", record->waiting);
+    mp_write_key_uint(writer, "memberships", kinds_sum(tally->active));
+    mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
+    mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
+    write_text(writer, "problem", problem);
+    write_removed(request, line, writer);
+    write_text(writer, "roll", roll);
+    mp_write_key_uint(writer, "seq", tally->seq);
+    mp_write_key_bool(writer, "signed_two", line->has_second);
+}
+
+/* --- a day -------------------------------------------------------------------------------- */
+
+struct sum {
+    uint64_t active[KINDS];
+    size_t lines; /* that have figures */
+    size_t missing;
+    const char *problems[ORIGINS_MAX];
+};
+
+static enum status add_up(struct node *node, const struct day *day, struct sum *out)
+{
+    memset(out, 0, sizeof *out);
+    for (size_t i = 0; i < day->result.count; i++) {
+        struct line line;
+        const enum status status = read_line(node, day, i, &line);
+
+        if (status != OK)
+            return status;
+        out->problems[i] = problem_of(node, day, &line);
+        out->missing += out->problems[i] != NULL;
+        out->lines += line.held || line.has_own;
+        for (int kind = 0; kind < KINDS && line.held; kind++)
+            out->active[kind] += line.entry.record.tally.active[kind];
+    }
+    for (int kind = 0; kind < KINDS && day->closed; kind++)
+        out->active[kind] = day->result.active[kind];
+    return OK;
+}
+
+static void write_rates(struct mp_writer *writer, const struct day_terms *terms)
+{
+    static const enum member_kind by_name[KINDS] = { KIND_AFFILIATE, KIND_INDIVIDUAL,
+                                                     KIND_ORGANIZATION };
+
+    mp_write_text(writer, "rates");
+    if (terms->currency[0] == '\0') {
+        mp_write_nil(writer);
+        return;
+    }
+    mp_write_map(writer, KINDS);
+    for (int i = 0; i < KINDS; i++) {
+        mp_write_text(writer, member_kind_name(by_name[i]));
+        mp_write_int(writer, terms->rates[by_name[i] - 1]);
+    }
+}
+
+#define SUMMARY_FIELDS 11
+
+/* Those whose names come after "chapters". */
+static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
+                          const struct sum *sum)
+{
+    const struct day_terms *terms = &held->day.result.terms;
+
+    mp_write_key_bool(writer, "closed", held->day.closed);
+    mp_write_key_bool(writer, "closed_twice", held->closed_twice);
+    write_text(writer, "currency", terms->currency);
+    day_write_date(writer, "date", terms->date);
+    write_text(writer, "for", day_purpose_name(terms->purpose));
+    mp_write_key_uint(writer, "individuals", sum->active[KIND_INDIVIDUAL - 1]);
+    mp_write_key_uint(writer, "memberships", sum->active[0] + sum->active[1] + sum->active[2]);
+    mp_write_text(writer, "missing");
+    mp_write_array(writer, sum->missing);
+    for (size_t i = 0; i < held->day.result.count; i++)
+        if (sum->problems[i] != NULL)
+            mp_write_text(writer, held->day.tallies[i].code);
+    write_time(writer, "opened", held->opened_s);
+    mp_write_key_uint(writer, "organizations", sum->active[KIND_ORGANIZATION - 1]);
+    write_rates(writer, terms);
+}
+
+static void write_why(const struct node *node, const struct day *day, const struct sum *sum,
+                      struct mp_writer *writer)
+{
+    mp_write_text(writer, "why_missing");
+    mp_write_array(writer, sum->missing);
+    for (size_t i = 0; i < day->result.count; i++) {
+        if (sum->problems[i] == NULL)
+            continue;
+        mp_write_map(writer, 3);
+        mp_write_key_text(writer, "chapter", day->tallies[i].code);
+        write_time(writer, "heard", heard_s(node, day->tallies[i].code));
+        mp_write_key_text(writer, "problem", sum->problems[i]);
+    }
+}
+
+enum status day_show(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    struct ledger_day held;
+    struct line line;
+    struct sum sum;
+    enum status status;
+
+    if ((status = ledger_get_day(node, (int32_t)ARGUMENT(request, date)->number, &held)) !=
+            OK ||
+        (status = add_up(node, &held.day, &sum)) != OK)
+        return request_store_error(request, status);
+    mp_write_map(writer, 3 + SUMMARY_FIELDS);
+    mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
+    mp_write_text(writer, "chapters");
+    mp_write_array(writer, sum.lines);
+    for (size_t i = 0; i < held.day.result.count; i++) {
+        if ((status = read_line(node, &held.day, i, &line)) != OK)
+            return request_store_error(request, status);
+        if (line.held || line.has_own)
+            write_line(request, &line, sum.problems[i], writer);
+    }
+    write_summary(writer, &held, &sum);
+    write_why(node, &held.day, &sum, writer);
+    return OK;
+}
+
+enum status control_days_show(struct request *request, struct mp_writer *writer)
+{
+    struct ledger_day held;
+    const enum status status = day_of_request(request, DAY_ANY, &held);
+
+    return status == OK ? day_show(request, writer) : status;
+}
+
+enum status control_days_list(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    const struct calendar *calendar = node->calendar;
+    enum status status = day_await_ledger(request);
+    int32_t coming = midnight_coming(node);
+    struct ledger_day held;
+    struct sum sum;
+
+    if (status != OK)
+        return status;
+    if (calendar_find(calendar, coming) != NULL)
+        coming = 0;
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "days");
+    mp_write_array(writer, calendar->count + (coming != 0));
+    for (size_t i = 0; i < calendar->count || coming != 0;) {
+        int32_t date = coming;
+
+        if (i < calendar->count && (coming == 0 || calendar->list[i].date < coming))
+            date = calendar->list[i++].date;
+        else
+            coming = 0;
+        if ((status = ledger_get_day(node, date, &held)) != OK ||
+            (status = add_up(node, &held.day, &sum)) != OK)
+            return request_store_error(request, status);
+        mp_write_map(writer, 1 + SUMMARY_FIELDS);
+        mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
+        write_summary(writer, &held, &sum);
+    }
+    return OK;
+}

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_closed.c - what follows from a closed day, alike on every node: certificate and dues. */
+#include "daemon/control/commands.h"
+#include "daemon/control/days/day.h"
+#include "daemon/control/request.h"
+#include "daemon/control/values.h"
+#include "daemon/core/feed.h"
+#include "daemon/days/ledger.h"
+#include "daemon/days/result.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/day.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "proto/certificate.h"
+
+#define ELSEWHERE_WAIT_MS 8000
+
+static enum status lacks(struct request *request, enum status status, const char *code)
+{
+    if (status != NOT_FOUND)
+        return request_store_error(request, status);
+    return request_error(request, status, "chapterctl wait   and again; or ask HQ",
+                         "the tally of %s that HQ took is not here", code);
+}
+
+/* R23.16: an HQ that lost its disk now might close the day otherwise. */
+static bool is_at_hq_alone(const struct node *node, const struct day_result *result)
+{
+    bool alone = false;
+
+    for (size_t i = 0; i < node->roster->count && node->self->is_hq; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+        const uint32_t peer = feeds_find_peer(node, entry->code);
+        const struct replica_claim *claim =
+            peer == NO_PEER
+                ? NULL
+                : &node->feeds->peers[peer]->claim[node->feeds->own][TIER_FEDERATION];
+
+        if (claim != NULL &&
+            feed_compare(claim->epoch, claim->seq, result->epoch, result->seq) > 0)
+            return false;
+        alone |= entry->state == CHAPTER_ENROLLED && strcmp(entry->code, "hq") != 0;
+    }
+    return alone;
+}
+
+static enum status write_base64(struct mp_writer *writer, const char *key, struct slice bytes)
+{
+    const size_t size = sodium_base64_encoded_len(bytes.size, sodium_base64_VARIANT_ORIGINAL);
+    char *text = malloc(size);
+
+    if (text == NULL)
+        return NO_MEMORY;
+    mp_write_key_text(
+        writer, key,
+        sodium_bin2base64(text, size, bytes.data, bytes.size, sodium_base64_VARIANT_ORIGINAL));
+    free(text);
+    return OK;
+}
+
+enum status control_days_certificate(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(mp_writer_done) struct mp_writer file = { 0 };
+    const char *lacking = "";
+    uint8_t hash[HASH_SIZE];
+    struct ledger_day held;
+    enum status status = day_of_request(request, DAY_CLOSED, &held);
+
+    if (status != OK)
+        return status;
+    if (is_at_hq_alone(request->node, &held.day.result)) {
+        request->due_ms = request->arrived_ms + ELSEWHERE_WAIT_MS;
+        if (turn_now(request->node) < request->due_ms)
+            return AGAIN;
+        return request_error(
+            request, REFUSED, "chapterctl status   and again when a chapter is connected",
+            "no chapter is seen to hold the result: it could still be lost with HQ's disk");
+    }
+    mp_writer_init_heap(&file, CERTIFICATE_SIZE_MAX);
+    if ((status = result_write_certificate(request->node, &held.day, &file, &lacking)) != OK)
+        return lacks(request, status, lacking);
+    crypto_hash_sha256(hash, file.data, file.size);
+    mp_write_map(writer, 2);
+    status = write_base64(writer, "certificate", mp_writer_bytes(&file));
+    mp_write_text(writer, "sha256");
+    value_write_hex(writer, hash, sizeof hash);
+    return status;
+}
+
+/* --- dues --------------------------------------------------------------------------------- */
+
+static void write_amount(struct mp_writer *writer, const char *key, int64_t amount)
+{
+    mp_write_text(writer, key);
+    mp_write_int(writer, amount);
+}
+
+static void write_statement(struct mp_writer *writer, const struct node *node,
+                            const struct day_terms *terms, const struct tally *tally,
+                            bool by_hq)
+{
+    mp_write_map(writer, 5);
+    write_amount(writer, "amount", day_dues(terms, tally->active));
+    mp_write_key_text(writer, "chapter", tally->code);
+    mp_write_key_text(writer, "counted_by", by_hq ? "hq" : "chapter");
+    mp_write_text(writer, "items");
+    mp_write_array(writer, KINDS);
+    for (int kind = 0; kind < KINDS; kind++) {
+        mp_write_map(writer, 4);
+        write_amount(writer, "amount", (int64_t)tally->active[kind] * terms->rates[kind]);
+        mp_write_key_uint(writer, "count", tally->active[kind]);
+        mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)(kind + 1)));
+        write_amount(writer, "rate", terms->rates[kind]);
+    }
+    mp_write_key_text(writer, "name", roster_name_of(node, tally->code));
+}
+
+/* HQ owes itself nothing. */
+static bool is_billed(const struct request *request, const char *code)
+{
+    const struct argument *chapter = ARGUMENT(request, chapter);
+
+    return strcmp(code, "hq") != 0 && (!chapter->given || strcmp(chapter->code, code) == 0);
+}
+
+enum status control_dues(struct request *request, struct mp_writer *writer)
+{
+    struct ledger_day held;
+    const struct day *day = &held.day;
+    const struct day_terms *terms = &day->result.terms;
+    uint64_t total = 0; /* wraps, should a result not be the sum of its tallies */
+    size_t rows = 0;
+    enum status status = day_of_request(request, DAY_CLOSED, &held);
+
+    if (status != OK)
+        return status;
+    if (terms->currency[0] == '\0')
+        return request_error(request, NOT_FOUND, "chapterctl help days declare",
+                             "HQ declared no rates for that day");
+    for (size_t i = 0; i < day->result.count; i++)
+        rows += is_billed(request, day->tallies[i].code);
+    if (rows == 0 && ARGUMENT(request, chapter)->given)
+        return request_error(request, NOT_FOUND, "the same without a chapter",
+                             "no chapter %s is billed for that day",
+                             ARGUMENT(request, chapter)->code);
+    mp_write_map(writer, 4);
+    mp_write_key_text(writer, "currency", terms->currency);
+    day_write_date(writer, "date", terms->date);
+    mp_write_text(writer, "rows");
+    mp_write_array(writer, rows);
+    for (size_t i = 0; i < day->result.count; i++) {
+        struct ledger_entry entry;
+        enum ledger_slot slot;
+
+        if (!is_billed(request, day->tallies[i].code))
+            continue;
+        if ((status = ledger_get_counting(request->node, day, i, &entry, &slot)) != OK)
+            return lacks(request, status, day->tallies[i].code);
+        write_statement(writer, request->node, terms, &entry.record.tally, ledger_is_hqs(slot));
+        total += (uint64_t)day_dues(terms, entry.record.tally.active);
+    }
+    write_amount(writer, "total", (int64_t)total);
+    return OK;
+}

@@ -1,0 +1,93 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* past.c - the members of a date. */
+#include "daemon/control/days/past.h"
+#include "daemon/control/days/day.h"
+#include "daemon/control/request.h"
+#include "daemon/days/joined.h"
+#include "daemon/days/ledger.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
+#include "daemon/turn/feeds.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <string.h>
+
+struct past_walk {
+    joined_visit *visit;
+    void *context;
+    int32_t month;
+};
+
+static enum status visit_joined(void *context, uint32_t feed, const struct member_facts *facts,
+                                uint64_t count)
+{
+    const struct past_walk *walk = context;
+
+    return facts->joined_month < walk->month ? walk->visit(walk->context, feed, facts, count)
+                                             : OK;
+}
+
+static enum status visit_kind(const struct past_walk *walk, uint32_t feed,
+                              const struct figures *figures, enum member_kind kind)
+{
+    struct member_facts facts = { .kind = kind };
+    enum status status = OK;
+    char code[3];
+
+    for (facts.status = MEMBER_ACTIVE + 1; facts.status < MEMBER_STATUS_COUNT && status == OK;
+         facts.status++)
+        status = walk->visit(walk->context, feed, &facts,
+                             figures->by_status[kind - 1][facts.status - 1]);
+    facts.status = MEMBER_ACTIVE;
+    for (size_t i = 0; i < COUNTRIES && status == OK; i++) {
+        memcpy(facts.country, figures_country_code(i, code), sizeof facts.country);
+        if (figures->by_country[i][kind - 1] != 0)
+            status = walk->visit(walk->context, feed, &facts, figures->by_country[i][kind - 1]);
+    }
+    return status;
+}
+
+static enum status visit_day(struct node *node, const struct day *day,
+                             const struct past_walk *walk, struct past *out)
+{
+    for (size_t i = 0; i < day->result.count; i++) {
+        const bool is_chapter = strcmp(day->tallies[i].code, "hq") != 0;
+        const uint32_t feed = feeds_find(node, day->tallies[i].code);
+        struct ledger_entry entry;
+        enum ledger_slot slot;
+        enum status status = ledger_get_counting(node, day, i, &entry, &slot);
+
+        out->chapters += is_chapter;
+        if (status == NOT_FOUND || feed == NO_PEER)
+            continue;
+        out->chapters_signed += is_chapter && !ledger_is_hqs(slot);
+        for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
+            status = visit_kind(walk, feed, &entry.record.figures, kind);
+        if (status != OK)
+            return status;
+    }
+    return OK;
+}
+
+enum status past_walk(struct request *request, joined_visit *visit, void *context,
+                      struct past *out)
+{
+    const int32_t date = (int32_t)ARGUMENT(request, date)->number;
+    const struct calendar *calendar = calendar_of(request->node);
+    struct past_walk walk = { visit, context, date_month(date) };
+    const int32_t first =
+        calendar->newest != 0 ? calendar_next(calendar, 0) : midnight_coming(request->node);
+    struct ledger_day held;
+    enum status status;
+
+    *out = (struct past){ .estimated = date < first && date <= midnight_today() };
+    out->as_of = (uint64_t)date_midnight(out->estimated ? date_of_month(walk.month) : date);
+    if (out->estimated)
+        status = joined_walk(request->node, true, visit_joined, &walk);
+    else if ((status = day_of_request(request, DAY_OPENED, &held)) != OK)
+        return status;
+    else
+        status = visit_day(request->node, &held.day, &walk, out);
+    return status == OK ? OK : request_store_error(request, status);
+}

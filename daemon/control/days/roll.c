@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* roll.c - roll.list and roll.prove: the own members who were eligible on a day. */
+#include "proto/roll.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/days/day.h"
+#include "daemon/control/request.h"
+#include "daemon/control/values.h"
+#include "daemon/days/ledger.h"
+#include "daemon/days/rolls.h"
+#include "daemon/io/store.h"
+#include "daemon/own/history.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+/* The own tally that counts on the request's day, and with an id that member's line. */
+static enum status open_roll(struct request *request, const uint8_t *id, struct roll_line *out)
+{
+    struct node *node = request->node;
+    struct ledger_entry entry;
+    struct ledger_day held;
+    enum ledger_slot slot;
+    size_t index = 0;
+    enum status status = day_of_request(request, DAY_OPENED, &held);
+
+    memset(out, 0, sizeof *out);
+    if (status != OK)
+        return status;
+    if (held.day.result.terms.purpose != FOR_ELECTION)
+        return request_error(request, NOT_FOUND, "chapterctl days list",
+                             "that day has no roll: HQ did not declare it for an election");
+    while (index < held.day.result.count &&
+           strcmp(held.day.tallies[index].code, node->self->code) != 0)
+        index++;
+    if (index == held.day.result.count ||
+        ledger_get_counting(node, &held.day, index, &entry, &slot) != OK ||
+        !entry.record.tally.has_roll)
+        return request_error(request, NOT_FOUND, "chapterctl days show DATE",
+                             "no roll of this chapter counts on that day: it has signed none, "
+                             "or HQ closed the day without it");
+    status = rolls_prove(node, &entry.record.tally, id, out);
+    if (status == MISMATCH)
+        return request_error(
+            request, NOT_FOUND,
+            "lines that were handed out still prove; a backup from after that day has the roll",
+            "the roll is not here: it is kept for %d days, and by the directory alone that "
+            "counted",
+            ROLL_KEPT_DAYS);
+    if (status == NOT_FOUND)
+        return request_error(request, NOT_FOUND, "chapterctl roll export DATE",
+                             "that id is not on the roll: it was no active member of this "
+                             "chapter when the day began, or was erased");
+    return status == OK ? OK : request_store_error(request, status);
+}
+
+enum status control_roll_prove(struct request *request, struct mp_writer *writer)
+{
+    char text[ROLL_LINE_SIZE];
+    struct roll_line line;
+    const enum status status = open_roll(request, ARGUMENT(request, id)->id, &line);
+
+    if (status != OK)
+        return status;
+    roll_line_format(&line, text);
+    mp_write_map(writer, 4);
+    mp_write_key_text(writer, "chapter", line.code);
+    day_write_date(writer, "date", line.date);
+    mp_write_key_text(writer, "line", text);
+    mp_write_key_uint(writer, "number", line.number);
+    return OK;
+}
+
+static void write_field(struct mp_writer *writer, const struct slice values[TIERS_ALL],
+                        const char *name)
+{
+    const struct slice raw = history_field(values, slice_of_text(name));
+
+    mp_write_text(writer, name);
+    if (raw.size != 0)
+        value_write(writer, raw);
+    else
+        mp_write_nil(writer);
+}
+
+/* With today's name and address; who was removed since is a number alone. */
+static enum status write_place(struct node *node, const struct roll_place *place, size_t number,
+                               struct mp_writer *writer)
+{
+    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+    struct store_row row;
+    enum status status =
+        store_get_row(&node->turn->txn, feeds_own(node)->stored.tier[TIER_FEDERATION].number,
+                      place->id, &row);
+
+    if (status != OK || place->kind == KIND_NONE || place->kind >= KIND_COUNT ||
+        value_is_removal(row.value[TIER_FEDERATION])) {
+        mp_write_map(writer, 1);
+    } else {
+        FOR_TIERS (tier, row.tiers)
+            values[tier] = row.value[tier];
+        status = store_get_private(&node->turn->txn, place->id, &values[TIER_CHAPTER]);
+        mp_write_map(writer, 5);
+        write_field(writer, values, "email");
+        mp_write_text(writer, "id");
+        value_write_uuid(writer, place->id);
+        mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)place->kind));
+        write_field(writer, values, "name");
+    }
+    mp_write_key_uint(writer, "number", number);
+    return status == NOT_FOUND ? OK : status;
+}
+
+enum status control_roll_list(struct request *request, struct mp_writer *writer)
+{
+    const struct argument *cursor = ARGUMENT(request, cursor);
+    struct roll_block block = { .count = 0 };
+    struct roll_line line;
+    char text[24] = "0";
+    size_t index;
+    enum status status =
+        cursor->given ? day_await_ledger(request) : open_roll(request, NULL, &line);
+
+    if (status != OK)
+        return status;
+    if (cursor->given &&
+        (!slice_copy_text(cursor->text, text, 9) || text[strspn(text, "0123456789")] != '\0'))
+        return request_error(request, USAGE, "begin without one",
+                             "that is no cursor of a roll");
+    index = strtoul(text, NULL, 10);
+    status =
+        rolls_get_block(request->node, (int32_t)ARGUMENT(request, date)->number, index, &block);
+    mp_write_map(writer, 1u + (block.count == ROLL_BLOCK));
+    if (block.count == ROLL_BLOCK) {
+        (void)snprintf(text, sizeof text, "%zu", index + 1);
+        mp_write_key_text(writer, "cursor", text);
+    }
+    mp_write_text(writer, "members");
+    mp_write_array(writer, block.count);
+    for (size_t i = 0; i < block.count && status == OK; i++)
+        status =
+            write_place(request->node, &block.places[i], index * ROLL_BLOCK + i + 1, writer);
+    return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
+}

@@ -1,0 +1,290 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* trend.c - members over time: a point for each day that was opened, and before the first of
+ * those for each month, by when today's members joined. */
+#include "daemon/control/commands.h"
+#include "daemon/control/days/day.h"
+#include "daemon/control/request.h"
+#include "daemon/days/joined.h"
+#include "daemon/days/ledger.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/midnight.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "proto/country.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <math.h>
+#include <stdlib.h>
+
+#define MONTHS_MAX 480   /* before the first tally */
+#define DAYS_MAX 600     /* the newest */
+#define SPAN_DAYS 365    /* over which growth is measured, */
+#define SPAN_DAYS_MIN 28 /* or at least */
+
+enum trend_by { TREND_ALL, TREND_CHAPTER, TREND_COUNTRY, TREND_KIND, TREND_BY_COUNT };
+static const char *const by_names[TREND_BY_COUNT] = { "", "chapter", "country", "kind" };
+
+/* Lines of a trend: all members, each kind, then each chapter or country. */
+#define LINE_ALL 0
+#define LINE_OTHERS KIND_COUNT
+
+struct point {
+    int32_t date;
+    bool closed;
+    uint32_t missing; /* chapters whose figures are those of an earlier day, or none */
+};
+
+struct trend {
+    enum trend_by by;
+    struct point points[MONTHS_MAX + 1 + DAYS_MAX];
+    size_t count;
+    size_t estimated; /* the first ones, by the months of joining */
+    bool until_now;   /* the last of those is today, with all who are there */
+    size_t first;     /* that is worth showing */
+    size_t lines;
+    uint32_t *values; /* [line][point] */
+};
+
+static void trend_done(struct trend *trend)
+{
+    free(trend->values);
+}
+
+static uint32_t *line_of(const struct trend *trend, size_t line)
+{
+    return trend->values + line * trend->count;
+}
+
+static void add(struct trend *trend, size_t point, uint32_t feed, size_t country,
+                enum member_kind kind, uint32_t count)
+{
+    line_of(trend, LINE_ALL)[point] += count;
+    line_of(trend, kind)[point] += count;
+    if (trend->lines > LINE_OTHERS)
+        line_of(trend, LINE_OTHERS + (trend->by == TREND_CHAPTER ? feed : country))[point] +=
+            count;
+}
+
+static void lay_out(const struct calendar *calendar, struct trend *trend)
+{
+    const size_t from = calendar->count > DAYS_MAX ? calendar->count - DAYS_MAX : 0;
+    const int32_t end = calendar->newest != 0 ? calendar_next(calendar, 0) : midnight_today();
+
+    for (int32_t i = MONTHS_MAX - 1; i >= 0 && from == 0; i--)
+        trend->points[trend->count++].date = date_of_month(date_month(end - 1) - i);
+    trend->until_now = calendar->newest == 0;
+    if (trend->until_now)
+        trend->points[trend->count++].date = end;
+    trend->estimated = trend->count;
+    for (size_t i = from; i < calendar->count; i++)
+        if (calendar->list[i].opened)
+            trend->points[trend->count++].date = calendar->list[i].date;
+    if (trend->count == 0) /* all the newest days are declared, and yet to come */
+        trend->points[trend->count++].date = calendar->newest;
+}
+
+/* At the first point that has them; the later ones add it up. */
+static enum status add_joined(void *context, uint32_t feed, const struct member_facts *facts,
+                              uint64_t count)
+{
+    struct trend *trend = context;
+    const int32_t months = facts->joined_month + 1 - date_month(trend->points[0].date);
+    size_t point = months > 0 ? (size_t)months : 0;
+
+    if (point >= trend->estimated && !trend->until_now)
+        return OK;
+    if (point >= trend->estimated)
+        point = trend->estimated - 1;
+    add(trend, point, feed, figures_country(facts->country), facts->kind, (uint32_t)count);
+    if (facts->joined_month != 0 && point < trend->first)
+        trend->first = point;
+    return OK;
+}
+
+static enum status estimate(struct node *node, struct trend *trend)
+{
+    enum status status;
+
+    trend->first = trend->estimated - trend->until_now;
+    status = joined_walk(node, trend->by == TREND_COUNTRY, add_joined, trend);
+    for (size_t line = 0; line < trend->lines; line++)
+        for (size_t point = 1; point < trend->estimated; point++)
+            line_of(trend, line)[point] += line_of(trend, line)[point - 1];
+    return status;
+}
+
+/* Where the ledger has a chapter's newest figures: a silent one has not lost its members. */
+struct newest {
+    int32_t date;
+    enum ledger_slot slot;
+};
+
+static enum status add_day(struct node *node, struct trend *trend, size_t point,
+                           struct newest newest[ORIGINS_MAX])
+{
+    struct ledger_day held;
+    enum status status = ledger_get_day(node, trend->points[point].date, &held);
+
+    trend->points[point].closed = held.day.closed;
+    for (size_t i = 0; i < held.day.result.count && (status == OK || status == NOT_FOUND);
+         i++) {
+        const char *code = held.day.tallies[i].code;
+        const uint32_t feed = feeds_find(node, code);
+        struct ledger_entry entry;
+        enum ledger_slot slot;
+
+        if (feed == NO_PEER)
+            continue;
+        if ((status = ledger_get_counting(node, &held.day, i, &entry, &slot)) == OK)
+            newest[feed] = (struct newest){ trend->points[point].date, slot };
+        trend->points[point].missing += status != OK;
+        if (status == NOT_FOUND && newest[feed].date != 0)
+            status = ledger_get(node, newest[feed].date, code, newest[feed].slot, &entry);
+        for (size_t country = 0; country < COUNTRIES && status == OK; country++)
+            for (int kind = 0; kind < KINDS; kind++)
+                if (entry.record.figures.by_country[country][kind] != 0)
+                    add(trend, point, feed, country, (enum member_kind)(kind + 1),
+                        entry.record.figures.by_country[country][kind]);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- the answer --------------------------------------------------------------------------- */
+
+/* The point from which growth is measured: a year back, among tallies alone if they suffice. */
+static size_t base_of(const struct trend *trend)
+{
+    const int32_t end = trend->points[trend->count - 1].date;
+    const bool tallies = trend->estimated < trend->count &&
+                         end - trend->points[trend->estimated].date >= SPAN_DAYS_MIN;
+    size_t base = trend->count - 1;
+
+    while (base > (tallies ? trend->estimated : trend->first) &&
+           end - trend->points[base].date < SPAN_DAYS)
+        base--;
+    return base;
+}
+
+static void write_doubling(struct mp_writer *writer, const struct trend *trend, size_t line)
+{
+    const size_t base = base_of(trend);
+    const double days = trend->points[trend->count - 1].date - trend->points[base].date;
+    const double then = line_of(trend, line)[base];
+    const double now = line_of(trend, line)[trend->count - 1];
+
+    mp_write_text(writer, "doubling_months");
+    if (days < SPAN_DAYS_MIN || then < 1 || now <= then)
+        mp_write_nil(writer);
+    else
+        mp_write_uint(writer,
+                      (uint64_t)fmax(1, round(days * 12 / 365.25 * log(2) / log(now / then))));
+}
+
+static void write_point(struct mp_writer *writer, const struct trend *trend, size_t point)
+{
+    mp_write_map(writer, 8);
+    mp_write_key_uint(writer, "affiliates", line_of(trend, KIND_AFFILIATE)[point]);
+    mp_write_key_bool(writer, "closed", trend->points[point].closed);
+    day_write_date(writer, "date", trend->points[point].date);
+    mp_write_key_uint(writer, "individuals", line_of(trend, KIND_INDIVIDUAL)[point]);
+    mp_write_key_uint(writer, "memberships", line_of(trend, LINE_ALL)[point]);
+    mp_write_key_uint(writer, "missing", trend->points[point].missing);
+    mp_write_key_uint(writer, "organizations", line_of(trend, KIND_ORGANIZATION)[point]);
+    mp_write_key_text(writer, "source", point < trend->estimated ? "joined" : "tallies");
+}
+
+static bool is_shown(const struct trend *trend, size_t line)
+{
+    if (line == LINE_ALL || (line < LINE_OTHERS && trend->by != TREND_KIND))
+        return false;
+    for (size_t point = trend->first; point < trend->count; point++)
+        if (line_of(trend, line)[point] != 0)
+            return true;
+    return false;
+}
+
+static void write_series(struct mp_writer *writer, const struct node *node,
+                         const struct trend *trend, size_t line)
+{
+    char country[3];
+    const char *key;
+    const char *name;
+
+    if (line < LINE_OTHERS) {
+        key = name = member_kind_name((enum member_kind)line);
+    } else if (trend->by == TREND_CHAPTER) {
+        key = node->feeds->list[line - LINE_OTHERS]->stored.origin;
+        name = roster_name_of(node, key);
+    } else {
+        key = figures_country_code(line - LINE_OTHERS, country);
+        name = country_name(country);
+    }
+    mp_write_map(writer, 4);
+    write_doubling(writer, trend, line);
+    mp_write_key_text(writer, "key", key);
+    mp_write_text(writer, "memberships");
+    mp_write_array(writer, trend->count - trend->first);
+    for (size_t point = trend->first; point < trend->count; point++)
+        mp_write_uint(writer, line_of(trend, line)[point]);
+    mp_write_key_text(writer, "name", name != NULL ? name : key);
+}
+
+static void write_trend(struct mp_writer *writer, const struct node *node,
+                        const struct trend *trend)
+{
+    size_t shown = 0;
+
+    mp_write_map(writer, 5);
+    mp_write_text(writer, "by");
+    if (trend->by == TREND_ALL)
+        mp_write_nil(writer);
+    else
+        mp_write_text(writer, by_names[trend->by]);
+    write_doubling(writer, trend, LINE_ALL);
+    day_write_date(writer, "doubling_since", trend->points[base_of(trend)].date);
+    mp_write_text(writer, "points");
+    mp_write_array(writer, trend->count - trend->first);
+    for (size_t point = trend->first; point < trend->count; point++)
+        write_point(writer, trend, point);
+    for (size_t line = 0; line < trend->lines; line++)
+        shown += is_shown(trend, line);
+    mp_write_text(writer, "series");
+    mp_write_array(writer, shown);
+    for (size_t line = 0; line < trend->lines; line++)
+        if (is_shown(trend, line))
+            write_series(writer, node, trend, line);
+}
+
+enum status control_trend(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(trend_done) struct trend trend = { .lines = LINE_OTHERS };
+    struct newest newest[ORIGINS_MAX] = { { 0 } };
+    struct node *node = request->node;
+    char quote[CONTROL_QUOTE_SIZE];
+    enum status status;
+
+    while (trend.by < TREND_BY_COUNT &&
+           !slice_is_text(ARGUMENT(request, by)->text, by_names[trend.by]))
+        trend.by++;
+    if (trend.by == TREND_BY_COUNT)
+        return request_error(request, USAGE, "by chapter, country or kind",
+                             "there is no trend by \"%s\"",
+                             request_quote(ARGUMENT(request, by)->text, quote));
+    if ((status = day_await_ledger(request)) != OK)
+        return status;
+    if (trend.by == TREND_CHAPTER || trend.by == TREND_COUNTRY)
+        trend.lines += trend.by == TREND_CHAPTER ? node->feeds->replica.feed_count : COUNTRIES;
+    lay_out(node->calendar, &trend);
+    ASSERT(trend.lines > 0 && trend.count > 0);
+    if ((trend.values = calloc(trend.lines * trend.count, sizeof *trend.values)) == NULL)
+        return NO_MEMORY;
+    status = estimate(node, &trend);
+    for (size_t point = trend.estimated; point < trend.count && status == OK; point++)
+        status = add_day(node, &trend, point, newest);
+    if (status != OK)
+        return request_store_error(request, status);
+    write_trend(writer, node, &trend);
+    return OK;
+}

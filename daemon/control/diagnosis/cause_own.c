@@ -1,0 +1,377 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* cause_own.c - what is wrong with this node itself: its directory, its disk, its
+ * connections, its clock. */
+#include "daemon/control/diagnosis/cause_own.h"
+#include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/diagnosis/path.h"
+#include "daemon/io/clock.h"
+#include "daemon/recovery/epoch.h"
+#include "daemon/recovery/issue.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+#define WALL_2024_S 1704067200 /* before that a clock was never set */
+
+/* --- disk --------------------------------------------------------------------------------- */
+
+bool by_full_disk(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    enum full_cause cause;
+    char span[SPAN_SIZE];
+
+    if (node->turn->full_since_ms == 0)
+        return false;
+    cause = node->turn->full_cause;
+    finding_remedy(out, "df -h %s   (%s)", node->self->dir, full_remedy(cause));
+    return finding_is(out, CAUSE_FULL_DISK,
+                      "%s (last tried %s ago): nothing can be written, neither here nor what"
+                      " others changed",
+                      full_text(cause),
+                      finding_span(subject->now_ms - node->turn->full_since_ms, span));
+}
+
+/* --- clock -------------------------------------------------------------------------------- */
+
+/* How far the newest change of a feed lies ahead of this node's clock, by its origin's; 0 if it
+ * does not, or has no time. */
+static int64_t ahead_s(struct node *node, const struct node_feed *feed)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct store_txn *txn = turn_read(node);
+    const uint64_t seq = feed->replica.feed.tier[TIER_FEDERATION].seq;
+    const int64_t now_s = clock_wall_ms() / 1000;
+    struct change change;
+    uint64_t updated;
+
+    if (txn == NULL || seq == 0 || feed->stored.tier[TIER_FEDERATION].number == 0 ||
+        store_cursor_open(txn, feed->stored.tier[TIER_FEDERATION].number, TIERS_FEDERATION,
+                          seq - 1, &cursor) != OK ||
+        store_cursor_next(&cursor, &change) != OK ||
+        !mp_map_get_uint(change.value[TIER_FEDERATION], "updated", &updated) ||
+        updated > INT64_MAX)
+        return 0;
+    return (int64_t)updated - now_s > CLOCKS_APART_S ? (int64_t)updated - now_s : 0;
+}
+
+/* What the other nodes' clocks say of this one's. */
+struct clocks {
+    size_t ahead; /* their newest change bears a time that is yet to come here */
+    size_t agree; /* the newest change bore this node's time when it came */
+    const struct node_feed *first_ahead;
+};
+
+static struct clocks hear_clocks(struct node *node)
+{
+    struct clocks clocks = { 0 };
+
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct node_feed *feed = node->feeds->list[i];
+
+        if (feed->replica.own)
+            continue;
+        if (ahead_s(node, feed) == 0) {
+            clocks.agree += feed->clock_agrees;
+            continue;
+        }
+        if (clocks.ahead++ == 0)
+            clocks.first_ahead = feed;
+    }
+    return clocks;
+}
+
+/* The majority is right.  A single one proves nothing: then either may be wrong. */
+static bool mine_is_wrong(const struct clocks *clocks)
+{
+    return clocks->ahead > 1 && clocks->ahead > clocks->agree;
+}
+
+bool by_clock(const struct subject *subject, struct finding *out)
+{
+    const int64_t ahead = ahead_s(subject->node, subject->feed);
+    struct clocks clocks;
+    char span[SPAN_SIZE];
+
+    if (ahead == 0)
+        return false;
+    clocks = hear_clocks(subject->node);
+    (void)finding_is(out, CAUSE_CLOCK,
+                     "the newest change of %s bears a time that is still %s ahead here",
+                     subject->code, finding_span(ahead * 1000, span));
+    if (mine_is_wrong(&clocks)) {
+        finding_remedy(out, "timedatectl   (this machine's clock; then chapterctl explain %s)",
+                       subject->node->self->code);
+        finding_adds(out,
+                     ", and so do those of %zu others: it is this node's clock that is wrong",
+                     clocks.ahead - 1);
+    } else if (clocks.agree > clocks.ahead) {
+        finding_remedy(out,
+                       "at %s: timedatectl   (then set the clock: timedatectl set-ntp true)",
+                       subject->code);
+        finding_adds(out,
+                     ", and %zu others have the time that it is here: the clock of %s is wrong",
+                     clocks.agree, subject->code);
+    } else {
+        finding_remedy(out, "at %s: timedatectl   (if it is right there, then here)",
+                       subject->code);
+        finding_adds(out, ": one of the two clocks is wrong");
+    }
+    finding_adds(out, ". Nothing is lost by it; times are shown wrong");
+    return true;
+}
+
+bool cause_own_clock(struct node *node, struct finding *out)
+{
+    const bool never_set = clock_wall_ms() / 1000 < WALL_2024_S;
+    const struct clocks clocks = hear_clocks(node);
+    char span[SPAN_SIZE];
+
+    if (!never_set && !mine_is_wrong(&clocks))
+        return false;
+    finding_remedy(out, "timedatectl   (then set the clock: timedatectl set-ntp true)");
+    if (never_set)
+        return finding_is(out, CAUSE_CLOCK, "this machine's clock was never set");
+    return finding_is(out, CAUSE_CLOCK,
+                      "changes of %s and others bear times that are still ahead here, by %s:"
+                      " this machine's clock is wrong. Nothing is lost by it; new changes bear"
+                      " wrong times",
+                      clocks.first_ahead->replica.feed.origin,
+                      finding_span(ahead_s(node, clocks.first_ahead) * 1000, span));
+}
+
+static bool by_own_clock(const struct subject *subject, struct finding *out)
+{
+    return cause_own_clock(subject->node, out);
+}
+
+/* --- connections -------------------------------------------------------------------------- */
+
+static size_t count_links(const struct node *node, const struct link **out_dialled)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+
+        if (!link->dialled)
+            continue;
+        if (count++ == 0 ||
+            (link->peer != NO_PEER && strcmp(node->feeds->peers[link->peer]->code, "hq") == 0))
+            *out_dialled = link;
+    }
+    return count;
+}
+
+static int64_t alone_since(const struct node *node)
+{
+    int64_t since_ms = node->self->started_ms;
+
+    for (size_t i = 0; i < node->feeds->replica.peer_count; i++)
+        if (node->links->contacts[i].changed_ms > since_ms)
+            since_ms = node->links->contacts[i].changed_ms;
+    return since_ms;
+}
+
+void cause_own_alone(const struct node *node, struct finding *out)
+{
+    const struct link *dialled = NULL;
+    const size_t count = count_links(node, &dialled);
+    char span[SPAN_SIZE];
+
+    (void)finding_is(out, CAUSE_ALONE, "this node has had no connection to anybody for %s",
+                     finding_span(turn_now(node) - alone_since(node), span));
+    if (dialled != NULL) {
+        finding_adds(out, ": none of the %zu that it dials answers", count);
+        finding_remedy(out,
+                       "ping -c 3 %.*s   (no answer: this machine's network; an answer:"
+                       " a firewall, or that daemon is down)",
+                       (int)strcspn(dialled->address, ":"), dialled->address);
+    } else {
+        finding_adds(out, ": no chapter dials it");
+        finding_remedy(out, "chapterctl config show   (can its address be reached from outside?"
+                            " router, firewall)");
+    }
+}
+
+static bool by_own_loneliness(const struct subject *subject, struct finding *out)
+{
+    if (links_any_up(subject->node) ||
+        (subject->node->self->is_hq && subject->node->roster->count <= 1))
+        return false;
+    cause_own_alone(subject->node, out);
+    finding_adds(out, ". Edits are kept, and leave as soon as somebody is reached");
+    return true;
+}
+
+static bool by_own_refusal(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    struct direct_path hq;
+    char span[SPAN_SIZE];
+
+    path_direct(node, "hq", &hq);
+    if (hq.dialled == NULL || !hq.dialled->denied)
+        return false;
+    finding_remedy(out,
+                   "at hq: chapterctl chapters show %s   (is it suspended, or joined anew"
+                   " elsewhere?)",
+                   node->self->code);
+    return finding_is(out, CAUSE_REFUSED,
+                      "HQ at %s answers, but has refused this node's key"
+                      " for %s",
+                      hq.dialled->address,
+                      finding_span(turn_now(node) - hq.dialled->since_ms, span));
+}
+
+static bool by_delivery(const struct subject *subject, struct finding *out)
+{
+    return at_hq_find(subject->node, out);
+}
+
+static bool by_own_hq_away(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    struct direct_path hq;
+    char span[SPAN_SIZE];
+
+    path_direct(node, "hq", &hq);
+    if (node->self->is_hq || hq.lost_ms == 0)
+        return false;
+    finding_remedy(out, "chapterctl explain hq");
+    return finding_is(out, CAUSE_HQ_AWAY,
+                      "HQ has not answered for %s. Edits made here still reach the chapters; HQ"
+                      " gets them when it is back",
+                      finding_span(turn_now(node) - hq.lost_ms, span));
+}
+
+/* --- the own feed ------------------------------------------------------------------------- */
+
+static bool by_lock_out(const struct subject *subject, struct finding *out)
+{
+    const char *error;
+    const char *remedy;
+
+    if (!subject->node->signing->locked_out)
+        return false;
+    signing_explain(subject->node, &error, &remedy);
+    finding_remedy(out, "%s", remedy);
+    return finding_is(out, CAUSE_QUARANTINED, "%s: what was written here reaches it over HQ",
+                      error);
+}
+
+static bool by_own_freeze(const struct subject *subject, struct finding *out)
+{
+    const char *error;
+    const char *remedy;
+
+    if (!feed_frozen(&subject->feed->replica.feed, subject->mine->epoch))
+        return false;
+    signing_explain(subject->node, &error, &remedy);
+    finding_remedy(out, "%s", remedy);
+    if (subject->feed->replica.feed.freeze == FREEZE_FORKED)
+        return finding_is(out, CAUSE_FORKED,
+                          "two daemons signed with the key of %s, which happens when a"
+                          " directory was copied and both run: its feed is frozen everywhere at"
+                          " change %llu, the proof is kept; it goes on in a new epoch, which HQ"
+                          " opens for one of the two",
+                          subject->code, (unsigned long long)subject->mine->seq);
+    return finding_is(out, CAUSE_DIVERGED,
+                      "the feed of %s contradicts itself: it is frozen, and goes on in a new"
+                      " epoch, which HQ opens",
+                      subject->code);
+}
+
+static bool by_recovery(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    const char *error;
+    const char *remedy;
+
+    if (!node->signing->recovering)
+        return false;
+    signing_explain(node, &error, &remedy);
+    finding_remedy(out, "%s", remedy);
+    (void)finding_is(out, CAUSE_RECOVERING, "%s. Changes up to %llu are here", error,
+                     (unsigned long long)subject->mine->seq);
+    if (node->signing->proven_seq > subject->mine->seq)
+        finding_adds(out, ", other nodes hold change %llu of %s",
+                     (unsigned long long)node->signing->proven_seq, node->self->code);
+    if (node->signing->phase != EPOCH_ASKING && subject->place != NULL)
+        finding_adds(out, ". HQ has opened epoch %llu: it begins when change %llu is here",
+                     (unsigned long long)subject->place->entry.epoch,
+                     (unsigned long long)subject->place->entry.closed_seq);
+    if (epoch_waits(subject->node, &error, &remedy)) {
+        finding_remedy(out, "%s", remedy);
+        finding_adds(out, ". It waits: %s", error);
+    }
+    return true;
+}
+
+static bool by_own_surplus(const struct subject *subject, struct finding *out)
+{
+    if (!issue_waits(subject->node))
+        return false;
+    finding_remedy(out, "chapterctl surplus list   (then surplus adopt ID, or discard ID)");
+    return finding_is(
+        out, CAUSE_SURPLUS,
+        "a state of %s from before a recovery has members that are not here, or"
+        " otherwise: erased or changed since, or never told to anybody. They wait for"
+        " your decision; all else goes on",
+        subject->code);
+}
+
+static bool by_own_place(const struct subject *subject, struct finding *out)
+{
+    if (subject->place == NULL || subject->place->entry.state == CHAPTER_ENROLLED)
+        return false;
+    finding_remedy(out, "at hq: chapterctl chapters show %s", subject->code);
+    return finding_is(
+        out, subject->place->entry.state == CHAPTER_REVOKED ? CAUSE_REVOKED : CAUSE_QUARANTINED,
+        "HQ has %s this chapter: its members stay readable here, nothing of it is"
+        " taken elsewhere",
+        subject->place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
+}
+
+/* Connected peers, and those of them that say they have this node's newest change. */
+static bool by_own_nothing(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    size_t connected = 0;
+    size_t holding = 0;
+
+    for (size_t i = 0; i < node->feeds->replica.peer_count; i++) {
+        const struct replica_claim *claim =
+            &node->feeds->peers[i]->claim[subject->index][TIER_FEDERATION];
+
+        if (!node->feeds->peers[i]->up)
+            continue;
+        connected++;
+        holding += feed_compare(claim->epoch, claim->seq, subject->mine->epoch,
+                                subject->mine->seq) >= 0;
+    }
+    return finding_is(out, CAUSE_NONE,
+                      "all is well: this is %s itself; other nodes connected: %zu, with its"
+                      " newest change: %zu",
+                      subject->code, connected, holding);
+}
+
+void cause_own_find(const struct subject *subject, struct finding *out)
+{
+    static finding_question *const questions[] = {
+        by_lock_out,    by_own_freeze,  by_recovery,       by_own_place,
+        by_full_disk,   by_own_refusal, by_own_loneliness, by_delivery,
+        by_own_hq_away, by_own_clock,   by_own_surplus,    by_own_nothing
+    };
+    size_t i = 0;
+
+    while (!questions[i](subject, out))
+        i++;
+}

@@ -1,0 +1,372 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* doctor.c - doctor: what stands in this node's way, or soon will, with the mend for each.
+ * `status` and `explain` tell of feeds; this is about the machine. */
+#include "chapterd/version.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/cause_own.h"
+#include "daemon/control/diagnosis/path.h"
+#include "daemon/control/request.h"
+#include "daemon/control/values.h"
+#include "daemon/io/place.h"
+#include "daemon/sync/trial.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/words.h"
+
+#include <limits.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define MEBIBYTE (1024ull * 1024)
+#define ROOM_LEAST (64 * MEBIBYTE)
+#define STORE_FULL_PERCENT 80 /* before the alarm comes */
+#define TEXT_SIZE (PATH_MAX + FINDING_TEXT_SIZE)
+
+struct diagnosis {
+    struct node *node;
+    char dir[PATH_MAX]; /* the node's, from '/' */
+    struct mp_writer list;
+    size_t count;
+};
+
+static void diagnosis_done(struct diagnosis *diagnosis)
+{
+    mp_writer_done(&diagnosis->list);
+}
+
+/* remedy "": all is well. */
+static void tell(struct diagnosis *diagnosis, const char *check, const char *remedy,
+                 const char *format, ...) __attribute__((format(printf, 4, 5)));
+
+static void tell(struct diagnosis *diagnosis, const char *check, const char *remedy,
+                 const char *format, ...)
+{
+    char text[TEXT_SIZE];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    mp_write_map(&diagnosis->list, 4);
+    mp_write_key_text(&diagnosis->list, "check", check);
+    mp_write_key_bool(&diagnosis->list, "ok", remedy[0] == '\0');
+    mp_write_key_text(&diagnosis->list, "remedy", remedy);
+    mp_write_key_text(&diagnosis->list, "text", text);
+    diagnosis->count++;
+}
+
+/* --- this machine ------------------------------------------------------------------------- */
+
+static void look_clock(struct diagnosis *diagnosis)
+{
+    struct finding finding = { .cause = CAUSE_NONE };
+
+    if (cause_own_clock(diagnosis->node, &finding))
+        tell(diagnosis, "clock", finding.remedy, "%s", finding.text);
+    else
+        tell(diagnosis, "clock", "", "nothing that others wrote says that it is wrong");
+}
+
+/* Keys, and members' data. */
+static void look_files(struct diagnosis *diagnosis)
+{
+    static const char *const names[] = { "keys", "db" };
+    const char *dir = diagnosis->dir;
+    char quoted[WORDS_QUOTED_SIZE(PATH_MAX)];
+    char remedy[sizeof quoted + 64];
+    char path[PATH_MAX];
+    bool well = true;
+
+    (void)words_quote(quoted, sizeof quoted, dir);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        const enum place_fault fault = place_look(dir, names[i], path);
+
+        if (fault == PLACE_OPEN) {
+            (void)snprintf(remedy, sizeof remedy, "sudo chmod -R go= %s/%s", quoted, names[i]);
+            tell(diagnosis, "files", remedy, "other users have rights to %s", path);
+        } else if (fault == PLACE_FOREIGN) {
+            (void)snprintf(remedy, sizeof remedy, "sudo chown -R %u:%u %s/%s",
+                           (unsigned)geteuid(), (unsigned)getegid(), quoted, names[i]);
+            tell(diagnosis, "files", remedy,
+                 "%s belongs to another user: the daemon may not open it at its next start",
+                 path);
+        }
+        well &= fault == PLACE_FINE;
+    }
+    if (place_others_write(dir)) {
+        (void)snprintf(remedy, sizeof remedy, "sudo chmod go-w %s", quoted);
+        tell(diagnosis, "files", remedy, "other users may put files into %s", dir);
+        well = false;
+    }
+    if (well)
+        tell(diagnosis, "files", "", "keys and members' data are for this daemon's user alone");
+}
+
+/* An erasure ends with a copy of the store: there must be room for both. */
+static void look_disk(struct diagnosis *diagnosis, uint64_t used)
+{
+    const struct node *node = diagnosis->node;
+    const uint64_t left = place_free_bytes(diagnosis->dir);
+    const uint64_t file = store_file_bytes(node->turn->store);
+    char quoted[WORDS_QUOTED_SIZE(PATH_MAX)];
+    char remedy[sizeof quoted + 128];
+
+    if (left >= used + ROOM_LEAST) {
+        tell(diagnosis, "room", "", "%llu MiB are free on the disk, the store takes %llu",
+             (unsigned long long)(left / MEBIBYTE), (unsigned long long)(used / MEBIBYTE));
+        return;
+    }
+    (void)words_quote(quoted, sizeof quoted, diagnosis->dir);
+    if (left > used && file > used + ROOM_LEAST)
+        (void)snprintf(remedy, sizeof remedy, "chapterctl compact");
+    else
+        (void)snprintf(remedy, sizeof remedy, "df -h %s   (free %llu MiB more there)", quoted,
+                       (unsigned long long)((used + ROOM_LEAST - left) / MEBIBYTE + 1));
+    tell(
+        diagnosis, "room", remedy,
+        "only %llu MiB are free on the disk: an erasure needs room for a copy of the store, and"
+        " that takes %llu",
+        (unsigned long long)(left / MEBIBYTE),
+        (unsigned long long)((used + ROOM_LEAST) / MEBIBYTE));
+}
+
+static void look_room(struct diagnosis *diagnosis)
+{
+    const struct node *node = diagnosis->node;
+    const uint64_t used = store_used_bytes(node->turn->store);
+    const uint64_t size =
+        node->self->config.store_size != 0 ? node->self->config.store_size : STORE_SIZE_DEFAULT;
+    const uint64_t larger = size < STORE_SIZE_MAX / 2 ? 2 * size : STORE_SIZE_MAX;
+    char remedy[PATH_MAX + 128];
+
+    look_disk(diagnosis, used);
+    if (used < size / 100 * STORE_FULL_PERCENT)
+        return;
+    if (size < STORE_SIZE_MAX)
+        (void)snprintf(remedy, sizeof remedy,
+                       "in %s/chapterd.conf: store_size = %lluM   (then restart the daemon)",
+                       diagnosis->dir, (unsigned long long)(larger / MEBIBYTE));
+    else
+        (void)snprintf(remedy, sizeof remedy, "%s", STORE_SIZE_MAX_REMEDY);
+    tell(diagnosis, "room", remedy, "the store may grow to %llu MiB (store_size), and has %llu",
+         (unsigned long long)(size / MEBIBYTE), (unsigned long long)(used / MEBIBYTE));
+}
+
+static void look_readers(struct diagnosis *diagnosis)
+{
+    struct store_reader reader;
+    char remedy[64];
+
+    if (!store_find_reader(diagnosis->node->turn->store, &reader)) {
+        tell(diagnosis, "readers", "", "no other program keeps an old state of the store");
+        return;
+    }
+    (void)snprintf(remedy, sizeof remedy, "sudo kill %d", reader.pid);
+    tell(diagnosis, "readers", remedy,
+         "process %d reads the store as it was %llu commits ago: as long as it does, the file"
+         " grows",
+         reader.pid, (unsigned long long)reader.commits_since);
+}
+
+/* --- the others --------------------------------------------------------------------------- */
+
+/* Where a node that this one dials cannot be reached, or it cannot reach this one. */
+static void look_links(struct diagnosis *diagnosis)
+{
+    const struct node *node = diagnosis->node;
+    size_t dialled = 0;
+    size_t names = 0;
+    size_t ports = 0;
+
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct path_trouble trouble = path_trouble_of(node, &node->links->list[i]);
+        const bool name =
+            trouble.kind == TROUBLE_NO_NAME || trouble.kind == TROUBLE_NAME_SILENT;
+        char text[TROUBLE_TEXT_SIZE];
+        char remedy[TROUBLE_TEXT_SIZE];
+
+        dialled += node->links->list[i].dialled;
+        if (trouble.kind == TROUBLE_NONE || node->links->list[i].trial)
+            continue;
+        trouble_explain(trouble.kind, &trouble.place, text, remedy);
+        tell(diagnosis, name ? "names" : "ports", remedy, "%s", text);
+        names += name;
+        ports += !name;
+    }
+    if (names == 0)
+        tell(diagnosis, "names", "", "all that this node dials are found: %zu", dialled);
+    if (ports == 0)
+        tell(diagnosis, "ports", "", "nobody whom this node dials or hears lacks one");
+}
+
+/* --- this node from outside --------------------------------------------------------------- */
+
+#define ADVERTISE_REMEDY                                                                       \
+    "in %s/chapterd.conf: advertise = HOST   (where others find this machine; then restart "   \
+    "the"                                                                                      \
+    " daemon)"
+
+static const char *reached_text(uint64_t reached)
+{
+    switch (reached) {
+    case REACHED_NO_NAME:
+        return "the name is not resolved there";
+    case REACHED_NO_ROUTE:
+        return "it finds no way";
+    case REACHED_SILENT:
+        return "nothing answers";
+    case REACHED_CLOSED:
+        return "nothing listens";
+    default:
+        return "nobody there proves this node's key";
+    }
+}
+
+static void tell_unreached(struct diagnosis *diagnosis, const char *peer, uint64_t reached)
+{
+    const struct self *self = diagnosis->node->self;
+    char remedy[PATH_MAX + 256];
+    char host[ADDRESS_SIZE];
+    char span[SPAN_SIZE];
+    uint16_t port = 0;
+
+    if (address_parse(self->listen, host, sizeof host, &port) != OK)
+        port = 0;
+    if (reached == REACHED_SILENT || reached == REACHED_CLOSED || reached == REACHED_NO_ROUTE)
+        (void)snprintf(remedy, sizeof remedy,
+                       "ss -ltn 'sport = :%u'   (a line with LISTEN: let ports %u and %u in, in"
+                       " this machine's firewall and in the router that forwards them)",
+                       port, port, port + 1u);
+    else
+        (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
+    tell(diagnosis, "outside", remedy,
+         "%s does not reach this node at %s: %s (tried %s ago, again after a minute)", peer,
+         self->advertise, reached_text(reached),
+         finding_span(turn_now(diagnosis->node) - diagnosis->node->trial->asked_ms, span));
+}
+
+static void look_from_outside(struct diagnosis *diagnosis)
+{
+    const struct node *node = diagnosis->node;
+    const struct trial *trial = node->trial;
+    const struct wire_tried *outcome = &trial->outcome;
+    char remedy[PATH_MAX + 256];
+    const char *peer;
+
+    if (node->self->listen[0] == '\0') {
+        tell(diagnosis, "outside", "", "this node only dials out: it needs no open port");
+        return;
+    }
+    if (trial->answered && outcome->port[0] == REACHED_NO_ADDRESS) {
+        (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
+        tell(diagnosis, "outside", remedy,
+             "this node listens, but the roster has no address of it: nobody dials it");
+        return;
+    }
+    if (trial->asked_ms == 0 || !trial->answered || outcome->port[0] == REACHED_NOT_TRIED) {
+        tell(diagnosis, "outside", "",
+             "no connected node has tried this one's ports just now; ask again in a minute");
+        return;
+    }
+    peer = node->feeds->peers[trial->asked]->code;
+    if (outcome->port[0] != REACHED) {
+        tell_unreached(diagnosis, peer, outcome->port[0]);
+    } else if (outcome->port[1] != REACHED) {
+        const struct trouble_place place = {
+            .peer = peer, .address = node->self->advertise, .at = "", .second = true
+        };
+        char text[TROUBLE_TEXT_SIZE];
+        char mend[TROUBLE_TEXT_SIZE];
+
+        trouble_explain(TROUBLE_ONE_PORT, &place, text, mend);
+        tell(diagnosis, "outside", mend, "%s", text);
+    } else {
+        tell(diagnosis, "outside", "", "%s reaches both ports of this node at %s", peer,
+             node->self->advertise);
+    }
+}
+
+/* A peer may claim any version: the newest is HQ's, or one that two others have reached. */
+static uint32_t find_newest(const struct node *node)
+{
+    uint32_t newest = CHAPTERD_VERSION_NUMBER;
+    uint32_t highest = 0;
+
+    for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++) {
+        const uint32_t software = node->links->contacts[i].software;
+        const bool is_hq = strcmp(node->feeds->peers[i]->code, "hq") == 0;
+        const uint32_t sure = is_hq || software < highest ? software : highest;
+
+        if (!node->feeds->peers[i]->up)
+            continue;
+        if (sure > newest)
+            newest = sure;
+        if (software > highest)
+            highest = software;
+    }
+    return newest;
+}
+
+/* All versions get on; a newer one may know more commands and mends. */
+static void look_versions(struct diagnosis *diagnosis)
+{
+    const struct node *node = diagnosis->node;
+    const uint32_t newest = find_newest(node);
+    size_t same = 0;
+    size_t older = 0;
+    char version[VERSION_TEXT_SIZE];
+    char remedy[128];
+
+    for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++) {
+        const uint32_t software = node->links->contacts[i].software;
+
+        if (!node->feeds->peers[i]->up)
+            continue;
+        same += software == CHAPTERD_VERSION_NUMBER;
+        older += software < CHAPTERD_VERSION_NUMBER;
+    }
+    if (newest == CHAPTERD_VERSION_NUMBER) {
+        tell(diagnosis, "versions", "",
+             "this node has %s; of those connected %zu have the same, %zu an older one",
+             CHAPTERD_VERSION, same, older);
+        return;
+    }
+    (void)value_version(newest, version);
+    (void)snprintf(remedy, sizeof remedy,
+                   "install chapterd %s here, then: sudo systemctl restart chapterd", version);
+    tell(diagnosis, "versions", remedy, "others have %s, which is newer than %s here", version,
+         CHAPTERD_VERSION);
+}
+
+enum status control_doctor(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(diagnosis_done) struct diagnosis diagnosis = { .node = request->node };
+
+    if (request->node->self->listen[0] != '\0' && trial_ask(request->node) &&
+        trial_waits(request->node)) {
+        request->due_ms = request->arrived_ms + TRIAL_ANSWER_MS;
+        return AGAIN;
+    }
+    if (realpath(request->node->self->dir, diagnosis.dir) == NULL)
+        return request_error(request, IO, "ls -ld DIR   (the daemon's --dir)",
+                             "the node's directory has gone");
+    mp_writer_init_heap(&diagnosis.list, CONTROL_SIZE_MAX);
+    look_clock(&diagnosis);
+    look_files(&diagnosis);
+    look_room(&diagnosis);
+    look_links(&diagnosis);
+    look_from_outside(&diagnosis);
+    look_readers(&diagnosis);
+    look_versions(&diagnosis);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "findings");
+    mp_write_array(writer, diagnosis.count);
+    mp_write_raw(writer, mp_writer_bytes(&diagnosis.list));
+    return diagnosis.list.status;
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* explain.c - the answer of `explain`: last head, paths, cause, text and remedy. */
+#include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/cause.h"
+#include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/path.h"
+#include "daemon/control/request.h"
+#include "daemon/core/freshness.h"
+#include "daemon/hq/invitation.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+/* At HQ: a chapter that was invited and has not come is what is asked about most. */
+static enum status not_found(struct request *request, const char *code)
+{
+    struct invitation invitation;
+    char remedy[CONTROL_TEXT_SIZE];
+
+    if (!request->node->self->is_hq || invitation_of(request->node, code, &invitation) != OK)
+        return request_unknown_chapter(request, code);
+    if (invitation.waiting)
+        return request_error(request, NOT_FOUND,
+                             "compare the keys, then: chapterctl invite list, invite approve",
+                             "%s has asked to join and waits to be approved", code);
+    (void)snprintf(remedy, sizeof remedy,
+                   "at %s: chapterd join TOKEN --dir DIR   (token lost: chapterctl invite %s)",
+                   code, code);
+    return request_error(request, NOT_FOUND, remedy,
+                         "%s was invited, but has not joined yet; its invitation is open",
+                         code);
+}
+
+static void write_head(struct mp_writer *writer, const struct node *node,
+                       const struct node_feed *feed)
+{
+    const struct feed_mark *mine = &feed->replica.feed.tier[TIER_FEDERATION];
+
+    mp_write_map(writer, 3);
+    mp_write_key_uint(writer, "epoch", mine->epoch);
+    mp_write_key_uint(writer, "seq", mine->seq);
+    mp_write_text(writer, "time");
+    in_step_write_head_time(writer, node, feed);
+}
+
+/* For how long it stays current if nothing more is heard; nil where that has no meaning. */
+static void write_fresh(struct mp_writer *writer, const struct node *node,
+                        const struct node_feed *feed)
+{
+    bool proven;
+
+    mp_write_text(writer, "fresh_seconds");
+    if (feed->replica.own || in_step_state(node, feed) != STATE_CURRENT)
+        mp_write_nil(writer);
+    else
+        mp_write_uint(writer,
+                      (uint64_t)freshness_left_ms(&feed->replica, &node->feeds->hq_beats,
+                                                  node->self->is_hq, turn_now(node), &proven) /
+                          1000);
+}
+
+static void write_heard(struct mp_writer *writer, const struct node *node,
+                        const struct node_feed *feed)
+{
+    mp_write_text(writer, "heard_seconds");
+    if (feed->replica.beat.boot == 0)
+        mp_write_nil(writer);
+    else
+        mp_write_uint(writer, (uint64_t)(turn_now(node) - feed->replica.beat_at_ms) / 1000);
+}
+
+/* Why the link is down that matters: the chapter's own, or where nobody is connected or HQ is
+ * missing, HQ's.  A refusal has its own text. */
+static void write_trouble(struct mp_writer *writer, const struct node *node, const char *code,
+                          enum cause cause)
+{
+    struct path_trouble trouble = { .kind = TROUBLE_NONE };
+    struct direct_path direct;
+
+    if (cause == CAUSE_UNREACHABLE || cause == CAUSE_NEVER_MET || cause == CAUSE_STARTING ||
+        cause == CAUSE_ALONE || cause == CAUSE_ONE_PORT) {
+        path_direct(node, code, &direct);
+        trouble =
+            path_trouble_of(node, direct.dialled != NULL ? direct.dialled : direct.incoming);
+    }
+    if (trouble.kind == TROUBLE_NONE && (cause == CAUSE_ALONE || cause == CAUSE_HQ_AWAY)) {
+        path_direct(node, "hq", &direct);
+        trouble = path_trouble_of(node, direct.dialled);
+    }
+    if (trouble.kind == TROUBLE_REFUSED)
+        trouble.kind = TROUBLE_NONE;
+    path_write_trouble(writer, node, &trouble);
+}
+
+enum status control_explain(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    const char *code = ARGUMENT(request, chapter)->code;
+    const uint32_t index = feeds_find(node, code);
+    const struct node_feed *feed;
+    struct finding finding;
+    enum status status;
+
+    if (index == NO_PEER)
+        return not_found(request, code);
+    if ((status = cause_find(node, index, &finding)) != OK)
+        return request_store_error(request, status);
+    feed = node->feeds->list[index];
+    mp_write_map(writer, 14);
+    in_step_write_behind(writer, node, feed);
+    mp_write_key_text(writer, "cause", finding_cause_word(finding.cause));
+    mp_write_key_text(writer, "chapter", code);
+    write_fresh(writer, node, feed);
+    mp_write_text(writer, "head");
+    write_head(writer, node, feed);
+    write_heard(writer, node, feed);
+    mp_write_key_text(writer, "name", roster_name_of(node, code));
+    mp_write_key_bool(writer, "own", feed->replica.own);
+    mp_write_text(writer, "path");
+    path_write(writer, node, index);
+    mp_write_key_text(writer, "remedy", finding.remedy);
+    mp_write_key_text(writer, "state", freshness_state_name(in_step_state(node, feed)));
+    mp_write_key_text(writer, "text", finding.text);
+    write_trouble(writer, node, code, finding.cause);
+    return OK;
+}

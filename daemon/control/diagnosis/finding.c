@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* finding.c - what a question found, in words. */
+#include "daemon/control/diagnosis/finding.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+const char *finding_cause_word(enum cause cause)
+{
+    static const char *const words[] = {
+#define CAUSE_WORD(name, word, meaning) word,
+        CAUSE_TABLE(CAUSE_WORD)
+#undef CAUSE_WORD
+    };
+
+    return words[cause];
+}
+
+const char *finding_span(int64_t ms, char out[SPAN_SIZE])
+{
+    static const struct {
+        int64_t below, unit;
+        const char *name;
+    } spans[] = { { 120, 1, "s" }, { 7200, 60, "min" }, { 172800, 3600, "h" } };
+    const int64_t seconds = ms > 0 ? ms / 1000 : 0;
+    int64_t unit = 86400;
+    const char *name = "days";
+
+    for (size_t i = 0; i < sizeof spans / sizeof spans[0]; i++)
+        if (seconds < spans[i].below) {
+            unit = spans[i].unit;
+            name = spans[i].name;
+            break;
+        }
+    (void)snprintf(out, SPAN_SIZE, "%lld %s", (long long)(seconds / unit), name);
+    return out;
+}
+
+/* Appends; what does not fit is left out, but never half a character. */
+__attribute__((format(printf, 2, 0))) static void append(char text[FINDING_TEXT_SIZE],
+                                                         const char *format, va_list arguments)
+{
+    const size_t used = strlen(text);
+    char piece[FINDING_TEXT_SIZE];
+
+    (void)vsnprintf(piece, sizeof piece, format, arguments);
+    if (used + strlen(piece) < FINDING_TEXT_SIZE)
+        memcpy(text + used, piece, strlen(piece) + 1);
+}
+
+bool finding_is(struct finding *out, enum cause cause, const char *format, ...)
+{
+    va_list arguments;
+
+    out->cause = cause;
+    va_start(arguments, format);
+    append(out->text, format, arguments);
+    va_end(arguments);
+    return true;
+}
+
+void finding_adds(struct finding *out, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    append(out->text, format, arguments);
+    va_end(arguments);
+}
+
+void finding_remedy(struct finding *out, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    append(out->remedy, format, arguments);
+    va_end(arguments);
+}

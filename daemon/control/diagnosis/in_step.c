@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* in_step.c - is a feed in step, and if not, how far behind? */
+#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/values.h"
+#include "daemon/core/freshness.h"
+#include "daemon/io/clock.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum feed_state in_step_state(const struct node *node, const struct node_feed *feed)
+{
+    return freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
+                           turn_now(node));
+}
+
+static void write_behind_changes(struct mp_writer *writer, const struct node *node,
+                                 const struct node_feed *feed)
+{
+    const struct feed_mark *mine = &feed->replica.feed.tier[TIER_FEDERATION];
+    const struct replica_claim *target = &feed->replica.tier[TIER_FEDERATION].target;
+
+    if (feed->replica.own)
+        mp_write_uint(writer, node->signing->recovering && node->signing->proven_seq > mine->seq
+                                  ? node->signing->proven_seq - mine->seq
+                                  : 0);
+    else if (feed_compare(target->epoch, target->seq, mine->epoch, mine->seq) <= 0)
+        mp_write_uint(writer, 0);
+    else if (target->epoch == mine->epoch || mine->seq == 0)
+        mp_write_uint(writer, target->seq - mine->seq);
+    else
+        mp_write_nil(writer);
+}
+
+void in_step_write_behind(struct mp_writer *writer, const struct node *node,
+                          const struct node_feed *feed)
+{
+    const int64_t since = feed->replica.tier[TIER_FEDERATION].behind_since_ms;
+
+    mp_write_text(writer, "behind_changes");
+    write_behind_changes(writer, node, feed);
+    mp_write_key_uint(writer, "behind_seconds",
+                      since == 0 ? 0 : (uint64_t)(turn_now(node) - since) / 1000);
+}
+
+void in_step_write_head_time(struct mp_writer *writer, const struct node *node,
+                             const struct node_feed *feed)
+{
+    const int64_t age_ms = turn_now(node) - feed->replica.beat_at_ms;
+
+    if (feed->replica.beat.boot == 0)
+        mp_write_nil(writer);
+    else
+        value_write_time(writer, (uint64_t)((clock_wall_ms() - age_ms) / 1000));
+}
+
+const char *in_step_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE])
+{
+    (void)snprintf(out, EXPLAIN_COMMAND_SIZE, "chapterctl explain %s", code);
+    return out;
+}
+
+bool in_step_met_anybody(const struct node *node)
+{
+    return node->signing->hello_done || node->turn->counters.hellos != 0;
+}
+
+int64_t in_step_heard_ms(const struct node *node, const struct node_feed *feed)
+{
+    const int64_t beat_ms = feed->replica.beat.boot != 0 ? feed->replica.beat_at_ms : 0;
+
+    return beat_ms > node->self->started_ms ? beat_ms : node->self->started_ms;
+}
+
+static bool tier_in_step(const struct node_feed *feed, int tier, uint64_t lag)
+{
+    const struct replica_claim *target = &feed->replica.tier[tier].target;
+    const struct feed_mark *mine = &feed->replica.feed.tier[tier];
+
+    if (!feed->replica.followed[tier] ||
+        feed_compare(target->epoch, target->seq, mine->epoch, mine->seq) <= 0)
+        return true;
+    return target->epoch == mine->epoch && target->seq - mine->seq <= lag;
+}
+
+bool in_step_is(const struct node *node, const struct node_feed *feed, uint64_t lag)
+{
+    if (feed->replica.own)
+        return !node->signing->recovering;
+    if (!feed->replica.fetchable || feed->replica.feed.freeze != FREEZE_NONE)
+        return true;
+    if (feed->replica.ended)
+        return !replica_end_missed(&feed->replica, TIER_FEDERATION);
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        if (!tier_in_step(feed, tier, lag))
+            return false;
+    return true;
+}

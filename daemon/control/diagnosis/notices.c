@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* notices.c - terms and memberships that end, and moves that wait or went wrong. */
+#include "daemon/control/diagnosis/notices.h"
+#include "daemon/control/listing.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/lapse.h"
+#include "daemon/seats/offices.h"
+#include "daemon/seats/sight.h"
+#include "daemon/turn/feeds.h"
+
+#include <stdio.h>
+
+#define TEXT_SIZE (3 * SEAT_TEXT_MAX + 256)
+#define TOLD_MAX 20 /* of one kind */
+#define UNANSWERED_TOLD_S (7 * 86400)
+#define NOWHERE_TOLD_S (MOVE_HEARD_MS / 1000)
+#define TRANSFERS "chapterctl members transfers"
+
+static void add(struct listing *notices, const char *text, const char *remedy)
+{
+    struct mp_writer *writer = listing_add(notices);
+
+    mp_write_map(writer, 2);
+    mp_write_key_text(writer, "remedy", remedy);
+    mp_write_key_text(writer, "text", text);
+}
+
+static void about_term(const struct office *office, int32_t today, struct listing *notices)
+{
+    char by[SEAT_TEXT_MAX + 1];
+    char date[DATE_TEXT_SIZE];
+    char text[TEXT_SIZE];
+    char remedy[64];
+
+    date_format(office->ends, date);
+    (void)slice_copy_text(office->appointed_by, by, sizeof by);
+    (void)snprintf(
+        text, sizeof text, "the term of %.*s (%.*s) %s on %s; %s%s", (int)office->seat.size,
+        (const char *)office->seat.data, (int)office->body.size,
+        (const char *)office->body.data, office_has_ended(office, today) ? "ended" : "ends",
+        date, by[0] != '\0' ? "a successor is appointed by " : "no successor is entered", by);
+    (void)snprintf(remedy, sizeof remedy, "chapterctl offices list --expiring %.4s", date);
+    add(notices, text, remedy);
+}
+
+static enum status about_terms(struct node *node, struct listing *notices)
+{
+    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    const enum status status = offices_load(node, node->feeds->own, &offices);
+    const int32_t today = clock_wall_day();
+
+    for (size_t i = 0; i < offices.count && notices->count < TOLD_MAX; i++)
+        if (offices_needs_successor(&offices, &offices.list[i], today))
+            about_term(&offices.list[i], today, notices);
+    return status;
+}
+
+struct move_counts {
+    const struct node *node;
+    size_t waiting, refused, unanswered;
+};
+
+static void count_move(void *context, const struct move_sight *sight)
+{
+    struct move_counts *counts = context;
+
+    if (sight_is_incoming(counts->node, sight)) {
+        counts->waiting += move_waits(sight);
+        return;
+    }
+    counts->refused += sight->old.state == MOVE_REFUSED;
+    counts->unanswered +=
+        move_waits(sight) && sight->now_ms / 1000 >= sight->old.since + UNANSWERED_TOLD_S;
+}
+
+static void about_moves(const char *what, size_t count, struct listing *notices)
+{
+    char text[TEXT_SIZE];
+
+    (void)snprintf(text, sizeof text, "%s: %zu", what, count);
+    if (count != 0)
+        add(notices, text, TRANSFERS);
+}
+
+static void about_lapses(const struct lapse *lapse, struct listing *notices)
+{
+    char date[DATE_TEXT_SIZE];
+    char text[TEXT_SIZE];
+
+    if (lapse->foreseen == 0)
+        return;
+    (void)snprintf(text, sizeof text,
+                   "%llu members expire before %s, a day that counts: more than %d %% at once "
+                   "are not lapsed without your word, and would count as active",
+                   (unsigned long long)lapse->foreseen, date_format(lapse->foreseen_date, date),
+                   LAPSE_PERCENT_MAX);
+    add(notices, text,
+        "renew those who have paid; for the others: chapterctl members edit ID status=lapsed");
+}
+
+enum status notices_write(struct node *node, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing notices = { 0 };
+    struct move_counts counts = { .node = node };
+    enum status status;
+
+    listing_init(&notices);
+    sight_each(node, count_move, &counts);
+    about_moves("members who would move here, and wait for your answer", counts.waiting,
+                &notices);
+    about_moves("members who stay here, since their transfer was refused", counts.refused,
+                &notices);
+    about_moves(
+        "transfers without an answer for a week (a node of an older version gives none)",
+        counts.unanswered, &notices);
+    about_lapses(node->lapse, &notices);
+    status = about_terms(node, &notices);
+    listing_write(writer, "notices", &notices);
+    return status;
+}
+
+static bool is_nowhere(const struct move_sight *sight)
+{
+    return sight->old.state == MOVE_RELEASED && sight->new.state != MOVE_ARRIVED &&
+           !sight->is_at_new && sight->now_ms / 1000 >= sight->old.since + NOWHERE_TOLD_S;
+}
+
+size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
+{
+    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct move_sight sight;
+    size_t count = 0;
+
+    while (count < TOLD_MAX && sight_next(&shelf, &sight)) {
+        const bool twice = move_is_twice(&sight);
+        char id[UUID_TEXT_SIZE];
+        char text[TEXT_SIZE];
+
+        if (!twice && !is_nowhere(&sight))
+            continue;
+        uuid_format(sight.old.id, id);
+        (void)snprintf(text, sizeof text,
+                       "the member of transfer %s from %s to %s is counted %s", id,
+                       sight.old.from, sight.old.to,
+                       twice ? "in both: one of the two must remove them"
+                             : "in neither, until the new chapter is heard again or the old "
+                               "one withdraws it");
+        mp_write_map(writer, 3);
+        mp_write_key_text(writer, "level", "warning");
+        mp_write_key_text(writer, "remedy", TRANSFERS);
+        mp_write_key_text(writer, "text", text);
+        count++;
+    }
+    return count;
+}

@@ -1,0 +1,228 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* verify.c - is this copy each origin's state, and does another node say the same? */
+#include "daemon/records/verify.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/request.h"
+#include "daemon/control/values.h"
+#include "daemon/sync/hello.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define ANSWER_MS 3000 /* that the other node is given to say what it has */
+
+/* --- the local check ---------------------------------------------------------------------- */
+
+static void verified(struct node *node, void *context, const struct verify_result *result)
+{
+    struct request *request = context;
+
+    request->verified = malloc(sizeof *request->verified);
+    if (request->verified != NULL)
+        *request->verified = *result;
+    request->job_done = true;
+    request->due_ms = turn_now(node);
+}
+
+static enum status ask_job(struct request *request)
+{
+    enum status status;
+
+    if (!request_is_parked(request))
+        return AGAIN;
+    status = verify_begin(request->node, ARGUMENT(request, deep)->flag, verified, request);
+    if (status != OK)
+        return request_error(request, status, "try again in a minute",
+                             "the check cannot be started: %s", status_text(status));
+    request->job_asked = true;
+    request->due_ms = INT64_MAX;
+    return AGAIN;
+}
+
+/* --- what the other says ------------------------------------------------------------------ */
+
+static uint32_t peer_of(const struct request *request)
+{
+    return feeds_find_peer(request->node, ARGUMENT(request, against)->code);
+}
+
+/* The link to the other node; NULL with an error if there is none. */
+static struct link *link_to(struct request *request)
+{
+    const char *code = ARGUMENT(request, against)->code;
+    const uint32_t peer = peer_of(request);
+    struct link *link = peer == NO_PEER ? NULL : links_to_peer(request->node, peer);
+    char remedy[EXPLAIN_COMMAND_SIZE];
+
+    if (link == NULL || !request->node->feeds->peers[peer]->up) {
+        (void)request_error(request, UNREACHABLE, in_step_explain_command(code, remedy),
+                            "there is no connection to %s", code);
+        return NULL;
+    }
+    return link;
+}
+
+static const struct replica_claim *claim_of(const struct request *request, uint32_t feed)
+{
+    return &request->node->feeds->peers[peer_of(request)]->claim[feed][TIER_FEDERATION];
+}
+
+static bool stands_alike(const struct request *request, uint32_t feed)
+{
+    const struct feed_mark *mine =
+        &request->node->feeds->list[feed]->replica.feed.tier[TIER_FEDERATION];
+    const struct replica_claim *theirs = claim_of(request, feed);
+
+    return mine->epoch == theirs->epoch && mine->seq == theirs->seq;
+}
+
+static size_t count_unlike(const struct request *request)
+{
+    size_t count = 0;
+
+    for (uint32_t i = 0; i < request->node->feeds->replica.feed_count; i++)
+        count += !stands_alike(request, i);
+    return count;
+}
+
+/* OK when the other has said it; a difference is believed only when the time is over, for what
+ * it says may be older than what I have applied since. */
+static enum status hear_other(struct request *request)
+{
+    struct node *node = request->node;
+    const int64_t now = turn_now(node);
+    struct link *link = link_to(request);
+    char remedy[EXPLAIN_COMMAND_SIZE];
+
+    if (link == NULL)
+        return UNREACHABLE;
+    if (request->greeted_ms == 0) {
+        request->greeted_ms = now;
+        request->hellos = node->turn->counters.hellos;
+        request->due_ms = now + ANSWER_MS;
+        hello_send(node, link);
+        return AGAIN;
+    }
+    if (now >= request->greeted_ms + ANSWER_MS) {
+        if (node->turn->counters.hellos != request->hellos &&
+            link->last_seen_ms >= request->greeted_ms)
+            return OK;
+        return request_error(request, TIMEOUT,
+                             in_step_explain_command(ARGUMENT(request, against)->code, remedy),
+                             "%s does not answer", ARGUMENT(request, against)->code);
+    }
+    request->due_ms = request->greeted_ms + ANSWER_MS;
+    return node->turn->counters.hellos != request->hellos &&
+                   link->last_seen_ms >= request->greeted_ms && count_unlike(request) == 0
+               ? OK
+               : AGAIN;
+}
+
+/* --- the answer --------------------------------------------------------------------------- */
+
+static void write_local(struct mp_writer *writer, const struct verify_difference *difference)
+{
+    mp_write_map(writer, 4);
+    mp_write_text(writer, "actual");
+    value_write_hex(writer, difference->actual, HASH_SIZE);
+    mp_write_key_text(writer, "chapter", difference->origin);
+    mp_write_text(writer, "expected");
+    value_write_hex(writer, difference->expected, HASH_SIZE);
+    mp_write_key_text(writer, "reason", difference->reason);
+}
+
+/* The other tells where it stands, not its digest. */
+static void write_unlike(struct mp_writer *writer, const struct request *request,
+                         uint32_t index)
+{
+    const struct node_feed *feed = request->node->feeds->list[index];
+    const struct feed_mark *mine = &feed->replica.feed.tier[TIER_FEDERATION];
+    const struct replica_claim *theirs = claim_of(request, index);
+    struct head head;
+
+    mp_write_map(writer, 8);
+    mp_write_text(writer, "actual");
+    if (feeds_head(feed, &head))
+        value_write_hex(writer, head.digest[TIER_FEDERATION], HASH_SIZE);
+    else
+        mp_write_text(writer, "");
+    mp_write_key_uint(writer, "actual_epoch", mine->epoch);
+    mp_write_key_uint(writer, "actual_seq", mine->seq);
+    mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
+    mp_write_key_text(writer, "expected", "");
+    mp_write_key_uint(writer, "expected_epoch", theirs->epoch);
+    mp_write_key_uint(writer, "expected_seq", theirs->seq);
+    mp_write_key_text(writer, "reason",
+                      feed_compare(theirs->epoch, theirs->seq, mine->epoch, mine->seq) > 0
+                          ? "the other node is ahead of this one"
+                          : "the other node is behind this one");
+}
+
+static bool differs_locally(const struct verify_result *result, const char *origin)
+{
+    for (size_t i = 0; i < result->difference_count; i++)
+        if (strcmp(result->differences[i].origin, origin) == 0)
+            return true;
+    return false;
+}
+
+static void write_result(struct request *request, struct mp_writer *writer)
+{
+    const struct verify_result *result = request->verified;
+    const struct node *node = request->node;
+    const bool against = ARGUMENT(request, against)->given;
+    size_t differences = result->difference_count;
+    uint64_t bad = result->difference_count;
+
+    for (uint32_t i = 0; against && i < node->feeds->replica.feed_count; i++)
+        if (!stands_alike(request, i)) {
+            differences++;
+            /* A feed that is not here at all is none of the origins counted. */
+            bad += node->feeds->list[i]->replica.feed.tier[TIER_FEDERATION].seq != 0 &&
+                   !differs_locally(result, node->feeds->list[i]->replica.feed.origin);
+        }
+    mp_write_map(writer, 5);
+    mp_write_key_bool(writer, "deep", ARGUMENT(request, deep)->flag);
+    mp_write_text(writer, "differences");
+    mp_write_array(writer, differences);
+    for (size_t i = 0; i < result->difference_count; i++)
+        write_local(writer, &result->differences[i]);
+    for (uint32_t i = 0; against && i < node->feeds->replica.feed_count; i++)
+        if (!stands_alike(request, i))
+            write_unlike(writer, request, i);
+    mp_write_key_uint(writer, "members", result->members);
+    mp_write_key_uint(writer, "ok", bad < result->origins ? result->origins - bad : 0);
+    mp_write_key_uint(writer, "origins", result->origins);
+}
+
+enum status control_verify(struct request *request, struct mp_writer *writer)
+{
+    const struct argument *against = ARGUMENT(request, against);
+    uint32_t feed;
+    enum status status;
+
+    if (!request->job_asked) {
+        if ((status = request_feed(request, against, &feed)) != OK)
+            return status;
+        if (against->given && strcmp(against->code, request->node->self->code) == 0)
+            return request_error(request, USAGE, "name hq or another chapter",
+                                 "%s is this very node", against->code);
+        if (against->given && link_to(request) == NULL)
+            return UNREACHABLE;
+        return ask_job(request);
+    }
+    if (!request->job_done)
+        return AGAIN;
+    if (request->verified == NULL)
+        return request_error(request, NO_MEMORY, "try again", "%s", status_text(NO_MEMORY));
+    if (against->given && (status = hear_other(request)) != OK)
+        return status;
+    write_result(request, writer);
+    return OK;
+}

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* hq.c - hq ADDRESS: dials there, and keeps the address if HQ proves its key. */
+#include "chapterd/control.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/path.h"
+#include "daemon/control/request.h"
+#include "daemon/sync/dial.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/token.h"
+
+#include <string.h>
+
+#define PROOF_MS 8000 /* less than a client waits for an answer */
+
+static enum status refuse(struct request *request, struct link *link)
+{
+    const struct path_trouble trouble = path_trouble_of(request->node, link);
+    char text[TROUBLE_TEXT_SIZE] = "HQ did not prove its key in time";
+    char remedy[TROUBLE_TEXT_SIZE] = "at hq: chapterctl status   (then try again)";
+
+    if (trouble.kind != TROUBLE_NONE)
+        trouble_explain(trouble.kind, &trouble.place, text, remedy);
+    dial_end_trial(request->node, link);
+    return request_error(request, UNREACHABLE, remedy, "HQ's address stays as it was: %s",
+                         text);
+}
+
+/* One failed handshake may be chance, and the first address of several a wrong one. */
+static bool is_over(const struct request *request, const struct link *link)
+{
+    return link->denied || link->trouble[PORT_ROUTER].kind != TROUBLE_NONE ||
+           turn_now(request->node) >= request->arrived_ms + PROOF_MS;
+}
+
+enum status control_hq(struct request *request, struct mp_writer *writer)
+{
+    struct node *node = request->node;
+    char address[ADDRESS_SIZE];
+    char former[ADDRESS_SIZE];
+    struct link *link;
+
+    if (node->self->is_hq)
+        return request_error(request, REFUSED,
+                             "say it in chapterd.conf (listen, advertise) and restart the"
+                             " daemon; the chapters follow",
+                             "this is HQ itself");
+    if (!slice_copy_text(ARGUMENT(request, address)->text, address, sizeof address) ||
+        address[0] == '\0' || !address_announceable(address))
+        return request_error(request, USAGE, "chapterctl hq hq.example.org:7440",
+                             "HQ's address is HOST:PORT");
+    if ((link = dial_trial(node, &roster_find(node, "hq")->entry, address)) == NULL)
+        return request_error(request, INVALID, "chapterctl hq hq.example.org:7440",
+                             "this address cannot be dialled");
+    if (link->up) {
+        memcpy(former, node->self->hq_address, sizeof former);
+        if (dial_keep(node, address) != OK)
+            return node->turn->error;
+        dial_end_trial(node, link);
+        mp_write_map(writer, 2);
+        mp_write_key_text(writer, "address", address);
+        mp_write_key_text(writer, "former", former);
+        return OK;
+    }
+    if (request->stage == REQUEST_PARKED && is_over(request, link))
+        return refuse(request, link);
+    request->due_ms = request->arrived_ms + PROOF_MS;
+    return AGAIN;
+}

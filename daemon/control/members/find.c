@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* find.c - members.find: members as people look for them.  Neither capitals, accents nor the
+ * order of words matter, and the answer is in the order of names. */
+#include "daemon/control/commands.h"
+#include "daemon/control/members/finder.h"
+#include "daemon/control/members/members.h"
+#include "daemon/control/members/record.h"
+#include "daemon/io/clock.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/turn.h"
+#include "proto/fold.h"
+
+#include <string.h>
+
+#define WORDS_MAX 8
+#define LIMIT_DEFAULT 50
+#define CARDS_AHEAD 16 /* fetched early: a search mostly waits for memory */
+#define DAY_SECONDS 86400
+
+struct search {
+    size_t word_count;
+    char words[WORDS_MAX][2 * FOLD_SIZE];
+    enum member_status status; /* NONE: any */
+    uint64_t days;             /* 0: whenever it ends */
+    int32_t today;
+    size_t limit;
+    uint64_t found;
+    uint64_t active; /* of those */
+    size_t count;    /* of the first ones, in order */
+    struct hit {
+        const struct card *card;
+        uint32_t feed;
+    } hits[CONTROL_PAGE_ROWS_MAX + 1];
+};
+
+static void read_words(struct search *search, struct slice text)
+{
+    for (size_t at = 0; at < text.size && search->word_count < WORDS_MAX; at++) {
+        const size_t from = at;
+
+        while (at < text.size && text.data[at] > ' ')
+            at++;
+        if (fold_for_search(slice_of(text.data + from, at - from),
+                            search->words[search->word_count], sizeof search->words[0]) != 0)
+            search->word_count++;
+    }
+}
+
+static enum status read_search(struct request *request, struct search *search)
+{
+    const struct argument *limit = ARGUMENT(request, limit);
+
+    read_words(search, ARGUMENT(request, search)->text);
+    search->days = ARGUMENT(request, days)->number;
+    search->today = (int32_t)(clock_wall_s() / DAY_SECONDS);
+    search->limit = !limit->given                           ? LIMIT_DEFAULT
+                    : limit->number < CONTROL_PAGE_ROWS_MAX ? (size_t)limit->number
+                                                            : CONTROL_PAGE_ROWS_MAX;
+    return members_read_status(request, &search->status);
+}
+
+static bool is_meant(const struct search *search, const struct card *card)
+{
+    if (search->status != MEMBER_NONE && card->status != search->status)
+        return false;
+    if (search->days != 0 && (card->status != MEMBER_ACTIVE || card->expires == CARD_NO_DATE ||
+                              card->expires < search->today ||
+                              (uint64_t)(card->expires - search->today) > search->days))
+        return false;
+    for (size_t i = 0; i < search->word_count; i++)
+        if (strstr(card->text, search->words[i]) == NULL)
+            return false;
+    return true;
+}
+
+static bool comes_before(const struct search *search, const struct card *a,
+                         const struct card *b)
+{
+    if (search->days != 0 && a->expires != b->expires)
+        return a->expires < b->expires;
+    return strcmp(a->text, b->text) < 0;
+}
+
+/* Only the first ones are kept, so most cards cost one comparison. */
+static void rank(struct search *search, struct hit hit)
+{
+    size_t from = 0;
+    size_t to = search->count;
+
+    if (to == search->limit &&
+        (to == 0 || !comes_before(search, hit.card, search->hits[to - 1].card)))
+        return;
+    while (from < to) {
+        const size_t middle = (from + to) / 2;
+
+        if (comes_before(search, hit.card, search->hits[middle].card))
+            to = middle;
+        else
+            from = middle + 1;
+    }
+    memmove(&search->hits[to + 1], &search->hits[to], (search->count - to) * sizeof hit);
+    search->hits[to] = hit;
+    search->count += search->count < search->limit;
+}
+
+static void look_through(struct search *search, const struct cards *cards, uint32_t feed)
+{
+    for (size_t i = 0; i < cards->count; i++) {
+        const struct card *card = cards->list[i];
+
+        if (i + CARDS_AHEAD < cards->count)
+            __builtin_prefetch(cards->list[i + CARDS_AHEAD]->text);
+        if (!is_meant(search, card))
+            continue;
+        search->found++;
+        search->active += card->status == MEMBER_ACTIVE;
+        rank(search, (struct hit){ card, feed });
+    }
+}
+
+/* What is told comes from the store: a card that is behind may name somebody who has gone. */
+static enum status write_hit(struct node *node, struct store_txn *txn, struct hit hit,
+                             struct mp_writer *rows)
+{
+    const struct node_feed *feed = node->feeds->list[hit.feed];
+    struct record_view view;
+    struct store_row row;
+    struct change change;
+    enum status status =
+        store_get_row(txn, feed->stored.tier[TIER_FEDERATION].number, hit.card->id, &row);
+
+    if (status != OK)
+        return status;
+    if (!(row.tiers & TIERS_FEDERATION) || value_is_removal(row.value[TIER_FEDERATION]))
+        return NOT_FOUND;
+    members_row_as_change(&row, &change);
+    if ((status = record_view_init(&view, node, feed, txn, &change, true)) == OK)
+        record_view_write_member(&view, rows);
+    return status == OK ? rows->status : status;
+}
+
+static enum status write_answer(struct request *request, const struct search *search,
+                                bool complete, struct mp_writer *writer)
+{
+    CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
+    struct store_txn *txn = NULL;
+    size_t count = 0;
+    enum status status = request_read(request, &txn);
+
+    if (status != OK)
+        return status;
+    mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
+    for (size_t i = 0; i < search->count && rows.size < CONTROL_PAGE_SIZE; i++) {
+        status = write_hit(request->node, txn, search->hits[i], &rows);
+        if (status != OK && status != NOT_FOUND)
+            return request_store_error(request, status);
+        count += status == OK;
+    }
+    mp_write_map(writer, 4);
+    mp_write_key_uint(writer, "active", search->active);
+    mp_write_key_bool(writer, "complete", complete);
+    mp_write_key_uint(writer, "found", search->found);
+    mp_write_text(writer, "members");
+    mp_write_array(writer, count);
+    mp_write_raw(writer, mp_writer_bytes(&rows));
+    return OK;
+}
+
+enum status control_members_find(struct request *request, struct mp_writer *writer)
+{
+    const struct argument *wait = ARGUMENT(request, wait_ms);
+    struct node *node = request->node;
+    struct search search = { 0 };
+    uint32_t only = NO_PEER;
+    enum status status;
+
+    if ((status = read_search(request, &search)) != OK ||
+        (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
+        return status;
+    if ((status = finder_update(node, only)) != OK && status != AGAIN)
+        return request_store_error(request, status);
+    request->due_ms = turn_now(node);
+    if (status == AGAIN &&
+        (!wait->given || (uint64_t)(request->due_ms - request->arrived_ms) < wait->number))
+        return AGAIN;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (only == NO_PEER || only == i)
+            look_through(&search, &node->finder->drawers[i]->cards, i);
+    return write_answer(request, &search, status == OK, writer);
+}

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* like.c - the wanted keys in a hash table, and one walk over each member's fields. */
+#include "daemon/control/members/like.h"
+#include "chapterd/control.h"
+#include "proto/text_key.h"
+
+#include <stdlib.h>
+
+enum sort { SORT_EMAIL, SORT_EXTERNAL_ID, SORT_ID, SORT_NAME, SORT_COUNT };
+
+#define FIELD_NAMES_MAX 1024 /* that are remembered; who has another one is taken */
+#define SLOTS 16384
+_Static_assert(SLOTS > 2 * (SORT_COUNT * CONTROL_LIKE_MAX + FIELD_NAMES_MAX), "SLOTS");
+
+struct like {
+    bool asked[SORT_COUNT];
+    size_t field_name_count;
+    uint64_t others_active;
+    uint64_t slots[SLOTS]; /* keys of all sorts, and of names of fields; 0: free */
+};
+
+/* Where the key is, or belongs. */
+static uint64_t *slot_of(struct like *like, uint64_t key)
+{
+    size_t at = (size_t)(key % SLOTS);
+
+    while (like->slots[at] != 0 && like->slots[at] != key)
+        at = (at + 1) % SLOTS;
+    return &like->slots[at];
+}
+
+/* SORT_COUNT if nobody is found by that field. */
+static enum sort sort_of(struct slice field)
+{
+    if (slice_is_text(field, "email"))
+        return SORT_EMAIL;
+    if (slice_is_text(field, "external_id"))
+        return SORT_EXTERNAL_ID;
+    if (slice_is_text(field, "id"))
+        return SORT_ID;
+    return slice_is_text(field, "name") ? SORT_NAME : SORT_COUNT;
+}
+
+/* Never 0.  False only without memory. */
+static bool key_of(enum sort sort, struct slice value, uint64_t *out_key)
+{
+    if (sort == SORT_EMAIL)
+        return text_key_normalised(value, out_key);
+    if (sort == SORT_NAME)
+        return text_key_name(value, out_key);
+    *out_key = text_key_of(sort == SORT_ID ? value : text_trim(value)).high | 1;
+    return true;
+}
+
+/* --- what is asked for -------------------------------------------------------------------- */
+
+static enum status read_keys(struct like *like, enum sort sort, struct mp_reader *reader)
+{
+    const size_t count = mp_read_array(reader, CONTROL_LIKE_MAX);
+
+    like->asked[sort] = count > 0;
+    for (size_t i = 0; i < count; i++) {
+        const struct slice text = mp_read_str(reader, CONTROL_LIKE_SIZE_MAX);
+        uint8_t id[ID_SIZE];
+        uint64_t key;
+
+        if (reader->status != OK || (sort == SORT_ID && !uuid_parse(text, id)))
+            return INVALID;
+        if (!key_of(sort, sort == SORT_ID ? slice_of(id, ID_SIZE) : text, &key))
+            return NO_MEMORY;
+        *slot_of(like, key) = key;
+    }
+    return OK;
+}
+
+enum status like_new(struct slice argument, struct like **out_like)
+{
+    struct like *like = calloc(1, sizeof *like);
+    enum status status = like == NULL ? NO_MEMORY : OK;
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    size_t count;
+
+    mp_reader_init(&reader, argument);
+    count = mp_read_map(&reader, SORT_COUNT);
+    for (size_t i = 0; i < count && status == OK; i++) {
+        const enum sort sort = sort_of(mp_read_key(&reader, &last));
+
+        status = sort == SORT_COUNT ? INVALID : read_keys(like, sort, &reader);
+    }
+    if (status == OK && mp_reader_finish(&reader) != OK)
+        status = INVALID;
+    if (status == OK)
+        *out_like = like;
+    else
+        free(like);
+    return status;
+}
+
+void like_free(struct like **like)
+{
+    free(*like);
+    *like = NULL;
+}
+
+/* --- members ------------------------------------------------------------------------------ */
+
+static bool is_asked(struct like *like, enum sort sort, struct slice value)
+{
+    uint64_t key;
+
+    return like->asked[sort] && (!key_of(sort, value, &key) || *slot_of(like, key) != 0);
+}
+
+/* An import spells its columns as members have them, so it must see each spelling once. */
+static bool is_new_field(struct like *like, struct slice name)
+{
+    const uint64_t key = text_key_of(name).low | 1;
+    uint64_t *slot = slot_of(like, key);
+
+    if (*slot != 0)
+        return false;
+    if (like->field_name_count < FIELD_NAMES_MAX) {
+        like->field_name_count++;
+        *slot = key;
+    }
+    return true;
+}
+
+static bool takes_value(struct like *like, struct slice value, struct slice *status)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    bool taken = false;
+    size_t count;
+
+    if (value.size == 0 || value_is_removal(value))
+        return false;
+    mp_reader_init(&reader, value);
+    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    for (size_t i = 0; i < count && reader.status == OK; i++) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const enum sort sort = sort_of(name);
+        struct slice text;
+
+        if (mp_peek(&reader) != MP_STR) {
+            (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
+            continue;
+        }
+        text = mp_read_str(&reader, RECORD_SIZE_MAX);
+        if (sort != SORT_COUNT)
+            taken |= is_asked(like, sort, text);
+        else if (status->size == 0 && slice_is_text(name, "status"))
+            *status = text;
+        else if (field_rule_of(name) == NULL)
+            taken |= is_new_field(like, name);
+    }
+    return taken;
+}
+
+bool like_takes(struct like *like, const struct record_view *view)
+{
+    bool taken = is_asked(like, SORT_ID, slice_of(view->change->id, ID_SIZE));
+    struct slice status = SLICE_NONE;
+
+    taken |= takes_value(like, view->change->value[TIER_FEDERATION], &status);
+    taken |= takes_value(like, view->hq, &status);
+    taken |= takes_value(like, view->chapter, &status);
+    like->others_active += !taken && member_status_of(status) == MEMBER_ACTIVE;
+    return taken;
+}
+
+uint64_t like_others_active(const struct like *like)
+{
+    return like->others_active;
+}

@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* reviews.c - review.add, review.list and review.answer: rows that may mean a member. */
+#include "daemon/own/reviews.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/members/members.h"
+#include "daemon/control/members/record.h"
+#include "daemon/control/request.h"
+#include "daemon/control/requests.h"
+#include "daemon/control/values.h"
+#include "daemon/own/write.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+#define LISTED_MAX 1000
+
+/* --- adding ------------------------------------------------------------------------------- */
+
+/* {fields, member?, reason}, strictly. */
+static bool read_review(struct slice raw, struct review *out)
+{
+    const struct slice fields = mp_map_get(raw, "fields");
+    struct mp_reader reader;
+    struct slice member;
+
+    mp_reader_init(&reader, fields);
+    out->fields = fields;
+    out->has_member = mp_map_get_text(raw, "member", &member);
+    return mp_peek(&reader) == MP_MAP && fields.size <= TIERS_ALL * RECORD_SIZE_MAX &&
+           mp_map_get_text(raw, "reason", &out->reason) &&
+           out->reason.size <= REVIEW_REASON_SIZE &&
+           (!out->has_member || uuid_parse(member, out->member));
+}
+
+enum status control_review_add(struct request *request, struct mp_writer *writer)
+{
+    struct mp_reader ops;
+    size_t count;
+    enum status status;
+
+    mp_reader_init_validated(&ops, ARGUMENT(request, ops)->text);
+    count = mp_read_array(&ops, TURN_WRITES_MAX);
+    if (ops.status != OK)
+        return request_error(request, USAGE, "send them in several requests",
+                             "a request holds at most %d rows", TURN_WRITES_MAX);
+    if ((status = requests_may_write(request)) != OK)
+        return status;
+    request->ops = count;
+    for (size_t i = 0; i < count; i++) {
+        struct review review = { .import = ARGUMENT(request, import)->number };
+
+        if (!read_review(mp_read_raw(&ops, CONTROL_SIZE_MAX), &review))
+            return request_error(request, USAGE, "chapterctl import does it",
+                                 "a row has \"fields\", \"reason\" and perhaps \"member\"");
+        if ((status = reviews_add(request->node, &review)) != OK)
+            return status;
+    }
+    mp_write_map(writer, 1);
+    mp_write_key_uint(writer, "done", count);
+    return OK;
+}
+
+/* --- listing ------------------------------------------------------------------------------ */
+
+/* As it is now; nil if the member was removed since. */
+static enum status write_member(struct node *node, struct store_txn *txn,
+                                const uint8_t id[ID_SIZE], struct mp_writer *writer)
+{
+    const struct node_feed *own = feeds_own(node);
+    struct record_view view;
+    struct store_row row;
+    struct change change;
+    enum status status = store_get_row(txn, own->stored.tier[TIER_FEDERATION].number, id, &row);
+
+    if (status == NOT_FOUND ||
+        (status == OK &&
+         (!(row.tiers & TIERS_FEDERATION) || value_is_removal(row.value[TIER_FEDERATION])))) {
+        mp_write_nil(writer);
+        return OK;
+    }
+    if (status != OK)
+        return status;
+    members_row_as_change(&row, &change);
+    if ((status = record_view_init(&view, node, own, txn, &change, true)) == OK)
+        record_view_write_member(&view, writer);
+    return status;
+}
+
+static enum status write_review(struct node *node, struct store_txn *txn,
+                                const struct review *review, struct mp_writer *writer)
+{
+    enum status status = OK;
+
+    mp_write_map(writer, 6);
+    mp_write_text(writer, "fields");
+    value_write(writer, review->fields);
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, review->id);
+    mp_write_text(writer, "import");
+    if (review->import == 0)
+        mp_write_nil(writer);
+    else
+        mp_write_uint(writer, review->import);
+    mp_write_text(writer, "member");
+    if (review->has_member)
+        status = write_member(node, txn, review->member, writer);
+    else
+        mp_write_nil(writer);
+    mp_write_text(writer, "reason");
+    mp_write_str(writer, review->reason);
+    mp_write_text(writer, "time");
+    value_write_time(writer, review->time_s);
+    return status;
+}
+
+enum status control_review_list(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(mp_writer_done) struct mp_writer list = { 0 };
+    const struct argument *cursor = ARGUMENT(request, cursor);
+    char text[UUID_TEXT_SIZE] = "";
+    uint8_t last[ID_SIZE];
+    const uint8_t *after = NULL;
+    struct store_txn *txn;
+    struct review review;
+    size_t count = 0;
+    enum status status;
+
+    if (cursor->given && !uuid_parse(cursor->text, last))
+        return request_error(request, USAGE, "ask again without it",
+                             "the cursor is not one that this daemon gave");
+    if (cursor->given)
+        after = last;
+    if ((status = request_read(request, &txn)) != OK)
+        return status;
+    mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
+    while (count < LISTED_MAX && list.size < CONTROL_PAGE_SIZE &&
+           (status = reviews_next(txn, after, &review)) == OK) {
+        if ((status = write_review(request->node, txn, &review, &list)) != OK)
+            break;
+        memcpy(last, review.id, ID_SIZE);
+        after = last;
+        count++;
+    }
+    if (status != OK && status != NOT_FOUND)
+        return request_store_error(request, status);
+    mp_write_map(writer, status == OK ? 2 : 1);
+    if (status == OK) {
+        uuid_format(last, text);
+        mp_write_key_text(writer, "cursor", text);
+    }
+    mp_write_text(writer, "reviews");
+    mp_write_array(writer, count);
+    mp_write_raw(writer, mp_writer_bytes(&list));
+    return list.status;
+}
+
+/* --- answering ---------------------------------------------------------------------------- */
+
+static bool read_answer(struct slice text, enum review_answer *out)
+{
+    static const char *const words[] = {
+        [REVIEW_SAME] = "same", [REVIEW_NEW] = "new", [REVIEW_SKIP] = "skip"
+    };
+
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++)
+        if (slice_is_text(text, words[i])) {
+            *out = (enum review_answer)i;
+            return true;
+        }
+    return false;
+}
+
+enum status control_review_answer(struct request *request, struct mp_writer *writer)
+{
+    enum review_answer answer;
+    struct write_result result;
+    char who[IMPORT_WHO_SIZE];
+    uint64_t import;
+    enum status status;
+
+    if (!read_answer(ARGUMENT(request, answer)->text, &answer))
+        return request_error(request, USAGE, "chapterctl help import review",
+                             "\"answer\" is same, new or skip");
+    if ((status = requests_may_write(request)) != OK)
+        return status;
+    request_name_writer(request, who, sizeof who);
+    request->ops = 1;
+    status =
+        reviews_answer(request->node, ARGUMENT(request, id)->id, answer, who, &result, &import);
+    if (status != OK)
+        return status;
+    if (result.status != OK)
+        return request_error(request, result.status, "chapterctl import review", "%s%s%s",
+                             result.field, result.field[0] == '\0' ? "" : ": ", result.error);
+    mp_write_map(writer, 2);
+    mp_write_text(writer, "import");
+    if (import == 0)
+        mp_write_nil(writer);
+    else
+        mp_write_uint(writer, import);
+    mp_write_text(writer, "member");
+    if (import == 0)
+        mp_write_nil(writer);
+    else
+        value_write_uuid(writer, result.id);
+    return OK;
+}

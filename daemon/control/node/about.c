@@ -1,0 +1,186 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* about.c - who belongs, how this daemon is set up, and what it is made of. */
+#include "daemon/control/node/about.h"
+#include "chapterd/version.h"
+#include "daemon/control/commands.h"
+#include "daemon/control/request.h"
+#include "daemon/control/values.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/config.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/node.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <lmdb.h>
+#include <sodium.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistring/version.h>
+
+static const char *state_name(enum chapter_state state)
+{
+    static const char *const names[] = { "enrolled", "suspended", "revoked" };
+
+    return names[state];
+}
+
+static void write_key_hex(struct mp_writer *writer, const char *key, const void *data,
+                          size_t size)
+{
+    mp_write_text(writer, key);
+    value_write_hex(writer, data, size);
+}
+
+static void write_uint_or_nil(struct mp_writer *writer, const char *key, uint64_t number)
+{
+    mp_write_text(writer, key);
+    if (number != 0)
+        mp_write_uint(writer, number);
+    else
+        mp_write_nil(writer);
+}
+
+void about_write_chapter(struct mp_writer *writer, const struct roster_entry *entry)
+{
+    mp_write_map(writer, 14);
+    mp_write_key_text(writer, "address", entry->address);
+    mp_write_key_uint(writer, "bytes_max", entry->bytes_max);
+    mp_write_key_text(writer, "chapter", entry->code);
+    mp_write_key_text(writer, "country", entry->country);
+    write_key_hex(writer, "curve_key", entry->curve_key, KEY_SIZE);
+    mp_write_key_uint(writer, "epoch", entry->epoch);
+    mp_write_text(writer, "former_key");
+    if (!sodium_is_zero(entry->former_key, KEY_SIZE))
+        value_write_hex(writer, entry->former_key, KEY_SIZE);
+    else
+        mp_write_nil(writer);
+    write_uint_or_nil(writer, "former_seq", entry->former_seq);
+    mp_write_key_text(writer, "name", entry->name);
+    mp_write_key_uint(writer, "records_max", entry->records_max);
+    write_key_hex(writer, "sign_key", entry->sign_key, KEY_SIZE);
+    mp_write_key_text(writer, "state", state_name(entry->state));
+    write_uint_or_nil(writer, "until_epoch", entry->until_epoch);
+    write_uint_or_nil(writer, "until_seq", entry->until_seq);
+}
+
+enum status control_chapters_list(struct request *request, struct mp_writer *writer)
+{
+    const struct node *node = request->node;
+
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "chapters");
+    mp_write_array(writer, node->roster->count);
+    for (size_t i = 0; i < node->roster->count; i++)
+        about_write_chapter(writer, &node->roster->list[i]->entry);
+    return OK;
+}
+
+enum status control_chapters_show(struct request *request, struct mp_writer *writer)
+{
+    const char *code = ARGUMENT(request, chapter)->code;
+    const struct roster_node *place = roster_find(request->node, code);
+
+    if (place == NULL)
+        return request_unknown_chapter(request, code);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "chapter");
+    about_write_chapter(writer, &place->entry);
+    return OK;
+}
+
+static uint64_t store_size(const struct node *node)
+{
+    return node->self->config.store_size != 0 ? node->self->config.store_size
+                                              : STORE_SIZE_DEFAULT;
+}
+
+/* One that the program around the node has. */
+static void write_setting(struct mp_writer *writer, const struct node *node, const char *name)
+{
+    const struct node_config *config = &node->self->config;
+
+    mp_write_key_text(writer, name, config->setting != NULL ? config->setting(name) : "");
+}
+
+enum status control_config(struct request *request, struct mp_writer *writer)
+{
+    const struct node *node = request->node;
+    char path[sizeof node->self->dir + sizeof CONTROL_PATH_SUFFIX];
+
+    if (node->self->config.control_path != NULL)
+        (void)snprintf(path, sizeof path, "%s", node->self->config.control_path);
+    else
+        (void)snprintf(path, sizeof path, "%s%s", node->self->dir, CONTROL_PATH_SUFFIX);
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "settings");
+    mp_write_map(writer, 18);
+    mp_write_key_text(writer, "advertise", node->self->advertise);
+    write_setting(writer, node, "backup_dir");
+    mp_write_key_text(writer, "chapter", node->self->code);
+    write_setting(writer, node, "config_file");
+    mp_write_key_text(writer, "control_socket", path);
+    write_setting(writer, node, "core_dumps");
+    mp_write_key_text(writer, "dir", node->self->dir);
+    write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
+    mp_write_key_text(writer, "federation_name", node->self->genesis.name);
+    mp_write_key_text(writer, "hq_address", node->self->hq_address);
+    mp_write_key_text(writer, "listen", node->self->listen);
+    write_setting(writer, node, "log_format");
+    write_setting(writer, node, "log_level");
+    write_setting(writer, node, "redo_log");
+    mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
+    write_setting(writer, node, "sandbox");
+    mp_write_key_uint(writer, "store_size", store_size(node));
+    mp_write_key_uint(writer, "store_used", store_used_bytes(node->turn->store));
+    return OK;
+}
+
+enum status control_report(struct request *request, struct mp_writer *writer)
+{
+    char *text = malloc(LOG_KEPT_SIZE);
+    size_t lines = 0;
+    size_t size;
+
+    if (text == NULL)
+        return request_error(request, NO_MEMORY, "try again later", "no memory");
+    size = log_recent(text);
+    for (size_t i = 0; i < size; i++)
+        lines += text[i] == '\n';
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "events");
+    mp_write_array(writer, lines);
+    for (size_t at = 0; lines > 0; lines--) {
+        const size_t length = strcspn(text + at, "\n");
+
+        mp_write_str(writer, slice_of(text + at, length));
+        at += length + 1;
+    }
+    free(text);
+    return OK;
+}
+
+enum status control_version(struct request *request, struct mp_writer *writer)
+{
+    char unistring[32];
+
+    char libzmq[TRANSPORT_VERSION_SIZE];
+
+    (void)request;
+    transport_version(libzmq);
+    (void)snprintf(unistring, sizeof unistring, "%d.%d", _libunistring_version >> 16,
+                   _libunistring_version >> 8 & 0xff);
+    mp_write_map(writer, 4);
+    mp_write_text(writer, "libraries");
+    mp_write_map(writer, 5);
+    mp_write_key_text(writer, "libsodium", sodium_version_string());
+    mp_write_key_text(writer, "libunistring", unistring);
+    mp_write_key_text(writer, "libzmq", libzmq);
+    mp_write_key_text(writer, "lmdb", mdb_version(NULL, NULL, NULL));
+    mp_write_key_text(writer, "msgpack-c", msgpack_version());
+    mp_write_key_uint(writer, "protocol", PROTOCOL_VERSION);
+    mp_write_key_uint(writer, "store_format", STORE_FORMAT);
+    mp_write_key_text(writer, "version", CHAPTERD_VERSION);
+    return OK;
+}
