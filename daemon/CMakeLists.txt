@@ -3,7 +3,8 @@ add_subdirectory(core)
 add_subdirectory(io)
 
 # The rooms, top to bottom: each calls those below it.
-set(rooms control erasure seats recovery hq days own sync records trust turn)
+set(rooms control erasure transfers governance recovery hq days members own sync records trust
+    turn)
 list(TRANSFORM rooms APPEND /*.c OUTPUT_VARIABLE patterns)
 
 # `node` calls transport.h but links no transport: the final program chooses one.

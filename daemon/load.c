@@ -16,8 +16,8 @@
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 

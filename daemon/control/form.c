@@ -3,7 +3,7 @@
 #include "daemon/control/form.h"
 #include "daemon/control/requests.h"
 #include "daemon/control/values.h"
-#include "daemon/seats/shelf.h"
+#include "daemon/own/shelf.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/words.h"

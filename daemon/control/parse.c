@@ -6,7 +6,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
-#include "daemon/own/authors.h"
+#include "daemon/members/authors.h"
 #include "proto/record.h"
 
 #include <string.h>

@@ -4,7 +4,7 @@
 #define CHAPTERD_CONTROL_REQUEST_H
 
 #include "daemon/io/transport.h"
-#include "daemon/own/lapse.h"
+#include "daemon/members/lapse.h"
 
 struct import;
 struct node;

@@ -5,7 +5,7 @@
 #include "daemon/io/store.h"
 #include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 struct joined_walk {

@@ -9,7 +9,7 @@
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/date.h"
 #include "proto/day.h"

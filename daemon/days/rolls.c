@@ -8,7 +8,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/date.h"
 #include "proto/roll.h"

@@ -2,7 +2,7 @@
 /* invitation.c - invitations as HQ keeps them: under the hash of their secret. */
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>

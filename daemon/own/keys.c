@@ -13,8 +13,8 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 

@@ -12,7 +12,7 @@
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 

@@ -2,7 +2,7 @@
 /* tiers.c - the tiers that the chapter chose for its fields. */
 #include "daemon/own/tiers.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

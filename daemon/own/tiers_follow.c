@@ -8,8 +8,8 @@
 #include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -17,8 +17,8 @@
 #include "daemon/turn/commit.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <errno.h>

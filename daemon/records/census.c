@@ -3,7 +3,7 @@
 #include "daemon/core/census.h"
 #include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

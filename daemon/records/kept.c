@@ -7,8 +7,8 @@
 #include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>

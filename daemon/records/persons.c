@@ -6,8 +6,8 @@
  * would write every page of it.  How far this has come is durable: a crash forgets nobody. */
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <sodium.h>

@@ -4,7 +4,7 @@
 #include "daemon/records/recount.h"
 #include "daemon/core/census.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

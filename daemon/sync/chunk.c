@@ -2,8 +2,8 @@
 /* chunk.c - the next piece of a feed's rows, for a peer or a local program (R12.5, R12.6). */
 #include "daemon/sync/chunk.h"
 #include "daemon/io/store.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 

@@ -2,8 +2,8 @@
 /* delivery.c - how far HQ has this chapter's own feed, and since when it lacks something. */
 #include "daemon/sync/delivery.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>

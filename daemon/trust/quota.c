@@ -3,7 +3,7 @@
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 
 /* R13.7 */
 bool quota_allows(struct node *node, struct node_feed *feed, const struct head *head)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* agenda.c - what one room asks another to do: notes and times, looked at in each turn. */
 #include "daemon/turn/agenda.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #define COMPACT_AFTER_MS 1000 /* horizons that move together are one compaction */

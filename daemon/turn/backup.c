@@ -4,8 +4,8 @@
 #include "daemon/io/clock.h"
 #include "daemon/turn/commit.h"
 #include "daemon/turn/jobs.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

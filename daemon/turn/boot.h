@@ -4,7 +4,7 @@
 #define CHAPTERD_TURN_BOOT_H
 
 #include "chapterd/status.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 
 /* Counts this start.  Without room members can be looked at all the same: then it is OK, and to
  * be called again (self->boot_counted); until it is counted there are no beats. */

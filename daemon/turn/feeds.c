@@ -2,8 +2,8 @@
 /* feeds.c - the table of feeds, one for each origin, and that of peers. */
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/agenda.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

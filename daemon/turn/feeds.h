@@ -6,7 +6,7 @@
 #include "daemon/core/freshness.h"
 #include "daemon/core/rate.h"
 #include "daemon/io/store.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 
 /* A parked event, waiting for the gap before it to be filled. */
 struct parked_event {

@@ -4,7 +4,7 @@
 #define CHAPTERD_TURN_FULL_H
 
 #include "chapterd/status.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 
 #include <stdbool.h>
 

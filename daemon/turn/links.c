@@ -2,7 +2,7 @@
 /* links.c - the table of links to other nodes, and who is at their other end. */
 #include "daemon/turn/links.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>

@@ -11,12 +11,12 @@
 #define META_DATABASE "db."                /* and a name: erasure/databases.c */
 
 #define META_IMPORTS "imports" /* the newest import's number */
-#define META_IMPORT "import."  /* and a number: own/imports.c */
-#define META_REVIEW "review."  /* and an id: own/reviews.c */
+#define META_IMPORT "import."  /* and a number: members/imports.c */
+#define META_REVIEW "review."  /* and an id: members/reviews.c */
 #define META_DUPE "dupe."      /* and a hash: control/members/dupes.c */
-#define META_MAP "map."        /* and a fingerprint: own/maps.c */
+#define META_MAP "map."        /* and a fingerprint: members/maps.c */
 
-#define META_AUTHOR "author."          /* and epoch and seq: own/authors.c */
+#define META_AUTHOR "author."          /* and epoch and seq: members/authors.c */
 #define META_WEB_LINK "web_link."      /* and a name: control/node/web.c */
 #define META_WEB_ORIGIN "web_origin"   /* text: the last --origin, which comes first */
 #define META_WEB_ADDRESS "web_address" /* text: where the page was served last */

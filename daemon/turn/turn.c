@@ -2,8 +2,8 @@
 /* turn.c - what a turn has: its transaction, and what leaves after its commit. */
 #include "daemon/turn/turn.h"
 #include "daemon/io/clock.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -16,7 +16,7 @@
 #include "daemon/node.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "tests/fuzz/fuzz.h"
 
 #define TURNS 24

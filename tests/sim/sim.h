@@ -28,7 +28,7 @@
 
 #include "daemon/core/feed.h"
 #include "daemon/io/identity.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "tests/sim/sim_plan.h"
 

@@ -3,8 +3,8 @@
  * somebody is erased or a turn fails. */
 #include "tests/store/node_fixture.h"
 
+#include "daemon/members/maps.h"
 #include "daemon/own/history.h"
-#include "daemon/own/maps.h"
 
 #define DAY_MS 86400000ll
 

@@ -3,7 +3,7 @@
  * rows that were discarded. */
 #include "daemon/control/requests.h"
 #include "daemon/core/census.h"
-#include "daemon/own/lapse.h"
+#include "daemon/members/lapse.h"
 #include "daemon/records/verify.h"
 #include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"

@@ -10,7 +10,7 @@
 #include "daemon/records/midnight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "proto/country.h"
 #include "proto/date.h"
 #include "proto/tally.h"

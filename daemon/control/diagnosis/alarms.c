@@ -13,7 +13,7 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/token_use.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/lapse.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/midnight.h"
@@ -25,8 +25,8 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdarg.h>

@@ -10,8 +10,8 @@
 #include "daemon/hq/invitation.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 /* At HQ: a chapter that was invited and has not come is what is asked about most. */

@@ -2,10 +2,10 @@
 /* notices.c - terms and memberships that end, and moves that wait or went wrong. */
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/listing.h"
+#include "daemon/governance/offices.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/lapse.h"
-#include "daemon/seats/offices.h"
-#include "daemon/seats/sight.h"
+#include "daemon/members/lapse.h"
+#include "daemon/transfers/sight.h"
 #include "daemon/turn/feeds.h"
 
 #include <stdio.h>

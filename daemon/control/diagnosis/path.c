@@ -4,8 +4,8 @@
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
-#include "daemon/seats/shelf.h"
+#include "daemon/own/shelf.h"
 #include "daemon/turn/feeds.h"
 #include "proto/seats.h"
 

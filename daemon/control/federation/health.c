@@ -4,10 +4,10 @@
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
+#include "daemon/governance/rules.h"
 #include "daemon/io/clock.h"
-#include "daemon/seats/rules.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "proto/words.h"
 
 #include <stdio.h>

@@ -7,8 +7,8 @@
 #include "daemon/sync/dial.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/links.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/token.h"
 

@@ -7,11 +7,11 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/authors.h"
+#include "daemon/members/authors.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #define TTL_S_MAX (366ull * 86400)

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* offices.c - offices.list, add, end and remove. */
-#include "daemon/seats/offices.h"
+#include "daemon/governance/offices.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
-#include "daemon/seats/shelf.h"
+#include "daemon/own/shelf.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 

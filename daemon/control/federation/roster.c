@@ -8,8 +8,8 @@
 #include "daemon/control/requests.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 
 static enum status refuse(struct request *request, enum status status, const char *error)
 {

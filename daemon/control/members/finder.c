@@ -5,7 +5,7 @@
 #include "daemon/control/members/record.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/fold.h"
 

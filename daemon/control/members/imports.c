@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* imports.c - import.begin, import.list and import.undo; members.restore. */
-#include "daemon/own/imports.h"
+#include "daemon/members/imports.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/requests.h"
 #include "daemon/control/values.h"
-#include "daemon/own/reviews.h"
-#include "daemon/own/undo.h"
+#include "daemon/members/reviews.h"
+#include "daemon/members/undo.h"
 #include "daemon/own/write.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <inttypes.h>

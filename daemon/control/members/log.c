@@ -5,9 +5,9 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
-#include "daemon/own/authors.h"
+#include "daemon/members/authors.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* maps.c - map.get and map.put: the map of columns of a kind of file. */
-#include "daemon/own/maps.h"
+#include "daemon/members/maps.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/requests.h"

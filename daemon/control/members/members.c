@@ -8,8 +8,8 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdio.h>

@@ -4,7 +4,7 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* reviews.c - review.add, review.list and review.answer: rows that may mean a member. */
-#include "daemon/own/reviews.h"
+#include "daemon/members/reviews.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
@@ -9,7 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/own/write.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>

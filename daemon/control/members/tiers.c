@@ -7,11 +7,11 @@
 #include "daemon/control/request.h"
 #include "daemon/control/requests.h"
 #include "daemon/own/retier.h"
-#include "daemon/seats/sight.h"
+#include "daemon/transfers/sight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 
 #include <stdlib.h>
 #include <string.h>

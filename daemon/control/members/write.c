@@ -6,11 +6,11 @@
 #include "daemon/control/request.h"
 #include "daemon/control/requests.h"
 #include "daemon/control/values.h"
+#include "daemon/members/lapse.h"
+#include "daemon/members/reviews.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/lapse.h"
-#include "daemon/own/reviews.h"
 #include "daemon/records/removals.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <inttypes.h>

@@ -8,8 +8,8 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <lmdb.h>

@@ -7,7 +7,7 @@
 #include "daemon/erasure/cleared.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <pthread.h>

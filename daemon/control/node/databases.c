@@ -5,8 +5,8 @@
 #include "daemon/control/request.h"
 #include "daemon/erasure/cleared.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/words.h"
 

@@ -5,8 +5,8 @@
 #include "daemon/control/request.h"
 #include "daemon/sync/file.h"
 #include "daemon/sync/serve.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/wire.h"
 

@@ -10,8 +10,8 @@
 #include "daemon/control/values.h"
 #include "daemon/sync/chunk.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <inttypes.h>

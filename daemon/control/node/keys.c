@@ -8,8 +8,8 @@
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <sodium.h>

@@ -6,8 +6,8 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/config.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 
 #define LINES_MAX 65536       /* more are no configuration file */
 #define TEXT_MAX (128 * 1024) /* the program refuses less than that, with its reason */

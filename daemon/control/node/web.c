@@ -5,9 +5,9 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/authors.h"
+#include "daemon/members/authors.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <sodium.h>

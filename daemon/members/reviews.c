@@ -4,12 +4,12 @@
  *   "review.0190a1b2-..." -> [time, import, member or nil, reason, fields]; fields nil: skipped
  *
  * They hold personal data: they go when somebody whom they tell of is erased. */
-#include "daemon/own/reviews.h"
+#include "daemon/members/reviews.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <sodium.h>

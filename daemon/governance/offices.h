@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* offices.h - seats with terms: HQ's trustees, a chapter's officers. */
-#ifndef CHAPTERD_SEATS_OFFICES_H
-#define CHAPTERD_SEATS_OFFICES_H
+#ifndef CHAPTERD_GOVERNANCE_OFFICES_H
+#define CHAPTERD_GOVERNANCE_OFFICES_H
 
 #include "proto/seats.h"
 

@@ -3,14 +3,14 @@
  *
  * From the release to the arrival the member is in no feed.  For so long the old chapter keeps
  * their fields in its own tier, under the move's id: it cannot open its own box. */
-#include "daemon/seats/moves.h"
+#include "daemon/transfers/moves.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
 #include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
-#include "daemon/seats/sight.h"
+#include "daemon/transfers/sight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/agenda.h"

@@ -9,12 +9,12 @@
  * of the former value stands the map of what the change has set.  So whatever clears the
  * history of somebody who is erased takes the marks along.  Of a new member the mark has a
  * hash alone, under the empty name, which no field has. */
-#include "daemon/own/imports.h"
+#include "daemon/members/imports.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <inttypes.h>

@@ -2,7 +2,7 @@
 /* lapse.c - own active members whose expires has passed become lapsed: counted first, and
  * written only if they are few enough or the operator said so.  Before a day that counts, those
  * who will be due then are counted, too. */
-#include "daemon/own/lapse.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
 #include "daemon/records/midnight.h"
@@ -11,8 +11,8 @@
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/day.h"
 

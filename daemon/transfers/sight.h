@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sight.h - the moves that concern this chapter, as the feeds here have them.  The box of a
  * sight is valid until the turn writes. */
-#ifndef CHAPTERD_SEATS_SIGHT_H
-#define CHAPTERD_SEATS_SIGHT_H
+#ifndef CHAPTERD_TRANSFERS_SIGHT_H
+#define CHAPTERD_TRANSFERS_SIGHT_H
 
 #include "daemon/core/move.h"
-#include "daemon/seats/shelf.h"
+#include "daemon/own/shelf.h"
 
 /* One move, by either of its records. */
 void sight_take(struct node *node, const struct move *move, struct move_sight *out_sight);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* offices.c - seats with terms. */
-#include "daemon/seats/offices.h"
-#include "daemon/seats/shelf.h"
-#include "daemon/turn/node.h"
+#include "daemon/governance/offices.h"
+#include "daemon/own/shelf.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 
 #include <stdlib.h>
 #include <unicase.h>

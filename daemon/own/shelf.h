@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* shelf.h - the records of one type in one feed (proto/shelf.h): read, and in the own feed
  * written.  A damaged row is passed over, and fails no turn: turns must go on to mend it. */
-#ifndef CHAPTERD_SEATS_SHELF_H
-#define CHAPTERD_SEATS_SHELF_H
+#ifndef CHAPTERD_OWN_SHELF_H
+#define CHAPTERD_OWN_SHELF_H
 
 #include "proto/shelf.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* daily.h - what is due every day: lapses, old invitations, old history, old removals. */
-#ifndef CHAPTERD_ERASURE_DAILY_H
-#define CHAPTERD_ERASURE_DAILY_H
+#ifndef CHAPTERD_DAILY_H
+#define CHAPTERD_DAILY_H
 
 #include <stdint.h>
 

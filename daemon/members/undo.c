@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* undo.c - what the history tells of a change is laid over the record as it is now.
  * Nothing here depends on how far an earlier run came: what is back already is left alone. */
-#include "daemon/own/undo.h"
+#include "daemon/members/undo.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdlib.h>

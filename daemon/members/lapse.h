@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lapse.h - own active members whose expires has passed become lapsed. */
-#ifndef CHAPTERD_OWN_LAPSE_H
-#define CHAPTERD_OWN_LAPSE_H
+#ifndef CHAPTERD_MEMBERS_LAPSE_H
+#define CHAPTERD_MEMBERS_LAPSE_H
 
 #include <stdbool.h>
 #include <stdint.h>

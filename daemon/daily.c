@@ -1,19 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* daily.c - what is due every day: lapses, old invitations, old history, old removals. */
-#include "daemon/erasure/daily.h"
+#include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/authors.h"
+#include "daemon/members/authors.h"
+#include "daemon/members/lapse.h"
+#include "daemon/members/reviews.h"
 #include "daemon/own/horizon.h"
-#include "daemon/own/lapse.h"
-#include "daemon/own/reviews.h"
 #include "daemon/records/midnight.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
 #include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #define DAY_MS 86400000

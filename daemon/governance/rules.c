@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* rules.c - the federation's rules for its chapters, and the facts by which one is judged. */
-#include "daemon/seats/rules.h"
+#include "daemon/governance/rules.h"
 #include "daemon/days/ledger.h"
+#include "daemon/governance/offices.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/shelf.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
-#include "daemon/seats/offices.h"
-#include "daemon/seats/shelf.h"
 #include "daemon/turn/feeds.h"
 
 void rules_get(struct node *node, struct rules *out_rules)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sight.c - the moves that concern this chapter, as the feeds here have them. */
-#include "daemon/seats/sight.h"
+#include "daemon/transfers/sight.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"

@@ -2,11 +2,11 @@
 /* maps.c - maps of columns by the kind of file.
  *
  *   "map.0a1b2c..." -> [time, map] */
-#include "daemon/own/maps.h"
+#include "daemon/members/maps.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/turn/meta.h"
-#include "daemon/turn/node.h"
+#include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdio.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* shelf.c - the records of one type in one feed. */
-#include "daemon/seats/shelf.h"
+#include "daemon/own/shelf.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/write.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* imports.h - imports have numbers, and the history tells which change came with which. */
-#ifndef CHAPTERD_OWN_IMPORTS_H
-#define CHAPTERD_OWN_IMPORTS_H
+#ifndef CHAPTERD_MEMBERS_IMPORTS_H
+#define CHAPTERD_MEMBERS_IMPORTS_H
 
 #include "daemon/own/history.h"
 

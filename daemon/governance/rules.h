@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* rules.h - the federation's rules for its chapters, and the facts by which one is judged. */
-#ifndef CHAPTERD_SEATS_RULES_H
-#define CHAPTERD_SEATS_RULES_H
+#ifndef CHAPTERD_GOVERNANCE_RULES_H
+#define CHAPTERD_GOVERNANCE_RULES_H
 
 #include "daemon/core/health.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* moves.h - members go to another chapter: what operators say, and the steps that follow by
  * themselves (core/move.h). */
-#ifndef CHAPTERD_SEATS_MOVES_H
-#define CHAPTERD_SEATS_MOVES_H
+#ifndef CHAPTERD_TRANSFERS_MOVES_H
+#define CHAPTERD_TRANSFERS_MOVES_H
 
 #include "daemon/core/move.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* authors.c - a note for each request, in meta: {after, epoch, name, time} under its epoch and
  * last seq.  So the first note from a seq on is the only one that can cover it. */
-#include "daemon/own/authors.h"
+#include "daemon/members/authors.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"

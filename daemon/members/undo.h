@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* undo.h - the way back: of an import, field by field, and of a member's removal. */
-#ifndef CHAPTERD_OWN_UNDO_H
-#define CHAPTERD_OWN_UNDO_H
+#ifndef CHAPTERD_MEMBERS_UNDO_H
+#define CHAPTERD_MEMBERS_UNDO_H
 
-#include "daemon/own/imports.h"
+#include "daemon/members/imports.h"
 
 /* What stays as it is.  The slices are raw values, size 0: none. */
 struct undo_left {

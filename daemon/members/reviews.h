@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* reviews.h - rows of imports that wait for an answer: is it that member, or somebody new? */
-#ifndef CHAPTERD_OWN_REVIEWS_H
-#define CHAPTERD_OWN_REVIEWS_H
+#ifndef CHAPTERD_MEMBERS_REVIEWS_H
+#define CHAPTERD_MEMBERS_REVIEWS_H
 
-#include "daemon/own/imports.h"
+#include "daemon/members/imports.h"
 
 #define REVIEW_REASON_SIZE 256
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* maps.h - which column is which field, as somebody said it for a kind of file.
  * The node keeps it, so that whoever imports the next one need not say it again. */
-#ifndef CHAPTERD_OWN_MAPS_H
-#define CHAPTERD_OWN_MAPS_H
+#ifndef CHAPTERD_MEMBERS_MAPS_H
+#define CHAPTERD_MEMBERS_MAPS_H
 
 #include "proto/mp.h"
 

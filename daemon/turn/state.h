@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* node.h - what a node is made of: a ring of pointers, each to what one file owns. */
-#ifndef CHAPTERD_TURN_NODE_H
-#define CHAPTERD_TURN_NODE_H
+/* state.h - what a node is made of: a ring of pointers, each to what one file owns. */
+#ifndef CHAPTERD_TURN_STATE_H
+#define CHAPTERD_TURN_STATE_H
 
 struct agenda;
 struct allowance;

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* authors.h - in whose name changes of the own feed were made, by their seq: for `log`.  It
  * never leaves this node, and is kept as long as the history. */
-#ifndef CHAPTERD_OWN_AUTHORS_H
-#define CHAPTERD_OWN_AUTHORS_H
+#ifndef CHAPTERD_MEMBERS_AUTHORS_H
+#define CHAPTERD_MEMBERS_AUTHORS_H
 
 #include "proto/mp.h"
 
