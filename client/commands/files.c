@@ -9,7 +9,7 @@
 #include "client/commands/command.h"
 #include "client/commands/diff_print.h"
 #include "client/commands/import_print.h"
-#include "client/import/export.h"
+#include "client/export/export.h"
 #include "client/import/import.h"
 #include "client/output/report.h"
 

@@ -9,7 +9,7 @@
 #include "chapterd/version.h"
 #include "client/base/language.h"
 #include "client/base/money.h"
-#include "client/import/export.h"
+#include "client/export/export.h"
 #include "client/output/json.h"
 #include "client/web/calls.h"
 #include "client/web/reply.h"

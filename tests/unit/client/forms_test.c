@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <string.h>
 
-#include "client/import/forms.h"
+#include "client/export/forms.h"
 
 struct sample {
     const char *name;

@@ -2,7 +2,7 @@
 /* workbook.c - one sheet through libxlsxwriter, which keeps its rows in a temporary file.
  * The library does not notice when the disk of that file is full.  So what was written is read
  * once more. */
-#include "client/import/workbook.h"
+#include "client/export/workbook.h"
 
 #include <errno.h>
 #include <stdio.h>

@@ -7,7 +7,7 @@
  *
  * Mailchimp is somebody else's computer: it gets what a letter needs, and only of those who may
  * be written to. */
-#include "client/import/forms.h"
+#include "client/export/forms.h"
 
 #include <string.h>
 #include <strings.h>

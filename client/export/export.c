@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* export.c - the chapter's members as a file that import takes back unchanged, or for others.
  * The members are read twice: only after the last one is it known which columns there are. */
-#include "client/import/export.h"
+#include "client/export/export.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -15,9 +15,9 @@
 #include "client/base/temporary.h"
 #include "client/csv/file.h"
 #include "client/csv/write.h"
+#include "client/export/once.h"
+#include "client/export/workbook.h"
 #include "client/import/columns.h"
-#include "client/import/once.h"
-#include "client/import/workbook.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/json_mp.h"

@@ -6,7 +6,7 @@
 #include <stdio.h>
 
 #include "client/base/options.h"
-#include "client/import/forms.h"
+#include "client/export/forms.h"
 #include "client/session/session.h"
 
 /* path is NULL for standard output.  Failures have been reported. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* once.c - members that are changed while they are listed wait until all others were visited.
  * Then it is known which of their versions is the last. */
-#include "client/import/once.h"
+#include "client/export/once.h"
 
 #include <errno.h>
 #include <string.h>
