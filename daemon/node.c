@@ -2,7 +2,7 @@
 /* node.c - open, load, the turn, close.  Read node_turn first. */
 #include "daemon/node.h"
 #include "daemon/control/members/finder.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/erasure/cleared.h"
@@ -268,7 +268,7 @@ static void set_limits(struct node_config *config)
     X(recovery) X(offers)                                                                      \
     X(moves)                                                                                   \
     X(compaction) X(daily)                                                                     \
-    X(requests) X(finder)
+    X(server) X(finder)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -332,7 +332,7 @@ void node_close(struct node **node_pointer)
     turn_out_drop(node);
     free(node->turn->out);
     backup_end(node);
-    requests_drop_all(node);
+    server_drop_all(node);
     finder_drop_all(node);
     jobs_drop_all(node);
     serve_drop_all(node);
@@ -371,7 +371,7 @@ static void dispatch(struct node *node, const struct transport_message *message)
         messages_on_published(node, message);
         break;
     case TRANSPORT_CONTROL:
-        requests_on_message(node, message);
+        server_on_message(node, message);
         break;
     case TRANSPORT_UP:
         hello_on_link_up(node, message);
@@ -455,7 +455,7 @@ static enum status turn_dropped(struct node *node, enum status status)
     if (status == IO)
         return status; /* after one failed sync LMDB goes on succeeding: stop here */
     serve_drop_all(node);
-    requests_fail_all(node, status);
+    server_fail_all(node, status);
     forget_derived(node);
     return BUG(NO_RELOAD) ? OK : load_node(node);
 }
@@ -518,7 +518,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, hints_next_ms(node));
     due = earliest(due, parents_next_ms(node));
     due = earliest(due, epoch_next_ms(node));
-    due = earliest(due, requests_next_ms(node));
+    due = earliest(due, server_next_ms(node));
     due = earliest(due, jobs_next_ms(node));
     due = earliest(due, daily_next_ms(node));
     due = earliest(due, lapse_next_ms(node));
@@ -545,7 +545,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
     enum status waited;
 
     /* Only now is it known whether the last turn was dropped. */
-    requests_settle(node);
+    server_settle(node);
     jobs_settle(node);
     waited = transport_wait(node->turn->transport, wait_ms(node, timeout_ms, node->turn->more));
     if (waited != OK && waited != TIMEOUT && waited != AGAIN)
@@ -571,7 +571,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         delivery_turn(node);
         story_turn(node);
         trial_turn(node);
-        requests_turn(node);
+        server_turn(node);
         plan_if_due(node);
         node->turn->more = false;
         if (full_has_paused(node)) {
@@ -593,7 +593,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         }
         /* What is served ends with a head: it covers what this turn has written. */
         if (turn_check(node, batch_seal(node)) == OK) {
-            node->turn->more |= requests_turn_signed(node);
+            node->turn->more |= server_turn_signed(node);
             node->turn->more |= serve_turn(node);
             node->turn->more |= finder_turn(node);
         }

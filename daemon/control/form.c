@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* form.c - the argument "fields", checked, and the errors of a write. */
 #include "daemon/control/form.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/own/shelf.h"
 #include "daemon/turn/feeds.h"
@@ -98,7 +98,7 @@ enum status form_may_write(struct request *request, const char *hq_alone)
     if (hq_alone != NULL && !request->node->self->is_hq)
         return request_error(request, REFUSED, "give this command at HQ", "only HQ %s",
                              hq_alone);
-    if ((status = requests_may_write(request)) == OK)
+    if ((status = server_may_write(request)) == OK)
         request->ops = 1;
     return status;
 }

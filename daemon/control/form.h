@@ -17,7 +17,7 @@ enum status form_date(struct request *request, const char *name, int32_t *value)
 /* USAGE: "NAME objection". */
 enum status form_wrong(struct request *request, const char *name, const char *objection);
 
-/* As requests_may_write.  hq_alone: what only HQ does, for the error; NULL: chapters do it,
+/* As server_may_write.  hq_alone: what only HQ does, for the error; NULL: chapters do it,
  * too. */
 enum status form_may_write(struct request *request, const char *hq_alone) MUST_CHECK;
 /* Explains TOO_LARGE of own/shelf.h; returns status. */

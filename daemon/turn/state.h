@@ -35,7 +35,7 @@ struct parents;
 struct persons;
 struct recovery;
 struct removals;
-struct requests;
+struct server;
 struct roster;
 struct rotation;
 struct self;
@@ -88,7 +88,7 @@ struct node {
     struct moves *moves;
     struct compaction *compaction;
     struct daily *daily;
-    struct requests *requests;
+    struct server *server;
     struct finder *finder;
 };
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* control_test.c - requests of local programs to a real node: what is refused, what an answer
  * holds, when it leaves, and what waits. */
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/turn/feeds.h"
 #include "tests/store/node_fixture.h"
 
@@ -410,7 +410,7 @@ static void test_log_waits_for_news(void **state)
     quiet = ask_news(hq, uint_of(mp_map_get(reply.result, "after"), "hq"));
     turns(hq, 2);
     assert_false(reply_to(quiet, &reply));
-    assert_true(requests_next_ms(hq->node) > monotonic_ms); /* nobody polls for it */
+    assert_true(server_next_ms(hq->node) > monotonic_ms); /* nobody polls for it */
     monotonic_ms += 60000;
     assert_int_equal(length_of(answer_to(hq, quiet).result, "changes"), 0);
 }

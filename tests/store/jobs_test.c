@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* jobs_test.c - background work of a real node: proofs of its copy, members that expire, and
  * rows that were discarded. */
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/core/census.h"
 #include "daemon/members/lapse.h"
 #include "daemon/records/verify.h"
@@ -290,7 +290,7 @@ static void test_idle_means_asleep(void **state)
     turns(hq, 100);
     assert_null(hq->node->jobs->first);
     assert_true(jobs_next_ms(hq->node) >= monotonic_ms + 3600000);
-    assert_true(requests_next_ms(hq->node) == INT64_MAX);
+    assert_true(server_next_ms(hq->node) == INT64_MAX);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, hq_new, hq_free)

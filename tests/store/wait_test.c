@@ -2,7 +2,7 @@
 /* wait_test.c - `wait` returns when `counts` calls every chapter current, and names those whom
  * it did not wait for.  Real processes: tests/e2e. */
 #include "daemon/control/diagnosis/path.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "tests/store/known_fixture.h"
 
 /* Asks with {"timeout_ms": 60000}, and lag if it is not 0. */
@@ -97,7 +97,7 @@ static void test_who_is_silent_holds_nobody_up(void **state)
     feed_of(hq, "lu")->replica.beat_at_ms = monotonic_ms;
     assert_waits(hq, id);
     /* the daemon wakes up by itself when the time is over */
-    assert_true(requests_next_ms(hq->node) <= monotonic_ms + 1);
+    assert_true(server_next_ms(hq->node) <= monotonic_ms + 1);
     monotonic_ms++;
     assert_answer(hq, id, true, "fr ");
 }

@@ -3,7 +3,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/days/days.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
@@ -28,7 +28,7 @@ static enum status may_act(struct request *request)
     if (!request->node->self->is_hq)
         return request_error(request, REFUSED, "ask HQ; what it has said: chapterctl days list",
                              "only HQ declares, opens and closes days");
-    return requests_may_write(request);
+    return server_may_write(request);
 }
 
 static enum status answer(struct request *request, enum status status, struct mp_writer *writer)

@@ -2,7 +2,7 @@
 /* invite.c - invite, and what becomes of invitations: list, approve, revoke. */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/invitation.h"
@@ -201,7 +201,7 @@ static enum status find(struct request *request, uint8_t out_hash[HASH_SIZE],
 
     if (!request->node->self->is_hq)
         return only_at_hq(request);
-    if ((status = requests_may_write(request)) != OK ||
+    if ((status = server_may_write(request)) != OK ||
         (status = request_read(request, &txn)) != OK)
         return status;
     (void)slice_copy_text(ARGUMENT(request, invitation)->text, id, sizeof id);

@@ -5,7 +5,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/node/about.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -37,7 +37,7 @@ static enum status change(struct request *request, struct mp_writer *writer,
     const char *error = NULL;
     enum status status;
 
-    if (request->node->self->is_hq && (status = requests_may_write(request)) != OK)
+    if (request->node->self->is_hq && (status = server_may_write(request)) != OK)
         return status;
     if ((status = chapters_set_state(request->node, code, state, &error)) != OK)
         return refuse(request, status, error);
@@ -87,7 +87,7 @@ enum status control_chapters_edit(struct request *request, struct mp_writer *wri
                              "the chapter's name or country is too long");
     edit.name = name->given ? new_name : NULL;
     edit.country = country->given ? new_country : NULL;
-    if (request->node->self->is_hq && (status = requests_may_write(request)) != OK)
+    if (request->node->self->is_hq && (status = server_may_write(request)) != OK)
         return status;
     if ((status = chapters_edit(request->node, code, &edit, &error)) != OK)
         return refuse(request, status, error);

@@ -3,7 +3,7 @@
 #include "daemon/erasure/erase.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/own/fields.h"
 
@@ -87,7 +87,7 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     /* Given again, the command only tells: that needs no right to sign. */
     if ((status = answer_report(request, writer, id, report)) != NOT_FOUND)
         return status;
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

@@ -3,7 +3,7 @@
 #include "daemon/members/imports.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/members/reviews.h"
 #include "daemon/members/undo.h"
@@ -26,7 +26,7 @@ enum status control_import_begin(struct request *request, struct mp_writer *writ
     char who[IMPORT_WHO_SIZE];
     enum status status;
 
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     status = imports_begin(request->node, who, ARGUMENT(request, file)->text, 0, &import);
@@ -228,7 +228,7 @@ enum status control_import_undo(struct request *request, struct mp_writer *write
     if (!read_cursor(request, &undo.before))
         return request_error(request, USAGE, "begin again without it",
                              "\"cursor\" is not one of import.undo");
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     if (turn_write(node) == NULL)
         return node->turn->error;
@@ -250,7 +250,7 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
     char who[IMPORT_WHO_SIZE];
     enum status status;
 
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

@@ -3,7 +3,7 @@
 #include "daemon/members/maps.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 
 /* A fingerprint: 1 to MAP_KIND_SIZE_MAX hexadecimal digits. */
 static enum status check_kind(struct request *request, struct slice *out_kind)
@@ -70,7 +70,7 @@ enum status control_map_put(struct request *request, struct mp_writer *writer)
         return request_error(request, USAGE, "a shorter map",
                              "\"map\" must be a list of texts, of at most %d bytes",
                              MAP_SIZE_MAX);
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     status = maps_put(request->node, kind, map->given ? map->text : slice_of(nil, sizeof nil));
     mp_write_map(writer, 0);

@@ -5,7 +5,7 @@
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/own/write.h"
 #include "daemon/turn/feeds.h"
@@ -45,7 +45,7 @@ enum status control_review_add(struct request *request, struct mp_writer *writer
     if (ops.status != OK)
         return request_error(request, USAGE, "send them in several requests",
                              "a request holds at most %d rows", TURN_WRITES_MAX);
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     request->ops = count;
     for (size_t i = 0; i < count; i++) {
@@ -183,7 +183,7 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
     if (!read_answer(ARGUMENT(request, answer)->text, &answer))
         return request_error(request, USAGE, "chapterctl help import review",
                              "\"answer\" is same, new or skip");
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

@@ -5,7 +5,7 @@
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/own/retier.h"
 #include "daemon/transfers/sight.h"
 #include "daemon/trust/roster.h"
@@ -145,7 +145,7 @@ enum status control_tiers_set(struct request *request, struct mp_writer *writer)
 {
     enum status status;
 
-    if ((status = requests_may_write(request)) != OK ||
+    if ((status = server_may_write(request)) != OK ||
         (status = choose_all(request, true)) != OK ||
         (status = choose_all(request, false)) != OK)
         return status;

@@ -4,7 +4,7 @@
 #include "daemon/own/write.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/reviews.h"
@@ -281,7 +281,7 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
     if (ops.status != OK)
         return request_error(request, USAGE, "send them in several requests",
                              "a request holds at most %d changes", TURN_WRITES_MAX);
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = count;
@@ -316,7 +316,7 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
     if (!request_is_parked(request))
         return AGAIN;
     if (!request->job_asked) {
-        if ((status = requests_may_write(request)) != OK)
+        if ((status = server_may_write(request)) != OK)
             return status;
         status = lapse_begin(request->node, confirmed, lapse_finished, request);
         if (status == REFUSED)

@@ -3,7 +3,7 @@
 #include "daemon/own/keys.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
@@ -51,7 +51,7 @@ enum status control_keys_rotate(struct request *request, struct mp_writer *write
     const char *error = NULL;
     enum status status;
 
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     if (recovery->given && !slice_copy_text(recovery->text, text, sizeof text))
         return request_error(request, USAGE, "compare it with the paper", "that is too long");

@@ -3,7 +3,7 @@
  * this chapter has, and nobody but the operator can decide. */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/recovery/issue.h"
 #include "daemon/turn/log.h"
@@ -88,7 +88,7 @@ static enum status decide(struct request *request, struct mp_writer *writer, boo
     uint64_t left = 0;
     enum status status;
 
-    if ((status = requests_may_write(request)) != OK)
+    if ((status = server_may_write(request)) != OK)
         return status;
     status = issue_decide(request->node, id->given ? id->id : NULL, adopt, &done, &left);
     if (status != OK)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* requests.c - requests of local programs: taken, answered with the turn's commit, or parked
+/* server.c - requests of local programs: taken, answered with the turn's commit, or parked
  * until they can be.  One list holds them in order of arrival. */
-#include "daemon/control/requests.h"
+#include "daemon/control/server.h"
 #include "chapterd/control.h"
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
@@ -28,9 +28,9 @@ static void request_free(struct request *request)
     free(request);
 }
 
-void requests_settle(struct node *node)
+void server_settle(struct node *node)
 {
-    struct request **at = &node->requests->first;
+    struct request **at = &node->server->first;
 
     if (node->turn->out_count != 0) /* the last turn was dropped: its errors are still to go */
         return;
@@ -49,7 +49,7 @@ void requests_settle(struct node *node)
 static struct request *request_new(struct node *node, const struct transport_message *message)
 {
     struct request *request = calloc(1, sizeof *request);
-    struct request **end = &node->requests->first;
+    struct request **end = &node->server->first;
 
     if (request == NULL)
         return NULL;
@@ -101,12 +101,12 @@ static bool only_reads(const struct request *request)
            request->command->kind != COMMAND_ACTS;
 }
 
-/* If the turn has failed by now, requests_fail_all answers instead. */
+/* If the turn has failed by now, server_fail_all answers instead. */
 static void answer(struct node *node, struct request *request, enum status status,
                    const struct mp_writer *writer)
 {
     if (request->stage == REQUEST_PARKED)
-        node->requests->count--;
+        node->server->count--;
     request->stage = REQUEST_ANSWERED;
     if (!only_reads(request)) { /* which is perhaps asked again */
         free(request->bytes);
@@ -125,11 +125,10 @@ static bool room_to_park(const struct node *node, const struct request *request)
 {
     size_t bytes = request->size;
 
-    for (const struct request *other = node->requests->first; other != NULL;
-         other = other->next)
+    for (const struct request *other = node->server->first; other != NULL; other = other->next)
         if (other->stage == REQUEST_PARKED)
             bytes += other->size;
-    return node->requests->count < CONTROL_PARKED_MAX && bytes <= CONTROL_PARKED_BYTES_MAX;
+    return node->server->count < CONTROL_PARKED_MAX && bytes <= CONTROL_PARKED_BYTES_MAX;
 }
 
 static void run(struct node *node, struct request *request)
@@ -151,7 +150,7 @@ static void run(struct node *node, struct request *request)
             return;
         if (room_to_park(node, request)) {
             request->stage = REQUEST_PARKED;
-            node->requests->count++;
+            node->server->count++;
             return;
         }
         status = request_error(request, AGAIN, "try again in three seconds",
@@ -186,7 +185,7 @@ static enum status check_asker(struct request *request)
                          " group may ask for status, counts and explain");
 }
 
-void requests_on_message(struct node *node, const struct transport_message *message)
+void server_on_message(struct node *node, const struct transport_message *message)
 {
     struct request *request;
     enum status status;
@@ -201,18 +200,18 @@ void requests_on_message(struct node *node, const struct transport_message *mess
 
 /* --- time --------------------------------------------------------------------------------- */
 
-void requests_turn(struct node *node)
+void server_turn(struct node *node)
 {
-    for (struct request *request = node->requests->first;
-         request != NULL && !node->turn->failed; request = request->next)
+    for (struct request *request = node->server->first; request != NULL && !node->turn->failed;
+         request = request->next)
         if (request->stage == REQUEST_PARKED && request->command->kind != COMMAND_FOLLOWS)
             run(node, request);
 }
 
-bool requests_turn_signed(struct node *node)
+bool server_turn_signed(struct node *node)
 {
-    for (struct request *request = node->requests->first;
-         request != NULL && !node->turn->failed; request = request->next) {
+    for (struct request *request = node->server->first; request != NULL && !node->turn->failed;
+         request = request->next) {
         if (request->stage != REQUEST_PARKED || request->command->kind != COMMAND_FOLLOWS)
             continue;
         run(node, request);
@@ -222,11 +221,11 @@ bool requests_turn_signed(struct node *node)
     return false;
 }
 
-int64_t requests_next_ms(const struct node *node)
+int64_t server_next_ms(const struct node *node)
 {
     int64_t due = node->turn->out_count != 0 ? turn_now(node) : INT64_MAX;
 
-    for (struct request *request = node->requests->first; request != NULL;
+    for (struct request *request = node->server->first; request != NULL;
          request = request->next)
         if (request->stage == REQUEST_PARKED && request->due_ms < due)
             due = request->due_ms;
@@ -235,15 +234,15 @@ int64_t requests_next_ms(const struct node *node)
 
 /* --- the end ------------------------------------------------------------------------------ */
 
-void requests_drop_all(struct node *node)
+void server_drop_all(struct node *node)
 {
-    while (node->requests->first != NULL) {
-        struct request *request = node->requests->first;
+    while (node->server->first != NULL) {
+        struct request *request = node->server->first;
 
-        node->requests->first = request->next;
+        node->server->first = request->next;
         request_free(request);
     }
-    node->requests->count = 0;
+    node->server->count = 0;
 }
 
 /* An import, or its undo, is many requests: earlier ones may have been done. */
@@ -267,16 +266,16 @@ static void say_why(struct request *request, enum status status)
                             "the store failed (%s): %s", status_text(status), what);
 }
 
-void requests_fail_all(struct node *node, enum status status)
+void server_fail_all(struct node *node, enum status status)
 {
-    for (struct request *request = node->requests->first; request != NULL;
+    for (struct request *request = node->server->first; request != NULL;
          request = request->next) {
         if (request->stage != REQUEST_ANSWERED)
             continue;
         if (only_reads(request)) {
             request->stage = REQUEST_PARKED;
             request->due_ms = turn_now(node);
-            node->requests->count++;
+            node->server->count++;
             continue;
         }
         say_why(request, status);
@@ -290,7 +289,7 @@ static bool must_queue(struct request *request)
 {
     size_t ops = 0;
 
-    for (const struct request *other = request->node->requests->first;
+    for (const struct request *other = request->node->server->first;
          other != NULL && other != request; other = other->next) {
         if (other->stage == REQUEST_PARKED && other->command->kind == COMMAND_WRITES) {
             request->due_ms = other->due_ms;
@@ -321,7 +320,7 @@ static enum status await_count(struct request *request)
     return AGAIN;
 }
 
-enum status requests_may_write(struct request *request)
+enum status server_may_write(struct request *request)
 {
     struct node *node = request->node;
     const char *error = "";
