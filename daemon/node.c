@@ -50,7 +50,6 @@
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/boot.h"
 #include "daemon/turn/commit.h"
@@ -61,6 +60,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -78,9 +78,9 @@
 
 static void plan_if_due(struct node *node)
 {
-    if (!node->agenda->tick_due && turn_now(node) < node->agenda->tick_at_ms)
+    if (!node->pending_work->tick_due && turn_now(node) < node->pending_work->tick_at_ms)
         return;
-    node->agenda->tick_due = false;
+    node->pending_work->tick_due = false;
     pull_plan(node);
 }
 
@@ -201,10 +201,10 @@ static void start_timers(struct node *node)
     const int64_t now = turn_now(node);
 
     node->self->started_ms = now;
-    node->agenda->tick_at_ms = INT64_MAX;
-    node->agenda->beat_at_ms = now + 200;
-    node->agenda->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
-    node->agenda->sweep_more = true;
+    node->pending_work->tick_at_ms = INT64_MAX;
+    node->pending_work->beat_at_ms = now + 200;
+    node->pending_work->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
+    node->pending_work->sweep_more = true;
     node->daily->at_ms = now + 5000;
     node->feeds->replica.random_state = randombytes_random() | 1u;
     node->feeds->replica.next_request = (uint64_t)randombytes_random() << 20;
@@ -258,7 +258,7 @@ static void set_limits(struct node_config *config)
 /* The parts of a node, X(name), in one block with it.  Each line is a room's. */
 /* clang-format off */
 #define OWNED(X)                                                                               \
-    X(self) X(turn) X(feeds) X(links) X(agenda) X(jobs)                                        \
+    X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
     X(beats) X(vector) X(delivery) X(story) X(walks) X(allowance) X(trial) X(parents) X(hints) \
@@ -415,12 +415,12 @@ static void forget_derived(struct node *node)
     struct node_feed *own = feeds_own(node);
     const int64_t now = turn_now(node);
 
-    node->agenda->vector_known = false;
-    node->agenda->moves_known = false;
-    node->agenda->tick_due = true;
+    node->pending_work->vector_known = false;
+    node->pending_work->moves_known = false;
+    node->pending_work->tick_due = true;
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
-    node->agenda->beat_at_ms = now;
+    node->pending_work->beat_at_ms = now;
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].doubt_known_ms >
             now) /* its hello may have been in that turn */
@@ -441,7 +441,7 @@ static enum status turn_dropped(struct node *node, enum status status)
     if (!BUG(CENSUS_KEPT))
         census_drop(node);
     node->turn->failed = false;
-    node->agenda->roster_changed = false;
+    node->pending_work->roster_changed = false;
     node->turn->counters.commits_failed++;
     if (status == NO_SPACE || status == STORE_DAMAGED) {
         full_note(node, status);
@@ -488,12 +488,12 @@ static enum status commit(struct node *node)
     store_abort(&node->turn->txn);
     if ((status = commit_send(node)) != OK)
         return status;
-    if (node->agenda->roster_changed && !BUG(ROSTER_NOT_READ)) {
-        node->agenda->roster_changed = false;
+    if (node->pending_work->roster_changed && !BUG(ROSTER_NOT_READ)) {
+        node->pending_work->roster_changed = false;
         if ((status = roster_load(node)) != OK || (status = keys_follow(node)) != OK)
             return status;
         dial_turn(node);
-        node->agenda->tick_due = true;
+        node->pending_work->tick_due = true;
     }
     store_abort(&node->turn->txn);
     if ((status = cleared_turn(node)) != OK)
@@ -512,7 +512,7 @@ static int64_t earliest(int64_t a, int64_t b)
 static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
 {
     const int64_t now = turn_now(node);
-    int64_t due = more || node->agenda->tick_due ? now : node->agenda->tick_at_ms;
+    int64_t due = more || node->pending_work->tick_due ? now : node->pending_work->tick_at_ms;
 
     due = earliest(due, hello_next_ms(node));
     due = earliest(due, hints_next_ms(node));
@@ -556,7 +556,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         if (status != OK)
             return status;
         if (node->self->boot_counted)
-            agenda_beat(node, 0);
+            pending_work_beat(node, 0);
     }
     node->turn->number++;
     drain(node);

@@ -11,9 +11,9 @@
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "proto/bug.h"
@@ -177,7 +177,7 @@ static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work
             strcmp(origin, "hq") == 0)
             status = collect_day(node, day->date, work);
     }
-    node->agenda->tallies[feed] = false;
+    node->pending_work->tallies[feed] = false;
     return status;
 }
 
@@ -188,13 +188,14 @@ enum status collect_turn(struct node *node)
 
     (void)calendar_of(node);
     /* Keys are judged by the roster, which a chapter reads when the turn is over. */
-    if (!node->agenda->tallies_due || (node->agenda->roster_changed && !node->self->is_hq))
+    if (!node->pending_work->tallies_due ||
+        (node->pending_work->roster_changed && !node->self->is_hq))
         return OK;
     /* After this a comparison puts nothing, so rows that were read stay where they are. */
     status = census_flush(node);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
-        if (node->agenda->tallies[i])
+        if (node->pending_work->tallies[i])
             status = collect_feed(node, i, &work);
-    node->agenda->tallies_due = work >= WORK_MAX;
+    node->pending_work->tallies_due = work >= WORK_MAX;
     return status;
 }

@@ -14,10 +14,10 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/midnight.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -119,8 +119,9 @@ static int32_t owed(struct node *node)
     const struct calendar *calendar = calendar_of(node);
 
     if (node->self->is_hq) /* with a roster that has all whom this turn took in */
-        return midnight_is_due(node) && !node->agenda->roster_changed ? midnight_coming(node)
-                                                                      : 0;
+        return midnight_is_due(node) && !node->pending_work->roster_changed
+                   ? midnight_coming(node)
+                   : 0;
     return node->midnight->last < calendar->newest && hears_hq(node)
                ? calendar_next(calendar, node->midnight->last)
                : 0;
@@ -177,7 +178,7 @@ static bool count_and_sign(struct node *node)
         end_count(node);
         return false;
     }
-    if (node->agenda->tallies[node->feeds->own]) /* it may have the tally already */
+    if (node->pending_work->tallies[node->feeds->own]) /* it may have the tally already */
         return true;
     if (counted && turn_check(node, finish_count(node)) != OK)
         return false;
@@ -194,14 +195,14 @@ bool days_turn(struct node *node)
         turn_check(node, collect_turn(node)) != OK ||
         turn_check(node, forget_early(node)) != OK)
         return false;
-    return count_and_sign(node) || node->agenda->tallies_due;
+    return count_and_sign(node) || node->pending_work->tallies_due;
 }
 
 int64_t days_next_ms(struct node *node)
 {
     int64_t left_ms;
 
-    if (node->days->phase == DAYS_LAPSED || node->agenda->tallies_due)
+    if (node->days->phase == DAYS_LAPSED || node->pending_work->tallies_due)
         return turn_now(node);
     if (!node->self->is_hq)
         return INT64_MAX;

@@ -6,12 +6,12 @@
 #include "daemon/records/erased.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -62,8 +62,8 @@ static enum status is_news(struct store_txn *txn, const struct store_cleared *no
 
 void cleared_compact_now(struct node *node)
 {
-    node->agenda->compact_at_ms = turn_now(node);
-    node->agenda->compact_not_before_ms = 0;
+    node->pending_work->compact_at_ms = turn_now(node);
+    node->pending_work->compact_not_before_ms = 0;
 }
 
 enum status cleared_load(struct node *node, struct store_txn *txn)
@@ -78,7 +78,7 @@ enum status cleared_load(struct node *node, struct store_txn *txn)
         if ((status = is_news(txn, &now, &news)) != OK)
             return status;
         if (news)
-            agenda_compact(node);
+            pending_work_compact(node);
     }
     return OK;
 }
@@ -304,7 +304,7 @@ static bool drop_builds(struct node *node)
             turn_check(node, store_delete_build(&node->turn->txn, build.origin, build.tiers)) !=
                 OK)
             return true;
-        node->agenda->sweep_more = true;
+        node->pending_work->sweep_more = true;
     }
     return busy;
 }
@@ -338,18 +338,18 @@ static bool holds_snapshot(const struct node *node)
 void cleared_prepare(struct node *node)
 {
     struct compaction *compaction = node->compaction;
-    struct agenda *agenda = node->agenda;
+    struct pending_work *pending_work = node->pending_work;
     struct erased *erased = node->erased;
 
     if (!node->self->is_hq && turn_now(node) >= compaction->say_at_ms)
         tell_hq(node);
-    if (agenda->compact_at_ms == 0 || turn_now(node) < agenda->compact_at_ms)
+    if (pending_work->compact_at_ms == 0 || turn_now(node) < pending_work->compact_at_ms)
         return;
-    compaction->ready = !drop_builds(node) && !node->agenda->sweep_more &&
+    compaction->ready = !drop_builds(node) && !node->pending_work->sweep_more &&
                         !awaits_answer(node) && !holds_snapshot(node) &&
                         erased->purge_from == 0 && !backup_runs(node);
     if (!compaction->ready)
-        agenda->compact_at_ms = turn_now(node) + COMPACT_BUSY_MS;
+        pending_work->compact_at_ms = turn_now(node) + COMPACT_BUSY_MS;
 }
 
 /* Is a state of a closed epoch of that feed kept?  It may hold what was removed since. */
@@ -388,15 +388,15 @@ static enum status state_all(struct node *node)
 
 static void compacted(struct node *node, enum status status, int64_t begun_ms)
 {
-    struct agenda *agenda = node->agenda;
+    struct pending_work *pending_work = node->pending_work;
     struct compaction *compaction = node->compaction;
     const int64_t now = turn_now(node);
 
-    agenda->compact_at_ms = 0;
+    pending_work->compact_at_ms = 0;
     compaction->status = status;
     compaction->compactions++;
     compaction->last_ms = now - begun_ms;
-    agenda->compact_not_before_ms = now + COMPACT_SHARE * compaction->last_ms;
+    pending_work->compact_not_before_ms = now + COMPACT_SHARE * compaction->last_ms;
     if (status == OK) {
         log_event(LOG_NOTICE, "event=compacted before=%llu after=%llu ms=%lld",
                   (unsigned long long)compaction->bytes_before,
@@ -404,7 +404,7 @@ static void compacted(struct node *node, enum status status, int64_t begun_ms)
                   (long long)compaction->last_ms);
         return;
     }
-    agenda->compact_at_ms = now + COMPACT_FAILED_MS;
+    pending_work->compact_at_ms = now + COMPACT_FAILED_MS;
     log_event(LOG_ERROR,
               "event=compaction_failed status=%s remedy=\"free as much space on the disk of %s"
               " as the store takes; it is tried again\"",
@@ -435,10 +435,10 @@ enum status cleared_turn(struct node *node)
 int64_t cleared_next_ms(const struct node *node)
 {
     const struct compaction *compaction = node->compaction;
-    const struct agenda *agenda = node->agenda;
+    const struct pending_work *pending_work = node->pending_work;
     const int64_t say_at_ms = node->self->is_hq ? INT64_MAX : compaction->say_at_ms;
 
-    return agenda->compact_at_ms != 0 && agenda->compact_at_ms < say_at_ms
-               ? agenda->compact_at_ms
+    return pending_work->compact_at_ms != 0 && pending_work->compact_at_ms < say_at_ms
+               ? pending_work->compact_at_ms
                : say_at_ms;
 }

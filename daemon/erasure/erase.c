@@ -12,10 +12,10 @@
 #include "daemon/records/erased.h"
 #include "daemon/transfers/moves.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -151,7 +151,7 @@ static enum status tell_anew(struct node *node)
 
     memcpy(cleared.node, node->self->code, CODE_SIZE);
     memcpy(cleared.origin, node->self->code, CODE_SIZE);
-    agenda_compact(node);
+    pending_work_compact(node);
     return store_put_cleared(&node->turn->txn, &cleared);
 }
 

@@ -11,10 +11,10 @@
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -212,7 +212,7 @@ static enum status drop_feed(struct node *node, uint32_t index)
         memset(&feed->stored.tier[tier], 0, sizeof feed->stored.tier[tier]);
     }
     feed_go_back(&feed->replica.feed, TIERS_BOTH);
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
     if (node->self->is_hq && (status = persons_mark(node, index, 1)) != OK)
         return status;
     feeds_advanced(node, index);

@@ -7,12 +7,12 @@
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/backup.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -223,7 +223,7 @@ static enum status rotate_hq(struct node *node, const struct sign_key *by,
     if ((status = hq_keys_store(node)) != OK)
         return objection(turn_check(node, status), "the store cannot be written", out_error);
     node->signing->changing = true;
-    node->agenda->roster_changed = true; /* then it is put in force */
+    node->pending_work->roster_changed = true; /* then it is put in force */
     pass_on(node, hq_keys_bytes(&envelope));
     return OK;
 }
@@ -376,7 +376,7 @@ static void on_succession_of_hq(struct node *node, struct slice bytes,
               (unsigned long long)succession->until_seq);
     pass_on(node, bytes);
     roster_recheck_beat(node, feeds_find(node, "hq"));
-    node->agenda->tick_due = true;
+    node->pending_work->tick_due = true;
 }
 
 static bool key_is_free(const struct node *node, const uint8_t key[KEY_SIZE])

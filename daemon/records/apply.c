@@ -11,8 +11,8 @@
 #include "daemon/records/removals.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -431,7 +431,7 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
         status = signed_head_set(&feed->stored.tier[tier].head, envelope);
         ASSERT(status == OK); /* head_read took it: it fits */
         if (head->horizon > feed->stored.tier[tier].horizon)
-            agenda_compact(node);
+            pending_work_compact(node);
         feed->stored.tier[tier].horizon = head->horizon;
     }
     feed_advance(&feed->replica.feed, tiers, head);
@@ -445,7 +445,7 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
     feeds_tell(
         node, &(struct replica_input){ .kind = INPUT_ADVANCED, .feed = index, .tiers = tiers });
     if (strcmp(feed->replica.feed.origin, "hq") == 0)
-        node->agenda->roster_changed = true;
+        node->pending_work->roster_changed = true;
     feeds_advanced(node, index);
     return OK;
 }
@@ -553,7 +553,7 @@ enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32
         status = kept_review(node, index, former, &was);
     if (status == OK && node->self->is_hq && !BUG(FLIP_FORGETS_PERSONS))
         status = persons_mark(node, index, 1);
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
     node->turn->counters.snapshots_applied++;
     calendar_note(node, index, RECORD_TALLY);
     return turn_check(node, status);

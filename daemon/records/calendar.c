@@ -2,8 +2,8 @@
 /* calendar.c - the days that HQ's feed has declared or opened. */
 #include "daemon/records/calendar.h"
 #include "daemon/io/store.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -103,15 +103,15 @@ enum status calendar_load(struct node *node, struct store_txn *txn)
 
     node->calendar->count = 0;
     node->calendar->newest = 0;
-    node->agenda->calendar_changed = false;
+    node->pending_work->calendar_changed = false;
     if (number == 0)
         return OK;
     status = store_cursor_open(txn, number, TIERS_FEDERATION, 0, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK)
         read_change(node, &change);
-    node->agenda->tallies_due = node->calendar->newest != 0;
+    node->pending_work->tallies_due = node->calendar->newest != 0;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
-        node->agenda->tallies[i] = node->agenda->tallies_due;
+        node->pending_work->tallies[i] = node->pending_work->tallies_due;
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -119,15 +119,15 @@ void calendar_note(struct node *node, uint32_t feed, enum record_type type)
 {
     if (type != RECORD_TALLY && type != RECORD_DAY)
         return;
-    node->agenda->tallies[feed] = true;
-    node->agenda->tallies_due = true;
+    node->pending_work->tallies[feed] = true;
+    node->pending_work->tallies_due = true;
     if (strcmp(node->feeds->list[feed]->stored.origin, "hq") == 0)
-        node->agenda->calendar_changed = true;
+        node->pending_work->calendar_changed = true;
 }
 
 const struct calendar *calendar_of(struct node *node)
 {
-    if (node->agenda->calendar_changed && turn_read(node) != NULL)
+    if (node->pending_work->calendar_changed && turn_read(node) != NULL)
         (void)turn_check(node, calendar_load(node, &node->turn->txn));
     return node->calendar;
 }

@@ -4,9 +4,9 @@
 #include "daemon/records/rows.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -202,8 +202,8 @@ enum status kept_drop(struct node *node, const struct store_kept *kept)
 
     if (status == OK)
         status = store_discard(&node->turn->txn, kept->origin, kept->number, kept->tiers);
-    node->agenda->sweep_more = true;
-    agenda_compact(node);
+    node->pending_work->sweep_more = true;
+    pending_work_compact(node);
     return status;
 }
 

@@ -2,9 +2,9 @@
 /* sweep.c - rows and counters that nothing points to any more are deleted in the background. */
 #include "daemon/records/sweep.h"
 #include "daemon/records/persons.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -38,17 +38,17 @@ static bool sweep_slice(struct node *node, struct job *job)
     (void)job;
     if (turn_write(node) == NULL)
         return false;
-    node->agenda->sweep_more = false;
+    node->pending_work->sweep_more = false;
     (void)turn_check(node, store_sweep(&node->turn->txn, ROWS_PER_SLICE,
                                        node->self->is_hq ? swept : NULL, &context,
-                                       &node->agenda->sweep_more));
-    return !node->agenda->sweep_more;
+                                       &node->pending_work->sweep_more));
+    return !node->pending_work->sweep_more;
 }
 
 static void sweep_undo(struct node *node, struct job *job)
 {
     (void)job;
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
 }
 
 static const struct job_kind job_sweep = { .slice = sweep_slice,
@@ -57,7 +57,7 @@ static const struct job_kind job_sweep = { .slice = sweep_slice,
 
 static bool is_due(const struct node *node)
 {
-    return node->agenda->sweep_more && !jobs_have(node, &job_sweep) && !BUG(NEVER_SWEPT);
+    return node->pending_work->sweep_more && !jobs_have(node, &job_sweep) && !BUG(NEVER_SWEPT);
 }
 
 void sweep_turn(struct node *node)

@@ -3,11 +3,11 @@
  * or all of them for the operator. */
 #include "daemon/records/verify.h"
 #include "daemon/records/recount.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/commit.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -143,22 +143,23 @@ enum status verify_recount(struct node *node, uint32_t feed, unsigned tiers)
 
 void verify_turn(struct node *node)
 {
-    struct agenda *agenda = node->agenda;
+    struct pending_work *pending_work = node->pending_work;
 
-    if (!agenda->recount_due)
+    if (!pending_work->recount_due)
         return;
-    agenda->recount_due = false;
+    pending_work->recount_due = false;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        if (agenda->recount[i] != 0 && verify_recount(node, i, agenda->recount[i]) != OK)
+        if (pending_work->recount[i] != 0 &&
+            verify_recount(node, i, pending_work->recount[i]) != OK)
             log_event(LOG_WARNING, "event=recount_put_off feed=%s",
                       node->feeds->list[i]->replica.feed.origin);
-        agenda->recount[i] = 0;
+        pending_work->recount[i] = 0;
     }
 }
 
 int64_t verify_next_ms(const struct node *node)
 {
-    return node->agenda->recount_due ? turn_now(node) : INT64_MAX;
+    return node->pending_work->recount_due ? turn_now(node) : INT64_MAX;
 }
 
 /* --- all feeds, for the operator ---------------------------------------------------------- */

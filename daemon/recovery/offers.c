@@ -10,9 +10,9 @@
 #include "daemon/recovery/surplus.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -57,7 +57,7 @@ static enum status discard_build(struct node *node, const char *origin, unsigned
         status = store_discard(&node->turn->txn, origin, build.number, TIERS_BOTH);
     if (status == OK)
         status = store_delete_build(&node->turn->txn, origin, tiers | BUILD_OF_OFFER);
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
     return status == NOT_FOUND ? OK : status;
 }
 

@@ -14,9 +14,9 @@
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -154,7 +154,7 @@ static enum status leave_former(struct rejoin *rejoin)
     const bool shared = rejoin->hq == rejoin->federation;
     enum status status;
 
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
     if ((status = census_flush(node)) != OK ||
         (status = store_census_merge(&node->turn->txn, rejoin->federation, -1)) != OK ||
         (status = store_census_merge(&node->turn->txn, rejoin->fresh, 1)) != OK ||
@@ -306,7 +306,7 @@ static enum status leave_hq(struct rejoin *rejoin)
 
     if (rejoin->hq == 0)
         return OK;
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
     stored->tier[TIER_HQ].number = 0;
     return store_discard(&node->turn->txn, stored->origin, rejoin->hq, TIERS_HQ);
 }

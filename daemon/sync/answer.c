@@ -4,8 +4,8 @@
 #include "daemon/sync/evidence.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -28,7 +28,7 @@ enum status answer_drop_build(struct node *node, const struct store_build *build
     status = store_discard(&node->turn->txn, build->origin, build->number, TIERS_BOTH);
     if (status == OK)
         status = store_delete_build(&node->turn->txn, build->origin, build->tiers);
-    node->agenda->sweep_more = true;
+    node->pending_work->sweep_more = true;
     return turn_check(node, status);
 }
 

@@ -8,11 +8,11 @@
 #include "daemon/sync/parents.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -59,9 +59,9 @@ void beats_send_own(struct node *node)
     const int64_t now = turn_now(node);
     struct beat beat = { .epoch = mark->epoch, .seq = mark->seq };
 
-    node->agenda->beat_at_ms =
+    node->pending_work->beat_at_ms =
         now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
-    node->agenda->last_beat_ms = now;
+    node->pending_work->last_beat_ms = now;
     if (mark->seq == 0 || !node->self->boot_counted || node->signing->recovering ||
         own->replica.feed.freeze != FREEZE_NONE)
         return;
@@ -108,7 +108,7 @@ static void outnumber_other_copy(struct node *node, const struct beat *beat)
               "event=beats_set_back boot=%llu remedy=\"nothing to do if this machine was set"
               " back to an earlier state; else see that no other daemon runs with these keys\"",
               (unsigned long long)node->self->boot);
-    agenda_beat(node, OWN_BEAT_SPACING_MS);
+    pending_work_beat(node, OWN_BEAT_SPACING_MS);
 }
 
 static void note_own_beat(struct node *node, const struct beat *beat)
@@ -144,7 +144,7 @@ static void note_hq_beat(struct node *node, const struct beat *beat)
     node->beats->hq_seen_boot = beat->boot;
     node->beats->hq_seen_counter = beat->counter;
     freshness_note_hq(&node->feeds->hq_beats, beat->boot, beat->counter, turn_now(node));
-    agenda_beat(node, restarted ? OWN_BEAT_SPACING_MS : ANSWER_HQ_AFTER_MS);
+    pending_work_beat(node, restarted ? OWN_BEAT_SPACING_MS : ANSWER_HQ_AFTER_MS);
 }
 
 /* What a relay forged is charged to the relay, not to the origin. */

@@ -3,11 +3,11 @@
 #include "daemon/sync/dial.h"
 #include "daemon/core/peer.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -119,7 +119,7 @@ void dial_cut(struct node *node)
 {
     const enum status status = transport_cut_all(node->turn->transport);
 
-    node->agenda->cut_at_ms = 0;
+    node->pending_work->cut_at_ms = 0;
     node->turn->counters.cuts++;
     links_drop_incoming(node, NO_PEER);
     if (status != OK)
@@ -178,7 +178,7 @@ void dial_follow(struct node *node)
     const struct roster_node *hq = roster_find(node, "hq");
     const struct link *link;
 
-    node->agenda->dial_due = false;
+    node->pending_work->dial_due = false;
     if (node->self->is_hq) {
         dial_turn(node); /* ends what was a trial */
         return;
@@ -205,5 +205,5 @@ struct link *dial_trial(struct node *node, const struct roster_entry *entry,
 void dial_end_trial(struct node *node, struct link *link)
 {
     link->trial = false;
-    node->agenda->dial_due = true;
+    node->pending_work->dial_due = true;
 }

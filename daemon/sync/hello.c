@@ -10,10 +10,10 @@
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -40,7 +40,7 @@ void hello_on_link_up(struct node *node, const struct transport_message *message
     link->denied = false;
     link->since_ms = turn_now(node);
     memset(link->trouble, 0, sizeof link->trouble);
-    node->agenda->dial_due = true;
+    node->pending_work->dial_due = true;
     hq_keys_greet(node, link);
     hello_send(node, link);
 }
@@ -57,7 +57,7 @@ void hello_on_link_down(struct node *node, const struct transport_message *messa
     link->greeted = false;
     link->denied = message->kind == TRANSPORT_DENIED;
     link->trouble[PORT_XPUB].kind = TROUBLE_NONE;
-    node->agenda->dial_due = true;
+    node->pending_work->dial_due = true;
     links_peer_maybe_down(node, link->peer, link->denied ? LINKS_DENIED : LINKS_CLOSED);
 }
 
@@ -146,7 +146,7 @@ static void entry_of(const struct node_feed *feed, struct wire_hello_entry *out_
 
 static const uint8_t *vector_hash(struct node *node)
 {
-    if (!node->agenda->vector_known) {
+    if (!node->pending_work->vector_known) {
         static struct wire_hello_entry entries[ORIGINS_MAX];
         uint32_t order[ORIGINS_MAX];
         const size_t count = ordered_feeds(node, order);
@@ -154,7 +154,7 @@ static const uint8_t *vector_hash(struct node *node)
         for (size_t i = 0; i < count; i++)
             entry_of(node->feeds->list[order[i]], &entries[i]);
         wire_vector_hash(entries, count, node->vector->hash);
-        node->agenda->vector_known = true;
+        node->pending_work->vector_known = true;
     }
     return node->vector->hash;
 }
@@ -210,7 +210,7 @@ static void send_vector(struct node *node)
         if (node->links->list[i].dialled && node->links->list[i].up &&
             !node->links->list[i].greeted)
             hello_send(node, &node->links->list[i]);
-    node->agenda->vector_at_ms = turn_now(node) + VECTOR_INTERVAL_MS;
+    node->pending_work->vector_at_ms = turn_now(node) + VECTOR_INTERVAL_MS;
 }
 
 void hello_on_vector(struct node *node, struct link *link, struct slice message)
@@ -424,7 +424,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     /* R15.9: a beat of HQ makes all others send theirs, so the new link has fresh ones soon. */
     if (node->self->is_hq && !hello.reply) {
         link->beat_due = true;
-        agenda_beat(node, OWN_BEAT_SPACING_MS);
+        pending_work_beat(node, OWN_BEAT_SPACING_MS);
     }
     return true;
 }
@@ -454,22 +454,22 @@ void hello_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
 
-    if (node->agenda->cut_at_ms != 0 && now >= node->agenda->cut_at_ms)
+    if (node->pending_work->cut_at_ms != 0 && now >= node->pending_work->cut_at_ms)
         dial_cut(node);
-    if (node->agenda->dial_due)
+    if (node->pending_work->dial_due)
         dial_follow(node);
-    if (now >= node->agenda->beat_at_ms && node->self->is_hq && !tell_doubt(node))
-        node->agenda->beat_at_ms = now + DOUBT_AHEAD_MS;
-    if (now >= node->agenda->beat_at_ms)
+    if (now >= node->pending_work->beat_at_ms && node->self->is_hq && !tell_doubt(node))
+        node->pending_work->beat_at_ms = now + DOUBT_AHEAD_MS;
+    if (now >= node->pending_work->beat_at_ms)
         beats_send_own(node);
-    if (now >= node->agenda->vector_at_ms) {
+    if (now >= node->pending_work->vector_at_ms) {
         send_vector(node);
         links_expire(node, now);
     }
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        if (node->agenda->hellos_due && link->up && link->topics == TOPICS_WITHOUT_PARENT)
+        if (node->pending_work->hellos_due && link->up && link->topics == TOPICS_WITHOUT_PARENT)
             hello_send(node, link);
         if (link->hello_due_ms == 0 || now < link->hello_due_ms)
             continue;
@@ -477,17 +477,17 @@ void hello_turn(struct node *node)
         if (memcmp(link->vector, vector_hash(node), HASH_SIZE) != 0)
             send_hello(node, link, false);
     }
-    node->agenda->hellos_due = false;
+    node->pending_work->hellos_due = false;
 }
 
 int64_t hello_next_ms(const struct node *node)
 {
-    int64_t due = node->agenda->beat_at_ms < node->agenda->vector_at_ms
-                      ? node->agenda->beat_at_ms
-                      : node->agenda->vector_at_ms;
+    int64_t due = node->pending_work->beat_at_ms < node->pending_work->vector_at_ms
+                      ? node->pending_work->beat_at_ms
+                      : node->pending_work->vector_at_ms;
 
-    if (node->agenda->cut_at_ms != 0 && node->agenda->cut_at_ms < due)
-        due = node->agenda->cut_at_ms;
+    if (node->pending_work->cut_at_ms != 0 && node->pending_work->cut_at_ms < due)
+        due = node->pending_work->cut_at_ms;
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].hello_due_ms != 0 && node->links->list[i].hello_due_ms < due)
             due = node->links->list[i].hello_due_ms;

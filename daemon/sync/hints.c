@@ -3,9 +3,9 @@
  * fork, and is a gap to whoever lacks that head, in every version. */
 #include "daemon/sync/hints.h"
 #include "daemon/sync/parents.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -47,15 +47,15 @@ static void send_hint(struct node *node, uint32_t index)
 
 static void send_due(struct node *node)
 {
-    struct agenda *agenda = node->agenda;
+    struct pending_work *pending_work = node->pending_work;
 
-    if (agenda->hints_at_ms == 0 || turn_now(node) < agenda->hints_at_ms)
+    if (pending_work->hints_at_ms == 0 || turn_now(node) < pending_work->hints_at_ms)
         return;
-    agenda->hints_at_ms = 0;
+    pending_work->hints_at_ms = 0;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        if (agenda->hint[i])
+        if (pending_work->hint[i])
             send_hint(node, i);
-        agenda->hint[i] = false;
+        pending_work->hint[i] = false;
     }
 }
 
@@ -129,7 +129,8 @@ void hints_turn(struct node *node)
 
 int64_t hints_next_ms(const struct node *node)
 {
-    int64_t due = node->agenda->hints_at_ms != 0 ? node->agenda->hints_at_ms : INT64_MAX;
+    int64_t due =
+        node->pending_work->hints_at_ms != 0 ? node->pending_work->hints_at_ms : INT64_MAX;
 
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         if (node->hints->of[i].until_ms != 0 && node->hints->of[i].until_ms < due)

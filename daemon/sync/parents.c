@@ -6,8 +6,8 @@
  * HQ's; it has no cycles to mend, and no relay can make itself a parent by being quick. */
 #include "daemon/sync/parents.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -120,7 +120,8 @@ void parents_turn(struct node *node)
     if (node->parents->hello_at_ms != 0 && turn_now(node) >= node->parents->hello_at_ms) {
         node->parents->hello_at_ms = 0;
         node->parents->hello_sent_ms = turn_now(node);
-        node->agenda->hellos_due = true; /* for the newest beats, of which no hint tells */
+        node->pending_work->hellos_due =
+            true; /* for the newest beats, of which no hint tells */
     }
 }
 

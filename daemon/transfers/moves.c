@@ -13,9 +13,9 @@
 #include "daemon/transfers/sight.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 
@@ -369,7 +369,7 @@ int64_t moves_next_ms(const struct node *node)
     if (!node->moves->any)
         return INT64_MAX;
     return node->moves->looked_ms +
-           (node->agenda->moves_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
+           (node->pending_work->moves_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
 }
 
 void moves_turn(struct node *node)
@@ -381,9 +381,9 @@ void moves_turn(struct node *node)
     const char *remedy;
 
     if (node->turn->failed ||
-        (moves->any ? turn_now(node) < moves_next_ms(node) : node->agenda->moves_known))
+        (moves->any ? turn_now(node) < moves_next_ms(node) : node->pending_work->moves_known))
         return;
-    node->agenda->moves_known = true;
+    node->pending_work->moves_known = true;
     moves->looked_ms = turn_now(node);
     moves->any = shelf_next(&shelf, &record);
     if (moves->any && signing_ready(node, &error, &remedy) == OK)

@@ -2,10 +2,10 @@
 /* closure.c - HQ's own epochs, closed with the recovery key.  Every node keeps the newest
  * closure and passes it on: without it, a node takes nothing of HQ's next epoch. */
 #include "daemon/trust/closure.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -76,7 +76,7 @@ void closure_on_message(struct node *node, struct link *link, struct slice messa
     }
     if (closure.epoch == node->hq_closure->stated.epoch) {
         node->hq_closure->opened_twice = true;
-        node->agenda->tick_due = true;
+        node->pending_work->tick_due = true;
         return;
     }
     if (turn_write(node) == NULL ||
@@ -85,7 +85,7 @@ void closure_on_message(struct node *node, struct link *link, struct slice messa
     node->hq_closure->stated = closure;
     memcpy(node->hq_closure->bytes.bytes, wire.closure.data, wire.closure.size);
     node->hq_closure->bytes.size = (uint16_t)wire.closure.size;
-    node->agenda->tick_due = true;
+    node->pending_work->tick_due = true;
     log_event(LOG_WARNING,
               "event=hq_epoch epoch=%llu closed_seq=%llu remedy=\"HQ was restored, and its"
               " recovery key opened a new epoch: if you did not hear of it, ask HQ\"",

@@ -4,9 +4,9 @@
 #include "daemon/io/clock.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -89,11 +89,11 @@ static void list_admitted(const struct node *node, struct admitted *out)
  * connections are cut. */
 static void cut_if_somebody_left(struct node *node, const struct admitted *before)
 {
-    for (size_t i = 0; i < before->count && node->agenda->cut_at_ms == 0; i++) {
+    for (size_t i = 0; i < before->count && node->pending_work->cut_at_ms == 0; i++) {
         const struct roster_node *found = roster_find_key(node, before->key[i]);
 
         if (found == NULL || found->entry.state != CHAPTER_ENROLLED)
-            node->agenda->cut_at_ms = turn_now(node) + CUT_AFTER_MS;
+            node->pending_work->cut_at_ms = turn_now(node) + CUT_AFTER_MS;
     }
 }
 
@@ -317,7 +317,7 @@ void roster_recheck_beat(struct node *node, uint32_t index)
     memset(&feed->replica.beat, 0, sizeof feed->replica.beat);
     feed->beat_peer = NO_PEER;
     replica_disproved(&node->feeds->replica, index);
-    node->agenda->tick_due = true;
+    node->pending_work->tick_due = true;
 }
 
 bool roster_read_head(struct node *node, struct slice envelope, struct head *out_head,
@@ -345,7 +345,7 @@ bool roster_is_older(const struct node *node, const struct head *head)
     const struct feed_mark *roster = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
 
     /* A roster that came in this turn is in force after the commit. */
-    return node->agenda->roster_changed ||
+    return node->pending_work->roster_changed ||
            feed_compare(head->roster_epoch, head->roster_seq, roster->epoch, roster->seq) > 0;
 }
 

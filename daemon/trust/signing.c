@@ -3,9 +3,9 @@
 #include "daemon/trust/signing.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -180,7 +180,7 @@ bool signing_roster_missing(const struct node *node)
         return false;
     /* A roster that came in this turn was not read yet: perhaps it lets my keys sign in a later
      * epoch alone. */
-    if (node->agenda->roster_changed && !BUG(UNREAD_ROSTER_SIGNS) &&
+    if (node->pending_work->roster_changed && !BUG(UNREAD_ROSTER_SIGNS) &&
         (place == NULL || !place->present))
         return true;
     return feed_compare(roster->epoch, roster->seq, node->self->floor_epoch,
@@ -260,7 +260,7 @@ bool signing_on_former_heads(struct node *node, struct slice a, struct slice b)
     if (!forked && !was_void[0] && !was_void[1])
         return false;
     node->signing->fork_seen = true;
-    node->agenda->tick_due = true;
+    node->pending_work->tick_due = true;
     return true;
 }
 
@@ -279,7 +279,7 @@ void signing_note_proof(struct node *node, uint64_t epoch, uint64_t seq)
     node->signing->proven_epoch = epoch;
     node->signing->proven_seq = seq;
     memcpy(node->signing->proven_key, node->self->identity.sign.public_key, KEY_SIZE);
-    node->agenda->tick_due = true;
+    node->pending_work->tick_due = true;
 }
 
 void signing_note_used(struct node *node, const struct head *head)

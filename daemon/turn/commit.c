@@ -2,10 +2,10 @@
 /* commit.c - how a turn becomes durable, and when the redo log goes into the data file. */
 #include "daemon/turn/commit.h"
 
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -33,7 +33,7 @@ static bool sends_a_promise(struct node *node)
 bool commit_only_copies(const struct node *node)
 {
     return store_writes(&node->turn->txn) == node->turn->writes_of_events &&
-           !node->agenda->roster_changed;
+           !node->pending_work->roster_changed;
 }
 
 enum status commit_turn(struct node *node, bool only_copies)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* feeds.c - the table of feeds, one for each origin, and that of peers. */
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/agenda.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -25,9 +25,9 @@ static void step(struct node *node, const struct replica_input *input,
                  struct replica_effects *out_effects)
 {
     out_effects->count = 0;
-    out_effects->next_ms = node->agenda->tick_at_ms;
+    out_effects->next_ms = node->pending_work->tick_at_ms;
     replica_step(&node->feeds->replica, input, turn_now(node), out_effects);
-    node->agenda->tick_at_ms = out_effects->next_ms;
+    node->pending_work->tick_at_ms = out_effects->next_ms;
 }
 
 void feeds_tell(struct node *node, const struct replica_input *input)
@@ -36,12 +36,12 @@ void feeds_tell(struct node *node, const struct replica_input *input)
 
     ASSERT(input->kind != INPUT_TICK);
     step(node, input, &effects);
-    node->agenda->tick_due = true;
+    node->pending_work->tick_due = true;
     for (size_t i = 0; i < effects.count; i++) {
         const struct replica_effect *effect = &effects.list[i];
 
         ASSERT(effect->kind == EFFECT_RECOUNT);
-        agenda_recount(node, effect->feed, effect->tiers);
+        pending_work_recount(node, effect->feed, effect->tiers);
     }
 }
 
@@ -106,17 +106,17 @@ void feeds_advanced(struct node *node, uint32_t index)
 {
     const int64_t now = turn_now(node);
 
-    node->agenda->vector_known = false;
-    node->agenda->moves_known = false;
-    node->agenda->hint[index] = true;
-    if (node->agenda->hints_at_ms == 0)
-        node->agenda->hints_at_ms = now + HINT_AFTER_HEAD_MS;
-    if (node->agenda->vector_at_ms > now + VECTOR_AFTER_CHANGE_MS)
-        node->agenda->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
+    node->pending_work->vector_known = false;
+    node->pending_work->moves_known = false;
+    node->pending_work->hint[index] = true;
+    if (node->pending_work->hints_at_ms == 0)
+        node->pending_work->hints_at_ms = now + HINT_AFTER_HEAD_MS;
+    if (node->pending_work->vector_at_ms > now + VECTOR_AFTER_CHANGE_MS)
+        node->pending_work->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
     if (node->feeds->list[index]->replica.own &&
-        node->agenda->beat_at_ms > now + BEAT_AFTER_HEAD_MS)
-        node->agenda->beat_at_ms = now + BEAT_AFTER_HEAD_MS;
-    node->agenda->tick_due = true;
+        node->pending_work->beat_at_ms > now + BEAT_AFTER_HEAD_MS)
+        node->pending_work->beat_at_ms = now + BEAT_AFTER_HEAD_MS;
+    node->pending_work->tick_due = true;
 }
 
 static int compare_feeds(const void *a, const void *b, void *context)

@@ -3,7 +3,7 @@
 #ifndef CHAPTERD_TURN_STATE_H
 #define CHAPTERD_TURN_STATE_H
 
-struct agenda;
+struct pending_work;
 struct allowance;
 struct announcement;
 struct beats;
@@ -51,7 +51,7 @@ struct node {
     struct turn *turn;
     struct feeds *feeds;
     struct links *links;
-    struct agenda *agenda;
+    struct pending_work *pending_work;
     struct jobs *jobs;
     struct roster *roster;
     struct hq_closure *hq_closure;

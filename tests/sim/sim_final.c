@@ -7,9 +7,9 @@
 #include "daemon/sync/beats.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_days.h"
@@ -270,7 +270,7 @@ static void check_leftovers(int index)
     const struct node *node = world.nodes[index].node;
     uint32_t highest = 0;
 
-    if (node->agenda->sweep_more)
+    if (node->pending_work->sweep_more)
         sim_fail("%s does not delete what it discarded", node->self->code);
     if (store_begin_read(node->turn->store, &txn) != OK)
         return;

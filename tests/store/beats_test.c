@@ -4,8 +4,8 @@
 #include "daemon/sync/beats.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/parents.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "tests/store/peer_fixture.h"
 
@@ -126,10 +126,10 @@ static void a_chapter_is_due_after_hq(void **state)
     struct hq *hq = *state;
 
     beats_send_own(hq->node);
-    assert_int_equal(hq->node->agenda->beat_at_ms - monotonic_ms, BEAT_INTERVAL_MS);
+    assert_int_equal(hq->node->pending_work->beat_at_ms - monotonic_ms, BEAT_INTERVAL_MS);
     hq->node->self->is_hq = false;
     beats_send_own(hq->node);
-    assert_in_range(hq->node->agenda->beat_at_ms - monotonic_ms, BEAT_INTERVAL_MS + 500,
+    assert_in_range(hq->node->pending_work->beat_at_ms - monotonic_ms, BEAT_INTERVAL_MS + 500,
                     BEAT_INTERVAL_MS + 1000);
 }
 

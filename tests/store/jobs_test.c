@@ -5,9 +5,9 @@
 #include "daemon/core/census.h"
 #include "daemon/members/lapse.h"
 #include "daemon/records/verify.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "tests/store/node_fixture.h"
 
 #define DAY_MS 86400000
@@ -268,7 +268,7 @@ static void test_discarded_rows_go(void **state)
     }
     assert_ok(store_discard(&txn, "hq", number, TIERS_BOTH));
     assert_ok(store_commit_turn(&txn));
-    hq->node->agenda->sweep_more = true;
+    hq->node->pending_work->sweep_more = true;
     turns(hq, 1);
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
     assert_ok(store_count_rows(&txn, number, 0, UINT64_MAX, &left));
@@ -279,7 +279,7 @@ static void test_discarded_rows_go(void **state)
     assert_ok(store_count_rows(&txn, number, 0, UINT64_MAX, &left));
     store_abort(&txn);
     assert_int_equal(left, 0);
-    assert_false(hq->node->agenda->sweep_more);
+    assert_false(hq->node->pending_work->sweep_more);
 }
 
 static void test_idle_means_asleep(void **state)

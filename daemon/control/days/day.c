@@ -11,9 +11,9 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/midnight.h"
 #include "daemon/trust/roster.h"
-#include "daemon/turn/agenda.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -37,7 +37,7 @@ enum status day_await_ledger(struct request *request)
     struct store_txn *txn;
 
     (void)calendar_of(node);
-    if (node->agenda->tallies_due && node->turn->full_since_ms == 0 &&
+    if (node->pending_work->tallies_due && node->turn->full_since_ms == 0 &&
         turn_now(node) < request->arrived_ms + PERSONS_WAIT_MS) {
         request->due_ms = turn_now(node);
         return AGAIN;

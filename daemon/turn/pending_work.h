@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* agenda.h - what one room asks another to do: notes and times, looked at in each turn. */
-#ifndef CHAPTERD_TURN_AGENDA_H
-#define CHAPTERD_TURN_AGENDA_H
+/* pending_work.h - what one room asks another to do: notes and times, looked at in each turn. */
+#ifndef CHAPTERD_TURN_PENDING_WORK_H
+#define CHAPTERD_TURN_PENDING_WORK_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -10,7 +10,7 @@
 
 struct node;
 
-struct agenda {
+struct pending_work {
     bool tick_due;       /* the replica plans in this turn, */
     int64_t tick_at_ms;  /* or at the latest then */
     bool roster_changed; /* HQ's feed advanced: reload the roster after the commit */
@@ -35,10 +35,10 @@ struct agenda {
 };
 
 /* Plans a compaction: some feed's horizon moved, perhaps while this node did not run. */
-void agenda_compact(struct node *node);
+void pending_work_compact(struct node *node);
 /* Plans an own beat for when the last one is spacing_ms old. */
-void agenda_beat(struct node *node, int64_t spacing_ms);
+void pending_work_beat(struct node *node, int64_t spacing_ms);
 /* Plans to count the feed's own rows anew in these tiers. */
-void agenda_recount(struct node *node, uint32_t feed, unsigned tiers);
+void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers);
 
 #endif

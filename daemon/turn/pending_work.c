@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* pending_work.c - what one room asks another to do: notes and times, looked at in each turn. */
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#define COMPACT_AFTER_MS 1000 /* horizons that move together are one compaction */
+
+void pending_work_compact(struct node *node)
+{
+    struct pending_work *pending_work = node->pending_work;
+    const int64_t at = turn_now(node) + COMPACT_AFTER_MS;
+
+    if (pending_work->compact_at_ms == 0)
+        pending_work->compact_at_ms =
+            at > pending_work->compact_not_before_ms ? at : pending_work->compact_not_before_ms;
+}
+
+void pending_work_beat(struct node *node, int64_t spacing_ms)
+{
+    const int64_t at = node->pending_work->last_beat_ms + spacing_ms;
+    const int64_t now = turn_now(node);
+    const int64_t due = at > now ? at : now;
+
+    if (due < node->pending_work->beat_at_ms)
+        node->pending_work->beat_at_ms = due;
+}
+
+void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers)
+{
+    node->pending_work->recount[feed] |= tiers;
+    node->pending_work->recount_due = true;
+}
