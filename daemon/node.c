@@ -39,11 +39,11 @@
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
+#include "daemon/sync/link_log.h"
 #include "daemon/sync/packed.h"
 #include "daemon/sync/parents.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/serve.h"
-#include "daemon/sync/story.h"
 #include "daemon/sync/trial.h"
 #include "daemon/transfers/moves.h"
 #include "daemon/trust/closure.h"
@@ -261,7 +261,7 @@ static void set_limits(struct node_config *config)
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
-    X(beats) X(vector) X(delivery) X(story) X(walks) X(allowance) X(trial) X(parents) X(hints) \
+    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(allowance) X(trial) X(parents) X(hints) \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
@@ -569,7 +569,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         parents_turn(node);
         hello_turn(node);
         delivery_turn(node);
-        story_turn(node);
+        link_log_turn(node);
         trial_turn(node);
         server_turn(node);
         plan_if_due(node);

@@ -40,7 +40,7 @@ struct roster;
 struct rotation;
 struct self;
 struct signing;
-struct story;
+struct link_log;
 struct trial;
 struct turn;
 struct vector;
@@ -69,7 +69,7 @@ struct node {
     struct parents *parents;
     struct hints *hints;
     struct delivery *delivery;
-    struct story *story;
+    struct link_log *link_log;
     struct walks *walks;
     struct allowance *allowance;
     struct trial *trial;

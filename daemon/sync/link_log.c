@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* story.c - the log's account of other nodes: who was reached, who was lost, and why. */
-#include "daemon/sync/story.h"
+/* link_log.c - the log's account of other nodes: who was reached, who was lost, and why. */
+#include "daemon/sync/link_log.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -45,7 +45,7 @@ static void tell_down(const struct node *node, uint32_t index, int64_t up_ms)
 
 static void tell_unsteady(const struct node *node, uint32_t index, int64_t span_ms)
 {
-    const struct story_peer *peer = &node->story->peers[index];
+    const struct link_log_peer *peer = &node->link_log->peers[index];
     const char *code = node->feeds->peers[index]->code;
 
     log_event(LOG_WARNING,
@@ -55,9 +55,9 @@ static void tell_unsteady(const struct node *node, uint32_t index, int64_t span_
               links_reason_name(node->links->contacts[index].reason), code);
 }
 
-static void count_loss(struct story_peer *peer, int64_t now)
+static void count_loss(struct link_log_peer *peer, int64_t now)
 {
-    if (!peer->unsteady && now - peer->window_ms > STORY_WINDOW_MS) {
+    if (!peer->unsteady && now - peer->window_ms > LINK_LOG_WINDOW_MS) {
         peer->window_ms = now;
         peer->losses = 0;
     }
@@ -66,7 +66,7 @@ static void count_loss(struct story_peer *peer, int64_t now)
 
 static void note_change(struct node *node, uint32_t index, int64_t now)
 {
-    struct story_peer *peer = &node->story->peers[index];
+    struct link_log_peer *peer = &node->link_log->peers[index];
     const int64_t before_ms =
         now - (peer->changed_ms != 0 ? peer->changed_ms : node->self->started_ms);
 
@@ -78,7 +78,7 @@ static void note_change(struct node *node, uint32_t index, int64_t now)
         count_loss(peer, now);
     if (peer->unsteady)
         return;
-    if (peer->losses > STORY_LOSSES_MAX && !peer->up) {
+    if (peer->losses > LINK_LOG_LOSSES_MAX && !peer->up) {
         tell_unsteady(node, index, now - peer->window_ms);
         peer->unsteady = true;
         peer->losses = 0;
@@ -93,10 +93,10 @@ static void note_change(struct node *node, uint32_t index, int64_t now)
 /* An unsteady peer has calmed down, or it is time for a summary. */
 static void sum_up(struct node *node, uint32_t index, int64_t now)
 {
-    struct story_peer *peer = &node->story->peers[index];
-    const bool calm = now - peer->changed_ms >= STORY_CALM_MS;
+    struct link_log_peer *peer = &node->link_log->peers[index];
+    const bool calm = now - peer->changed_ms >= LINK_LOG_CALM_MS;
 
-    if (!peer->unsteady || (!calm && now - peer->told_ms < STORY_SUMMARY_MS))
+    if (!peer->unsteady || (!calm && now - peer->told_ms < LINK_LOG_SUMMARY_MS))
         return;
     tell_unsteady(node, index, now - peer->told_ms);
     peer->unsteady = !calm;
@@ -108,7 +108,7 @@ static void sum_up(struct node *node, uint32_t index, int64_t now)
 
 static void tell_missed(struct node *node, const struct link *link, int64_t now)
 {
-    struct story_peer *peer = &node->story->peers[link->peer];
+    struct link_log_peer *peer = &node->link_log->peers[link->peer];
     const char *code = node->feeds->peers[link->peer]->code;
 
     if (link->denied && !peer->denied) {
@@ -118,7 +118,7 @@ static void tell_missed(struct node *node, const struct link *link, int64_t now)
                   link->address, code);
     }
     if (peer->missed || peer->denied || peer->changed_ms != 0 ||
-        now - link->since_ms < STORY_MISSED_MS)
+        now - link->since_ms < LINK_LOG_MISSED_MS)
         return;
     peer->missed = true;
     log_event(LOG_WARNING,
@@ -134,10 +134,10 @@ static void tell_absent(struct node *node, int64_t now)
     size_t used = 0;
     size_t count = 0;
 
-    if (!node->self->is_hq || node->story->absent_told ||
-        now - node->self->started_ms < STORY_ABSENT_MS)
+    if (!node->self->is_hq || node->link_log->absent_told ||
+        now - node->self->started_ms < LINK_LOG_ABSENT_MS)
         return;
-    node->story->absent_told = true;
+    node->link_log->absent_told = true;
     for (size_t i = 0; i < node->roster->count; i++) {
         const struct roster_entry *entry = &node->roster->list[i]->entry;
         const uint32_t feed = feeds_find(node, entry->code);
@@ -159,17 +159,17 @@ static void tell_absent(struct node *node, int64_t now)
 
 /* --- the turn ----------------------------------------------------------------------------- */
 
-void story_turn(struct node *node)
+void link_log_turn(struct node *node)
 {
-    struct story *story = node->story;
+    struct link_log *link_log = node->link_log;
     const int64_t now = turn_now(node);
 
-    if (story->changes_seen == node->links->changes && now < story->due_ms)
+    if (link_log->changes_seen == node->links->changes && now < link_log->due_ms)
         return;
-    story->changes_seen = node->links->changes;
-    story->due_ms = now + LOOK_MS;
+    link_log->changes_seen = node->links->changes;
+    link_log->due_ms = now + LOOK_MS;
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++) {
-        if (story->peers[i].up != node->feeds->peers[i]->up)
+        if (link_log->peers[i].up != node->feeds->peers[i]->up)
             note_change(node, i, now);
         sum_up(node, i, now);
     }

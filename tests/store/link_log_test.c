@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* story_test.c - what the log says of other nodes in an hour: each fact once, no floods. */
-#include "daemon/sync/story.h"
+/* link_log_test.c - what the log says of other nodes in an hour: each fact once, no floods. */
+#include "daemon/sync/link_log.h"
 #include "tests/store/known_fixture.h"
 
 static FILE *said;
@@ -90,7 +90,7 @@ static void test_a_peer_that_flaps_is_summed_up(void **state)
         set_up(hq, "fr", false, 5000);
     }
     text = listen_end();
-    assert_int_equal(count_of(text, "event=link_down"), STORY_LOSSES_MAX);
+    assert_int_equal(count_of(text, "event=link_down"), LINK_LOG_LOSSES_MAX);
     assert_int_equal(count_of(text, "event=link_unsteady peer=fr lost=4 "), 1);
     assert_true(count_of(text, "\n") <= 10);
     listen_begin();
@@ -114,7 +114,7 @@ static void test_who_does_not_answer(void **state)
 
     enrol(hq, "fr", CHAPTER_ENROLLED);
     (void)peer_of(hq, "fr", false);
-    hq->node->story->absent_told = true;
+    hq->node->link_log->absent_told = true;
     link = &hq->node->links->list[hq->node->links->count++];
     *link = (struct link){ .handle = 5000,
                            .dialled = true,
