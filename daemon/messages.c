@@ -16,8 +16,8 @@
 #include "daemon/sync/hello.h"
 #include "daemon/sync/packed.h"
 #include "daemon/sync/pull.h"
+#include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
-#include "daemon/sync/trial.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -109,8 +109,8 @@ static const struct {
     { WIRE_OFFER, offers_on_message, RARE },
     { WIRE_SETTLED, surplus_on_settled, LINK_ONLY },
     { WIRE_ADDRESS, chapters_on_address, LINK_ONLY },
-    { WIRE_TRIAL, trial_on_request, LINK_ONLY },
-    { WIRE_TRIED, trial_on_outcome, LINK_ONLY },
+    { WIRE_TRIAL, reach_probe_on_request, LINK_ONLY },
+    { WIRE_TRIED, reach_probe_on_outcome, LINK_ONLY },
 };
 
 static void on_message(struct node *node, struct link *link, struct slice message,

@@ -43,8 +43,8 @@
 #include "daemon/sync/packed.h"
 #include "daemon/sync/parents.h"
 #include "daemon/sync/pull.h"
+#include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
-#include "daemon/sync/trial.h"
 #include "daemon/transfers/moves.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
@@ -261,7 +261,7 @@ static void set_limits(struct node_config *config)
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
-    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(allowance) X(trial) X(parents) X(hints) \
+    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(allowance) X(reach_probe) X(parents) X(hints) \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
@@ -531,7 +531,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, moves_next_ms(node));
     due = earliest(due, cleared_next_ms(node));
     due = earliest(due, serve_next_ms(node));
-    due = earliest(due, trial_next_ms(node));
+    due = earliest(due, reach_probe_next_ms(node));
     if (!node->self->boot_counted)
         due = now;
     if (node->turn->full_since_ms != 0 && due < node->turn->full_since_ms + FULL_PAUSE_MS)
@@ -570,7 +570,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         hello_turn(node);
         delivery_turn(node);
         link_log_turn(node);
-        trial_turn(node);
+        reach_probe_turn(node);
         server_turn(node);
         plan_if_due(node);
         node->turn->more = false;

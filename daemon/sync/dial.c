@@ -86,7 +86,7 @@ static bool is_settled(struct node *node, const struct target *target)
 static bool is_wanted(struct node *node, const struct link *link, const struct target *targets,
                       size_t count)
 {
-    if (!link->dialled || link->trial)
+    if (!link->dialled || link->probe)
         return true;
     for (size_t i = 0; i < count; i++) {
         if (memcmp(targets[i].entry->curve_key, link->key, KEY_SIZE) != 0)
@@ -191,19 +191,19 @@ void dial_follow(struct node *node)
     dial_turn(node);
 }
 
-struct link *dial_trial(struct node *node, const struct roster_entry *entry,
+struct link *dial_probe(struct node *node, const struct roster_entry *entry,
                         const char *address)
 {
     struct link *link;
 
     dial(node, entry, address);
     if ((link = dialled_link(node, entry->curve_key, address)) != NULL)
-        link->trial = true;
+        link->probe = true;
     return link;
 }
 
-void dial_end_trial(struct node *node, struct link *link)
+void dial_end_probe(struct node *node, struct link *link)
 {
-    link->trial = false;
+    link->probe = false;
     node->pending_work->dial_due = true;
 }

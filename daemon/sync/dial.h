@@ -16,9 +16,9 @@ void dial_turn(struct node *node); /* dials whom it should, hangs up on the othe
 void dial_follow(struct node *node);
 /* A link on which that chapter's key, or HQ's, is asked for at an address; NULL: it cannot be
  * dialled.  It stays until the trial ends. */
-struct link *dial_trial(struct node *node, const struct roster_entry *entry,
+struct link *dial_probe(struct node *node, const struct roster_entry *entry,
                         const char *address);
-void dial_end_trial(struct node *node, struct link *link);
+void dial_end_probe(struct node *node, struct link *link);
 /* That is HQ's address from now on, unless it answers where the roster says. */
 enum status dial_keep(struct node *node, const char *address) MUST_CHECK;
 

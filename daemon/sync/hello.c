@@ -104,7 +104,7 @@ void hello_on_trouble(struct node *node, const struct transport_message *message
                    message->from != NULL ? message->from : "");
     if (same)
         return;
-    if (is_news(node, trouble) && !link->trial) { /* who asked is told */
+    if (is_news(node, trouble) && !link->probe) { /* who asked is told */
         trouble->logged = trouble->kind;
         trouble->logged_ms = turn_now(node);
         log_trouble(node, link, message->port);

@@ -142,10 +142,10 @@ struct link *links_to_peer(struct node *node, uint32_t peer)
 
         if (link->peer != peer)
             continue;
-        if (link->dialled && link->up && !link->trial)
+        if (link->dialled && link->up && !link->probe)
             return link;
-        if (link->trial ? link->up && best == NULL
-                        : !link->dialled && (best == NULL || best->trial ||
+        if (link->probe ? link->up && best == NULL
+                        : !link->dialled && (best == NULL || best->probe ||
                                              link->last_seen_ms >= best->last_seen_ms))
             best = link; /* a trial's is hung up on soon */
     }

@@ -38,7 +38,7 @@ struct link {
     char address[ADDRESS_SIZE]; /* where it is dialled, or whence it came; "" if unknown */
     bool vouched;               /* HQ: in its last hello on it */
     int64_t doubt_known_ms;     /* the first after that has arrived by then */
-    bool trial;                 /* dialled because somebody asked whether a node is there */
+    bool probe;                 /* dialled because somebody asked whether a node is there */
     bool one_port; /* the other side cannot subscribe: it gets here what is published */
     bool unpacks;  /* its hello says that it takes changes that are compressed */
     bool hints;    /* both ends send hints */

@@ -41,7 +41,7 @@ struct rotation;
 struct self;
 struct signing;
 struct link_log;
-struct trial;
+struct reach_probe;
 struct turn;
 struct vector;
 struct walks;
@@ -72,7 +72,7 @@ struct node {
     struct link_log *link_log;
     struct walks *walks;
     struct allowance *allowance;
-    struct trial *trial;
+    struct reach_probe *reach_probe;
     struct own_batch *batch; /* NULL before the first change */
     struct chosen *chosen;
     struct announcement *announcement;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* doctor_test.c - what doctor finds where a test cannot wait for it to happen: a reader that
  * stays, another version, a clock that was never set.  Real processes: tests/e2e. */
-#include "daemon/sync/trial.h"
+#include "daemon/sync/reach_probe.h"
 #include "tests/store/known_fixture.h"
 
 #include <lmdb.h>
@@ -58,7 +58,7 @@ static void test_nobody_who_could_try(void **state)
     assert_true(tells(hq, "needs no open port"));
     memcpy(hq->node->self->listen, "127.0.0.1:7440", sizeof "127.0.0.1:7440");
     assert_true(tells(hq, "no connected node has tried"));
-    assert_int_equal(hq->node->trial->asked_ms, 0);
+    assert_int_equal(hq->node->reach_probe->asked_ms, 0);
 }
 
 /* A program of its own: opens the store, and keeps a transaction. */

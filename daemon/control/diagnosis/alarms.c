@@ -387,7 +387,7 @@ static void about_trouble(const struct node *node, const struct link *link,
     char text[TROUBLE_TEXT_SIZE];
     char remedy[TROUBLE_TEXT_SIZE];
 
-    if (trouble.kind == TROUBLE_NONE || trouble.kind == TROUBLE_REFUSED || link->trial)
+    if (trouble.kind == TROUBLE_NONE || trouble.kind == TROUBLE_REFUSED || link->probe)
         return;
     if (!trouble.place.second && (strcmp(trouble.place.peer, "hq") != 0 ||
                                   node->feeds->peers[link->peer]->up || /* at another address */

@@ -8,7 +8,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/io/place.h"
-#include "daemon/sync/trial.h"
+#include "daemon/sync/reach_probe.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
@@ -192,7 +192,7 @@ static void look_links(struct diagnosis *diagnosis)
         char remedy[TROUBLE_TEXT_SIZE];
 
         dialled += node->links->list[i].dialled;
-        if (trouble.kind == TROUBLE_NONE || node->links->list[i].trial)
+        if (trouble.kind == TROUBLE_NONE || node->links->list[i].probe)
             continue;
         trouble_explain(trouble.kind, &trouble.place, text, remedy);
         tell(diagnosis, name ? "names" : "ports", remedy, "%s", text);
@@ -245,17 +245,18 @@ static void tell_unreached(struct diagnosis *diagnosis, const char *peer, uint64
                        port, port, port + 1u);
     else
         (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
-    tell(diagnosis, "outside", remedy,
-         "%s does not reach this node at %s: %s (tried %s ago, again after a minute)", peer,
-         self->advertise, reached_text(reached),
-         finding_span(turn_now(diagnosis->node) - diagnosis->node->trial->asked_ms, span));
+    tell(
+        diagnosis, "outside", remedy,
+        "%s does not reach this node at %s: %s (tried %s ago, again after a minute)", peer,
+        self->advertise, reached_text(reached),
+        finding_span(turn_now(diagnosis->node) - diagnosis->node->reach_probe->asked_ms, span));
 }
 
 static void look_from_outside(struct diagnosis *diagnosis)
 {
     const struct node *node = diagnosis->node;
-    const struct trial *trial = node->trial;
-    const struct wire_tried *outcome = &trial->outcome;
+    const struct reach_probe *probe = node->reach_probe;
+    const struct wire_tried *outcome = &probe->outcome;
     char remedy[PATH_MAX + 256];
     const char *peer;
 
@@ -263,18 +264,18 @@ static void look_from_outside(struct diagnosis *diagnosis)
         tell(diagnosis, "outside", "", "this node only dials out: it needs no open port");
         return;
     }
-    if (trial->answered && outcome->port[0] == REACHED_NO_ADDRESS) {
+    if (probe->answered && outcome->port[0] == REACHED_NO_ADDRESS) {
         (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
         tell(diagnosis, "outside", remedy,
              "this node listens, but the roster has no address of it: nobody dials it");
         return;
     }
-    if (trial->asked_ms == 0 || !trial->answered || outcome->port[0] == REACHED_NOT_TRIED) {
+    if (probe->asked_ms == 0 || !probe->answered || outcome->port[0] == REACHED_NOT_TRIED) {
         tell(diagnosis, "outside", "",
              "no connected node has tried this one's ports just now; ask again in a minute");
         return;
     }
-    peer = node->feeds->peers[trial->asked]->code;
+    peer = node->feeds->peers[probe->asked]->code;
     if (outcome->port[0] != REACHED) {
         tell_unreached(diagnosis, peer, outcome->port[0]);
     } else if (outcome->port[1] != REACHED) {
@@ -348,9 +349,9 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(diagnosis_done) struct diagnosis diagnosis = { .node = request->node };
 
-    if (request->node->self->listen[0] != '\0' && trial_ask(request->node) &&
-        trial_waits(request->node)) {
-        request->due_ms = request->arrived_ms + TRIAL_ANSWER_MS;
+    if (request->node->self->listen[0] != '\0' && reach_probe_ask(request->node) &&
+        reach_probe_waits(request->node)) {
+        request->due_ms = request->arrived_ms + REACH_PROBE_ANSWER_MS;
         return AGAIN;
     }
     if (realpath(request->node->self->dir, diagnosis.dir) == NULL)

@@ -24,7 +24,7 @@ static enum status refuse(struct request *request, struct link *link)
 
     if (trouble.kind != TROUBLE_NONE)
         trouble_explain(trouble.kind, &trouble.place, text, remedy);
-    dial_end_trial(request->node, link);
+    dial_end_probe(request->node, link);
     return request_error(request, UNREACHABLE, remedy, "HQ's address stays as it was: %s",
                          text);
 }
@@ -52,14 +52,14 @@ enum status control_hq(struct request *request, struct mp_writer *writer)
         address[0] == '\0' || !address_announceable(address))
         return request_error(request, USAGE, "chapterctl hq hq.example.org:7440",
                              "HQ's address is HOST:PORT");
-    if ((link = dial_trial(node, &roster_find(node, "hq")->entry, address)) == NULL)
+    if ((link = dial_probe(node, &roster_find(node, "hq")->entry, address)) == NULL)
         return request_error(request, INVALID, "chapterctl hq hq.example.org:7440",
                              "this address cannot be dialled");
     if (link->up) {
         memcpy(former, node->self->hq_address, sizeof former);
         if (dial_keep(node, address) != OK)
             return node->turn->error;
-        dial_end_trial(node, link);
+        dial_end_probe(node, link);
         mp_write_map(writer, 2);
         mp_write_key_text(writer, "address", address);
         mp_write_key_text(writer, "former", former);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trial.h - can this node be reached from outside?  Another one tries, on request: the address
+/* reach_probe.h - can this node be reached from outside?  Another one tries, on request: the address
  * that the roster has of the asker, and no other, at most once a minute (R10.7). */
-#ifndef CHAPTERD_SYNC_TRIAL_H
-#define CHAPTERD_SYNC_TRIAL_H
+#ifndef CHAPTERD_SYNC_REACH_PROBE_H
+#define CHAPTERD_SYNC_REACH_PROBE_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -15,11 +15,11 @@
 struct link;
 struct node;
 
-#define TRIAL_PAUSE_MS 60000
-#define TRIAL_MS 6000        /* of a trial, at most */
-#define TRIAL_ANSWER_MS 8000 /* how long its outcome is waited for */
+#define REACH_PROBE_PAUSE_MS 60000
+#define REACH_PROBE_MS 6000        /* of a trial, at most */
+#define REACH_PROBE_ANSWER_MS 8000 /* how long its outcome is waited for */
 
-struct trial {
+struct reach_probe {
     /* made for another */
     int64_t made_ms[ORIGINS_MAX]; /* the last one, by peer; 0: none */
     bool runs;
@@ -33,15 +33,15 @@ struct trial {
     struct wire_tried outcome;
 };
 
-void trial_on_request(struct node *node, struct link *link, struct slice message);
-void trial_on_outcome(struct node *node, struct link *link, struct slice message);
-void trial_turn(struct node *node);
-int64_t trial_next_ms(const struct node *node);
+void reach_probe_on_request(struct node *node, struct link *link, struct slice message);
+void reach_probe_on_outcome(struct node *node, struct link *link, struct slice message);
+void reach_probe_turn(struct node *node);
+int64_t reach_probe_next_ms(const struct node *node);
 
 /* Asks a node that is connected, HQ first, unless that was done within the last minute.  False:
  * there is none that could try. */
-bool trial_ask(struct node *node);
+bool reach_probe_ask(struct node *node);
 /* Is an outcome still to come? */
-bool trial_waits(const struct node *node);
+bool reach_probe_waits(const struct node *node);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trial.c - trials of addresses, made for others and asked for. */
-#include "daemon/sync/trial.h"
+/* reach_probe.c - trials of addresses, made for others and asked for. */
+#include "daemon/sync/reach_probe.h"
 #include "daemon/sync/dial.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -19,9 +19,9 @@ static void answer(struct node *node, transport_link asker, enum wire_reached fi
                    enum wire_reached second)
 {
     struct mp_writer *writer = turn_writer(node);
-    const struct wire_tried tried = { { first, second } };
+    const struct wire_tried probed = { { first, second } };
 
-    wire_write_tried(writer, &tried);
+    wire_write_tried(writer, &probed);
     turn_send(node, asker, mp_writer_bytes(writer));
 }
 
@@ -48,21 +48,21 @@ static enum wire_reached reached_of(enum trouble trouble)
 
 /* The asker itself chose the address that the roster has.  What is wrong there is told only if
  * the asker comes from there: nobody learns in this way what else this node can reach. */
-static bool is_its_own_place(struct node *node, const struct link *tried)
+static bool is_its_own_place(struct node *node, const struct link *probed)
 {
-    const struct link *asker = links_find(node, node->trial->asker);
+    const struct link *asker = links_find(node, node->reach_probe->asker);
 
     return asker != NULL &&
-           (asker->dialled || strcmp(asker->address, tried->trouble[PORT_ROUTER].at) == 0);
+           (asker->dialled || strcmp(asker->address, probed->trouble[PORT_ROUTER].at) == 0);
 }
 
-void trial_on_request(struct node *node, struct link *link, struct slice message)
+void reach_probe_on_request(struct node *node, struct link *link, struct slice message)
 {
-    struct trial *trial = node->trial;
+    struct reach_probe *probe = node->reach_probe;
     const struct roster_node *place = roster_find(node, node->feeds->peers[link->peer]->code);
     const int64_t now = turn_now(node);
-    int64_t *made_ms = &trial->made_ms[link->peer];
-    const struct link *tried;
+    int64_t *made_ms = &probe->made_ms[link->peer];
+    const struct link *probed;
 
     if (wire_read_trial(message) != OK) {
         node->turn->counters.messages_malformed++;
@@ -72,19 +72,19 @@ void trial_on_request(struct node *node, struct link *link, struct slice message
         answer(node, link->handle, REACHED_NO_ADDRESS, REACHED_NO_ADDRESS);
         return;
     }
-    if (trial->runs || (*made_ms != 0 && now - *made_ms < TRIAL_PAUSE_MS)) {
+    if (probe->runs || (*made_ms != 0 && now - *made_ms < REACH_PROBE_PAUSE_MS)) {
         answer(node, link->handle, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
         return;
     }
     *made_ms = now;
-    trial->asker = link->handle;
-    if ((tried = dial_trial(node, &place->entry, place->entry.address)) == NULL) {
-        answer(node, trial->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
+    probe->asker = link->handle;
+    if ((probed = dial_probe(node, &place->entry, place->entry.address)) == NULL) {
+        answer(node, probe->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
         return;
     }
-    trial->runs = true;
-    trial->began_ms = now;
-    trial->link = tried->handle;
+    probe->runs = true;
+    probe->began_ms = now;
+    probe->link = probed->handle;
 }
 
 /* A link that was up before has shown long ago what is wrong with its second port. */
@@ -94,30 +94,30 @@ static bool is_over(struct node *node, const struct link *link)
 
     /* Else the time that it took would tell. */
     if (!link->up && !is_its_own_place(node, link))
-        return now - node->trial->began_ms >= TRIAL_MS;
+        return now - node->reach_probe->began_ms >= REACH_PROBE_MS;
     return link->denied || link->trouble[PORT_ROUTER].kind != TROUBLE_NONE ||
            (link->up && (link->trouble[PORT_XPUB].kind != TROUBLE_NONE ||
                          now - link->since_ms >= SECOND_PORT_MS)) ||
-           now - node->trial->began_ms >= TRIAL_MS;
+           now - node->reach_probe->began_ms >= REACH_PROBE_MS;
 }
 
-void trial_turn(struct node *node)
+void reach_probe_turn(struct node *node)
 {
-    struct trial *trial = node->trial;
+    struct reach_probe *probe = node->reach_probe;
     struct link *link;
 
-    if (!trial->runs)
+    if (!probe->runs)
         return;
-    if ((link = links_find(node, trial->link)) == NULL) {
-        trial->runs = false;
-        answer(node, trial->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
+    if ((link = links_find(node, probe->link)) == NULL) {
+        probe->runs = false;
+        answer(node, probe->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
         return;
     }
     if (!is_over(node, link))
         return;
-    trial->runs = false;
+    probe->runs = false;
     if (link->up) {
-        answer(node, trial->asker, REACHED, reached_of(link->trouble[PORT_XPUB].kind));
+        answer(node, probe->asker, REACHED, reached_of(link->trouble[PORT_XPUB].kind));
     } else {
         const enum trouble trouble = link->trouble[PORT_ROUTER].kind;
         const enum wire_reached why = link->denied || !is_its_own_place(node, link)
@@ -125,14 +125,14 @@ void trial_turn(struct node *node)
                                       : trouble == TROUBLE_NONE ? REACHED_SILENT
                                                                 : reached_of(trouble);
 
-        answer(node, trial->asker, why, why);
+        answer(node, probe->asker, why, why);
     }
-    dial_end_trial(node, link);
+    dial_end_probe(node, link);
 }
 
-int64_t trial_next_ms(const struct node *node)
+int64_t reach_probe_next_ms(const struct node *node)
 {
-    return node->trial->runs ? turn_now(node) + LOOK_MS : INT64_MAX;
+    return node->reach_probe->runs ? turn_now(node) + LOOK_MS : INT64_MAX;
 }
 
 /* --- asked for ---------------------------------------------------------------------------- */
@@ -152,46 +152,46 @@ static uint32_t choose_peer(const struct node *node)
     return chosen;
 }
 
-bool trial_ask(struct node *node)
+bool reach_probe_ask(struct node *node)
 {
-    struct trial *trial = node->trial;
+    struct reach_probe *probe = node->reach_probe;
     const int64_t now = turn_now(node);
     const uint32_t peer = choose_peer(node);
     const struct link *link;
     struct mp_writer *writer;
 
-    if (trial->asked_ms != 0 && now - trial->asked_ms < TRIAL_PAUSE_MS)
+    if (probe->asked_ms != 0 && now - probe->asked_ms < REACH_PROBE_PAUSE_MS)
         return true;
     if (peer == NO_PEER || (link = links_to_peer(node, peer)) == NULL)
         return false;
-    trial->asked_ms = now;
-    trial->asked = peer;
-    trial->answered = false;
+    probe->asked_ms = now;
+    probe->asked = peer;
+    probe->answered = false;
     writer = turn_writer(node);
     wire_write_trial(writer);
     turn_send(node, link->handle, mp_writer_bytes(writer));
     return true;
 }
 
-bool trial_waits(const struct node *node)
+bool reach_probe_waits(const struct node *node)
 {
-    const struct trial *trial = node->trial;
+    const struct reach_probe *probe = node->reach_probe;
 
-    return trial->asked_ms != 0 && !trial->answered &&
-           turn_now(node) - trial->asked_ms < TRIAL_ANSWER_MS;
+    return probe->asked_ms != 0 && !probe->answered &&
+           turn_now(node) - probe->asked_ms < REACH_PROBE_ANSWER_MS;
 }
 
-void trial_on_outcome(struct node *node, struct link *link, struct slice message)
+void reach_probe_on_outcome(struct node *node, struct link *link, struct slice message)
 {
-    struct trial *trial = node->trial;
-    struct wire_tried tried;
+    struct reach_probe *probe = node->reach_probe;
+    struct wire_tried probed;
 
-    if (wire_read_tried(message, &tried) != OK) {
+    if (wire_read_tried(message, &probed) != OK) {
         node->turn->counters.messages_malformed++;
         return;
     }
-    if (!trial_waits(node) || link->peer != trial->asked)
+    if (!reach_probe_waits(node) || link->peer != probe->asked)
         return;
-    trial->outcome = tried;
-    trial->answered = true;
+    probe->outcome = probed;
+    probe->answered = true;
 }
