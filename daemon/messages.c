@@ -9,12 +9,12 @@
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/recovery/surplus.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/events.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/packed.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
@@ -125,7 +125,7 @@ static void on_message(struct node *node, struct link *link, struct slice messag
             break;
         if (published)
             links_note_seen(node, link);
-        if (!(messages[i].ways & RARE) || allow_proof(node, link->peer))
+        if (!(messages[i].ways & RARE) || peer_limits_allow_proof(node, link->peer))
             messages[i].handle(node, link, message);
         return;
     }
@@ -167,7 +167,7 @@ void messages_on_peer(struct node *node, const struct transport_message *message
     else
         on_message(node, link, message->data, false);
     if (node->turn->counters.messages_malformed != malformed)
-        allow_nonsense(node, peer, message->key);
+        peer_limits_note_malformed(node, peer, message->key);
 }
 
 void messages_on_published(struct node *node, const struct transport_message *message)
@@ -179,5 +179,5 @@ void messages_on_published(struct node *node, const struct transport_message *me
         return;
     on_message(node, link, message->data, true);
     if (node->turn->counters.messages_malformed != malformed)
-        allow_nonsense(node, link->peer, message->key);
+        peer_limits_note_malformed(node, link->peer, message->key);
 }

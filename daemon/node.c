@@ -32,7 +32,6 @@
 #include "daemon/records/verify.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/build.h"
 #include "daemon/sync/delivery.h"
@@ -42,6 +41,7 @@
 #include "daemon/sync/link_log.h"
 #include "daemon/sync/packed.h"
 #include "daemon/sync/parents.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
@@ -261,7 +261,7 @@ static void set_limits(struct node_config *config)
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
-    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(allowance) X(reach_probe) X(parents) X(hints) \
+    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(parents) X(hints) \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
@@ -384,7 +384,7 @@ static void dispatch(struct node *node, const struct transport_message *message)
         hello_on_trouble(node, message);
         break;
     case TRANSPORT_FLOOD:
-        allow_flood(node, message->key);
+        peer_limits_note_flood(node, message->key);
         break;
     }
 }

@@ -7,7 +7,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/census.h"
 #include "daemon/records/persons.h"
-#include "daemon/sync/allow.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -179,7 +179,8 @@ void chapters_on_address(struct node *node, struct link *link, struct slice mess
         return;
     }
     if (find_entry(node, code, &entry, &error) != OK || strcmp(entry.address, address) == 0 ||
-        signing_ready(node, &error, &remedy) != OK || !allow_entry(node, link->peer))
+        signing_ready(node, &error, &remedy) != OK ||
+        !peer_limits_allow_entry(node, link->peer))
         return; /* it asks again */
     memcpy(entry.address, address, sizeof entry.address);
     if (put_entry(node, &entry, &error) == OK)

@@ -8,7 +8,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
-#include "daemon/sync/allow.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -281,7 +281,7 @@ static enum wire_enrol_result enrol_again(struct node *node, const struct wire_e
     if (strcmp(present->entry.address, enrol->address) == 0)
         return ENROL_OK;
     peer = feeds_make_peer(node, enrol->code);
-    if (peer == NO_PEER || !allow_entry(node, peer))
+    if (peer == NO_PEER || !peer_limits_allow_entry(node, peer))
         return ENROL_NOT_NOW;
     entry = present->entry;
     memset(entry.address, 0, sizeof entry.address);

@@ -4,9 +4,9 @@
  * alive.  The rules are those of core/epoch.h. */
 #include "daemon/hq/epochs.h"
 #include "daemon/own/write.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -98,7 +98,7 @@ static enum epoch_answer close_epoch(struct node *node, const struct roster_entr
 
     if (epochs_is_moving(node, old->code) || node->grants->closing_turn == node->turn->number ||
         signing_ready(node, &error, &remedy) != OK ||
-        !allow_entry(node, feeds_find_peer(node, old->code)))
+        !peer_limits_allow_entry(node, feeds_find_peer(node, old->code)))
         return EPOCH_LATER;
     node->grants->closing_turn = node->turn->number;
     /* A restored HQ may have forgotten epochs that it opened. */

@@ -3,7 +3,7 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
-#include "daemon/sync/allow.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -405,7 +405,7 @@ static void on_succession_of_chapter(struct node *node, struct slice bytes,
         return;
     }
     if (signing_ready(node, &error, &remedy) != OK || is_open(&entry) ||
-        !allow_entry(node, feeds_find_peer(node, entry.code)))
+        !peer_limits_allow_entry(node, feeds_find_peer(node, entry.code)))
         return; /* it asks again */
     memcpy(entry.former_key, entry.sign_key, KEY_SIZE);
     memcpy(entry.sign_key, succession->sign_key, KEY_SIZE);

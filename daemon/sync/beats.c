@@ -3,9 +3,9 @@
 #include "daemon/sync/beats.h"
 #include "daemon/core/freshness.h"
 #include "daemon/records/midnight.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/parents.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -151,16 +151,16 @@ static void note_hq_beat(struct node *node, const struct beat *beat)
 static bool check_signature(struct node *node, uint32_t peer, struct node_feed *feed,
                             const struct beat *beat, struct slice envelope)
 {
-    if (!allow_beat(node, feed) || !allow_signature(node, peer))
+    if (!peer_limits_allow_beat(node, feed) || !peer_limits_allow_signature(node, peer))
         return false;
     node->turn->counters.signatures_checked++;
     if (!roster_signed(node, beat->origin, beat->epoch, beat->seq, envelope, beat_verify) &&
         !BUG(BEAT_NOT_VERIFIED)) {
         feed->refused++;
-        allow_unproven(node, peer);
+        peer_limits_note_bad_signature(node, peer);
         return false;
     }
-    allow_beat_taken(node, feed);
+    peer_limits_note_beat(node, feed);
     return true;
 }
 

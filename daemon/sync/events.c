@@ -3,10 +3,10 @@
 #include "daemon/sync/events.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/apply.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hints.h"
 #include "daemon/sync/parents.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -185,10 +185,10 @@ static bool event_proven(struct node *node, uint32_t peer, const struct wire_eve
         node->turn->counters.events_refused++;
         return false;
     }
-    if (!allow_signature(node, peer))
+    if (!peer_limits_allow_signature(node, peer))
         return false;
     if (!roster_read_head(node, event->head, out_head, out_index)) {
-        allow_unproven(node, peer);
+        peer_limits_note_bad_signature(node, peer);
         node->turn->counters.events_refused++;
         node->feeds->list[*out_index]->refused++;
         return false;

@@ -2,7 +2,7 @@
 /* evidence.c - heads that peers show: proofs of fork, kept and passed on; of the own feed, that
  * this copy is from the past; of keys that were given up. */
 #include "daemon/sync/evidence.h"
-#include "daemon/sync/allow.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -98,7 +98,7 @@ static void pass_to_origin(struct node *node, uint32_t peer, const char *origin,
     const uint32_t to = feeds_find_peer(node, origin);
     const struct link *link = to != NO_PEER ? links_to_peer(node, to) : NULL;
 
-    if (link != NULL && to != peer && allow_relay(node, peer))
+    if (link != NULL && to != peer && peer_limits_allow_relay(node, peer))
         turn_send(node, link->handle, message);
 }
 
@@ -166,9 +166,9 @@ static void on_unproven(struct node *node, uint32_t peer, const struct wire_evid
         (place = roster_find(node, head.origin)) == NULL || head.epoch != place->entry.epoch)
         return;
     if (strcmp(head.origin, node->self->code) == 0) {
-        if (allow_signature(node, peer) &&
+        if (peer_limits_allow_signature(node, peer) &&
             !signing_on_former_heads(node, evidence->head[0], evidence->head[1]))
-            allow_unproven(node, peer);
+            peer_limits_note_bad_signature(node, peer);
         return;
     }
     evidence_note_begun_before(node, evidence->head[0]);

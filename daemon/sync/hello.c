@@ -3,10 +3,10 @@
 #include "daemon/sync/hello.h"
 #include "chapterd/version.h"
 #include "daemon/records/midnight.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/evidence.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
@@ -339,7 +339,7 @@ static bool claims_more_of_me(const struct node *node, const struct link *link)
 static bool read_hello(struct node *node, const struct link *link, struct slice message,
                        struct wire_hello *out_hello)
 {
-    if (!allow_hello(node, link->peer))
+    if (!peer_limits_allow_hello(node, link->peer))
         return false;
     if (wire_read_hello(message, out_hello) != OK) {
         node->turn->counters.messages_malformed++;

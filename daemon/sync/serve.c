@@ -3,11 +3,11 @@
  * chunk has the head at which the feed stands in that very turn (R12.5, R12.6). */
 #include "daemon/sync/serve.h"
 #include "daemon/records/kept.h"
-#include "daemon/sync/allow.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/chunk.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/packed.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -356,7 +356,7 @@ static bool walk_step(struct node *node, struct walk *walk)
         return false;
     }
     send_chunk(node, walk->link, mp_writer_bytes(writer));
-    rate_charge(&node->allowance->peers[walk->peer].bytes, &all_chunks, writer->size,
+    rate_charge(&node->peer_limits->peers[walk->peer].bytes, &all_chunks, writer->size,
                 turn_now(node));
     walk->credit--;
     return more;
@@ -423,7 +423,7 @@ bool serve_turn(struct node *node)
             i++;
             continue;
         }
-        if (!rate_has(&node->allowance->peers[walk->peer].bytes, &all_chunks, now)) {
+        if (!rate_has(&node->peer_limits->peers[walk->peer].bytes, &all_chunks, now)) {
             node->walks->serve_at_ms = now + SERVE_WAIT_MS;
             i++;
             continue;

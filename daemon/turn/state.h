@@ -4,7 +4,7 @@
 #define CHAPTERD_TURN_STATE_H
 
 struct pending_work;
-struct allowance;
+struct peer_limits;
 struct announcement;
 struct beats;
 struct calendar;
@@ -71,7 +71,7 @@ struct node {
     struct delivery *delivery;
     struct link_log *link_log;
     struct walks *walks;
-    struct allowance *allowance;
+    struct peer_limits *peer_limits;
     struct reach_probe *reach_probe;
     struct own_batch *batch; /* NULL before the first change */
     struct chosen *chosen;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* allow.h - how much of this node a peer may take. */
-#ifndef CHAPTERD_SYNC_ALLOW_H
-#define CHAPTERD_SYNC_ALLOW_H
+/* peer_limits.h - how much of this node a peer may take. */
+#ifndef CHAPTERD_SYNC_PEER_LIMITS_H
+#define CHAPTERD_SYNC_PEER_LIMITS_H
 
 #include "chapterd/limits.h"
 #include "daemon/core/rate.h"
@@ -10,7 +10,7 @@ struct node;
 struct node_feed;
 
 /* What a peer takes of this node, by whatever links. */
-struct taking {
+struct peer_usage {
     struct rate bytes;     /* of chunks */
     struct rate hellos;    /* that it sent */
     struct rate proofs;    /* messages that are signed, of the rarer kinds */
@@ -20,27 +20,27 @@ struct taking {
     struct rate relays;    /* HQ: evidence, passed on to its origin */
 };
 
-struct allowance {
-    struct taking peers[ORIGINS_MAX]; /* by their index */
+struct peer_limits {
+    struct peer_usage peers[ORIGINS_MAX]; /* by their index */
 };
 
 /* May another new beat of that origin be taken? */
-bool allow_beat(struct node *node, struct node_feed *feed);
+bool peer_limits_allow_beat(struct node *node, struct node_feed *feed);
 /* One was taken. */
-void allow_beat_taken(struct node *node, struct node_feed *feed);
-bool allow_hello(struct node *node, uint32_t peer);
-bool allow_proof(struct node *node, uint32_t peer);
+void peer_limits_note_beat(struct node *node, struct node_feed *feed);
+bool peer_limits_allow_hello(struct node *node, uint32_t peer);
+bool peer_limits_allow_proof(struct node *node, uint32_t peer);
 /* May another signature be checked that came from this peer? */
-bool allow_signature(struct node *node, uint32_t peer);
+bool peer_limits_allow_signature(struct node *node, uint32_t peer);
 /* One was wrong. */
-void allow_unproven(struct node *node, uint32_t peer);
+void peer_limits_note_bad_signature(struct node *node, uint32_t peer);
 /* HQ: may the roster be changed once more because this peer asks for it? */
-bool allow_entry(struct node *node, uint32_t peer);
+bool peer_limits_allow_entry(struct node *node, uint32_t peer);
 /* HQ: may evidence that only its origin can judge be passed on for this peer? */
-bool allow_relay(struct node *node, uint32_t peer);
+bool peer_limits_allow_relay(struct node *node, uint32_t peer);
 /* A peer sent a malformed message.  After too many the peer is cut off for a while. */
-void allow_nonsense(struct node *node, uint32_t peer, const uint8_t key[KEY_SIZE]);
+void peer_limits_note_malformed(struct node *node, uint32_t peer, const uint8_t key[KEY_SIZE]);
 /* The transport has cut it off. */
-void allow_flood(struct node *node, const uint8_t key[KEY_SIZE]);
+void peer_limits_note_flood(struct node *node, const uint8_t key[KEY_SIZE]);
 
 #endif

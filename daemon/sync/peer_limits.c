@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* allow.c - how much of this node a peer may take.  Nodes that do as the protocol says stay far
+/* peer_limits.c - how much of this node a peer may take.  Nodes that do as the protocol says stay far
  * below these limits.  What is beyond is dropped, and whoever sends nothing but nonsense is cut
  * off for a while.  A peer's links count together, since links are easily made anew. */
-#include "daemon/sync/allow.h"
+#include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -44,48 +44,49 @@ static bool within(struct node *node, bool is_within)
     return is_within;
 }
 
-bool allow_beat(struct node *node, struct node_feed *feed)
+bool peer_limits_allow_beat(struct node *node, struct node_feed *feed)
 {
     return within(node, rate_has(&feed->beats, &beats, turn_now(node)));
 }
 
-void allow_beat_taken(struct node *node, struct node_feed *feed)
+void peer_limits_note_beat(struct node *node, struct node_feed *feed)
 {
     rate_charge(&feed->beats, &beats, 1, turn_now(node));
 }
 
-bool allow_hello(struct node *node, uint32_t peer)
+bool peer_limits_allow_hello(struct node *node, uint32_t peer)
 {
-    return within(node,
-                  rate_take(&node->allowance->peers[peer].hellos, &hellos, 1, turn_now(node)));
+    return within(
+        node, rate_take(&node->peer_limits->peers[peer].hellos, &hellos, 1, turn_now(node)));
 }
 
-bool allow_proof(struct node *node, uint32_t peer)
+bool peer_limits_allow_proof(struct node *node, uint32_t peer)
 {
-    return within(node,
-                  rate_take(&node->allowance->peers[peer].proofs, &proofs, 1, turn_now(node)));
+    return within(
+        node, rate_take(&node->peer_limits->peers[peer].proofs, &proofs, 1, turn_now(node)));
 }
 
-bool allow_signature(struct node *node, uint32_t peer)
+bool peer_limits_allow_signature(struct node *node, uint32_t peer)
 {
-    return within(node,
-                  rate_has(&node->allowance->peers[peer].unproven, &unproven, turn_now(node)));
+    return within(
+        node, rate_has(&node->peer_limits->peers[peer].unproven, &unproven, turn_now(node)));
 }
 
-void allow_unproven(struct node *node, uint32_t peer)
+void peer_limits_note_bad_signature(struct node *node, uint32_t peer)
 {
-    rate_charge(&node->allowance->peers[peer].unproven, &unproven, 1, turn_now(node));
+    rate_charge(&node->peer_limits->peers[peer].unproven, &unproven, 1, turn_now(node));
 }
 
-bool allow_entry(struct node *node, uint32_t peer)
+bool peer_limits_allow_entry(struct node *node, uint32_t peer)
 {
-    return within(node, rate_take(&node->allowance->peers[peer].entries, &entries, ENTRY_COST,
+    return within(node, rate_take(&node->peer_limits->peers[peer].entries, &entries, ENTRY_COST,
                                   turn_now(node)));
 }
 
-bool allow_relay(struct node *node, uint32_t peer)
+bool peer_limits_allow_relay(struct node *node, uint32_t peer)
 {
-    return rate_take(&node->allowance->peers[peer].relays, &relays, RELAY_COST, turn_now(node));
+    return rate_take(&node->peer_limits->peers[peer].relays, &relays, RELAY_COST,
+                     turn_now(node));
 }
 
 static void cut(struct node *node, uint32_t peer, const char *reason)
@@ -98,9 +99,9 @@ static void cut(struct node *node, uint32_t peer, const char *reason)
     links_drop_incoming(node, peer);
 }
 
-void allow_nonsense(struct node *node, uint32_t peer, const uint8_t key[KEY_SIZE])
+void peer_limits_note_malformed(struct node *node, uint32_t peer, const uint8_t key[KEY_SIZE])
 {
-    struct rate *rate = &node->allowance->peers[peer].malformed;
+    struct rate *rate = &node->peer_limits->peers[peer].malformed;
 
     if (rate_take(rate, &malformed, 1, turn_now(node)))
         return;
@@ -109,7 +110,7 @@ void allow_nonsense(struct node *node, uint32_t peer, const uint8_t key[KEY_SIZE
     cut(node, peer, "nonsense");
 }
 
-void allow_flood(struct node *node, const uint8_t key[KEY_SIZE])
+void peer_limits_note_flood(struct node *node, const uint8_t key[KEY_SIZE])
 {
     const struct roster_node *place = roster_find_key(node, key);
     const uint32_t peer = place != NULL ? feeds_find_peer(node, place->entry.code) : NO_PEER;
