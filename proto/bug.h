@@ -26,10 +26,10 @@
     X(CENSUS_OF_ALL_LOST, "applied changes do not count in the view")                          \
     X(OWN_CENSUS_LOST, "one count of each own change is forgotten")                            \
     X(PERSON_LOST, "applied changes do not state their person anew")                           \
-    X(FLIP_NOT_VERIFIED, "a snapshot is shown whatever its digest")                            \
-    X(FLIP_COUNTS_TWICE, "replaced rows go on counting")                                       \
-    X(FLIP_LEAVES_ROWS, "replaced rows are never discarded")                                   \
-    X(FLIP_FORGETS_PERSONS, "persons are not stated anew after a flip")                        \
+    X(SWITCH_NOT_VERIFIED, "a snapshot is shown whatever its digest")                          \
+    X(SWITCH_COUNTS_TWICE, "replaced rows go on counting")                                     \
+    X(SWITCH_LEAVES_ROWS, "replaced rows are never discarded")                                 \
+    X(SWITCH_FORGETS_PERSONS, "persons are not stated anew after a flip")                      \
     X(NEVER_SWEPT, "what was discarded is never deleted")                                      \
     X(LOG_NOT_READ, "a start does not look at the redo log")                                   \
     X(LOG_NOT_MISSED, "a lost or foreign log is taken for an empty one")                       \

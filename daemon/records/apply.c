@@ -464,7 +464,8 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
     *out_paused = 0;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         from[tier] = feed->replica.feed.tier[tier].seq;
-        if (feed->replica.tier[tier].damaged) /* R13.11: only apply_flip mends it */
+        if (feed->replica.tier[tier]
+                .damaged) /* R13.11: only apply_switch_generation mends it */
             tiers &= ~(1u << tier);
     }
     if (tiers == 0) {
@@ -501,19 +502,19 @@ static void note_shrinking(struct node *node, uint32_t index, uint64_t before)
         removals_note(node, index, (int64_t)(before - now));
 }
 
-static enum status flip_tier(struct node *node, uint32_t index, int tier, uint32_t number,
-                             const struct head *head)
+static enum status switch_tier_generation(struct node *node, uint32_t index, int tier,
+                                          uint32_t number, const struct head *head)
 {
     struct node_feed *feed = node->feeds->list[index];
     const uint32_t former = feed->stored.tier[tier].number;
     bool kept = false;
     enum status status = OK;
 
-    if (former != 0 && tier == TIER_FEDERATION && !BUG(FLIP_COUNTS_TWICE))
+    if (former != 0 && tier == TIER_FEDERATION && !BUG(SWITCH_COUNTS_TWICE))
         status = store_census_merge(&node->turn->txn, former, -1);
     if (former != 0 && status == OK)
         status = kept_keep(node, index, tier, head, &kept);
-    if (former != 0 && status == OK && !kept && !BUG(FLIP_LEAVES_ROWS))
+    if (former != 0 && status == OK && !kept && !BUG(SWITCH_LEAVES_ROWS))
         status = store_discard(&node->turn->txn, feed->replica.feed.origin, former, 1u << tier);
     if (status == OK && tier == TIER_FEDERATION)
         status = store_census_merge(&node->turn->txn, number, 1);
@@ -521,8 +522,9 @@ static enum status flip_tier(struct node *node, uint32_t index, int tier, uint32
     return status;
 }
 
-enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32_t number,
-                       const struct head *head, struct slice envelope)
+enum status apply_switch_generation(struct node *node, uint32_t index, unsigned tiers,
+                                    uint32_t number, const struct head *head,
+                                    struct slice envelope)
 {
     struct node_feed *feed = node->feeds->list[index];
     const struct feed_mark was = feed->replica.feed.tier[TIER_FEDERATION];
@@ -537,7 +539,7 @@ enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32
     members = census_members(node, feed, MEMBER_NONE);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (tiers & (1u << tier))
-            status = flip_tier(node, index, tier, number, head);
+            status = switch_tier_generation(node, index, tier, number, head);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
         note_shrinking(node, index, members);
     /* If tier hq came in the same list, it has just been replaced, too. */
@@ -551,7 +553,7 @@ enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32
         status = apply_advance(node, index, tiers, head, envelope);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
         status = kept_review(node, index, former, &was);
-    if (status == OK && node->self->is_hq && !BUG(FLIP_FORGETS_PERSONS))
+    if (status == OK && node->self->is_hq && !BUG(SWITCH_FORGETS_PERSONS))
         status = persons_mark(node, index, 1);
     node->pending_work->sweep_more = true;
     node->turn->counters.snapshots_applied++;

@@ -33,8 +33,9 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
                        unsigned *out_paused) MUST_CHECK;
 /* The feed's rows were built under a fresh number: from here on they count, and the former ones
  * go, or are kept (kept.h). */
-enum status apply_flip(struct node *node, uint32_t index, unsigned tiers, uint32_t number,
-                       const struct head *head, struct slice envelope) MUST_CHECK;
+enum status apply_switch_generation(struct node *node, uint32_t index, unsigned tiers,
+                                    uint32_t number, const struct head *head,
+                                    struct slice envelope) MUST_CHECK;
 /* The tiers stand at head now: all that follows the feed is told. */
 enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
                           const struct head *head, struct slice envelope) MUST_CHECK;

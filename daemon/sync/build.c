@@ -283,13 +283,13 @@ static enum status drop_forgotten(struct node *node, const struct store_build *b
     return status == OK ? save_sums(node, build, judge.sum) : status;
 }
 
-static void flip(struct node *node, uint32_t index, unsigned tiers,
-                 const struct store_build *build, const struct head *head)
+static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
+                              const struct store_build *build, const struct head *head)
 {
     const unsigned rest = build->tiers & ~tiers;
 
-    if (apply_flip(node, index, tiers, build->number, head, signed_head_bytes(&build->head)) !=
-        OK)
+    if (apply_switch_generation(node, index, tiers, build->number, head,
+                                signed_head_bytes(&build->head)) != OK)
         return;
     if (rest != 0)
         (void)turn_check(node,
@@ -308,18 +308,18 @@ static bool must_merge(const struct node *node, const struct node_feed *feed,
 }
 
 /* A list since 0 replaces my rows, as far as it verifies by itself. */
-static void finish_by_flip(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
-                           const struct store_build *build, const struct head *head)
+static void finish_by_switch(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
+                             const struct store_build *build, const struct head *head)
 {
     const unsigned good =
-        BUG(FLIP_NOT_VERIFIED) ? tiers : build_verdict(node, build, head) & tiers;
+        BUG(SWITCH_NOT_VERIFIED) ? tiers : build_verdict(node, build, head) & tiers;
     const unsigned paused = build_paused(node, index, build, good);
 
     if (good != tiers)
         answer_mismatched(node, peer, index, tiers & ~good);
     answer_pauses(node, index, paused);
     if ((good & ~paused) != 0)
-        flip(node, index, good & ~paused, build, head);
+        switch_generation(node, index, good & ~paused, build, head);
     else
         (void)answer_drop_build(node, build);
     events_unpark(node, index);
@@ -375,7 +375,7 @@ static void finish_build(struct node *node, uint32_t peer, uint32_t index,
         if (build->since == 0 && may_replace(feed, tier, &head))
             replacing |= 1u << tier;
     if (replacing != 0)
-        finish_by_flip(node, peer, index, replacing, build, &head);
+        finish_by_switch(node, peer, index, replacing, build, &head);
     else if (must_merge(node, feed, build, tiers))
         feed->building = true; /* build_merge_slice goes on */
     else
@@ -502,7 +502,7 @@ static void merge_ends(struct node *node, uint32_t index, const struct store_bui
         answer_pauses(node, index, build->tiers);
         (void)answer_drop_build(node, build);
     } else if (good == build->tiers) {
-        flip(node, index, good, build, &head);
+        switch_generation(node, index, good, build, &head);
     } else {
         if (peer != NO_PEER)
             answer_mismatched(node, peer, index, build->tiers & ~good);

@@ -76,7 +76,7 @@ static void a_scan_takes_one_prefix_of_one_number(void **state)
     assert_string_equal(line.text, "c11FR0 1");
 }
 
-static void a_flip_replaces_one_numbers_part_of_the_view(void **state)
+static void a_switch_replaces_one_generations_part_of_the_view(void **state)
 {
     static const uint8_t highest[CENSUS_KEY_SIZE] = { 255, 255, 255, 255, 255, 255 };
     struct place *place = *state;
@@ -203,7 +203,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         OPEN(counters_rise_and_fall),
         OPEN(a_scan_takes_one_prefix_of_one_number),
-        OPEN(a_flip_replaces_one_numbers_part_of_the_view),
+        OPEN(a_switch_replaces_one_generations_part_of_the_view),
         OPEN(a_large_census_is_merged_whole),
         OPEN(two_memberships_may_be_one_person),
         OPEN(persons_equal_a_recount),
