@@ -33,6 +33,7 @@
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/sync/beats.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/build.h"
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
@@ -40,7 +41,6 @@
 #include "daemon/sync/hints.h"
 #include "daemon/sync/link_log.h"
 #include "daemon/sync/packed.h"
-#include "daemon/sync/parents.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
@@ -261,7 +261,7 @@ static void set_limits(struct node_config *config)
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
-    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(parents) X(hints) \
+    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(broadcast_tree) X(hints) \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
@@ -516,7 +516,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
 
     due = earliest(due, hello_next_ms(node));
     due = earliest(due, hints_next_ms(node));
-    due = earliest(due, parents_next_ms(node));
+    due = earliest(due, broadcast_tree_next_ms(node));
     due = earliest(due, epoch_next_ms(node));
     due = earliest(due, server_next_ms(node));
     due = earliest(due, jobs_next_ms(node));
@@ -566,7 +566,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         offers_turn(node);
         batch_begin_feed(node);
         hints_turn(node);
-        parents_turn(node);
+        broadcast_tree_turn(node);
         hello_turn(node);
         delivery_turn(node);
         link_log_turn(node);

@@ -3,8 +3,8 @@
 #include "daemon/sync/beats.h"
 #include "daemon/core/freshness.h"
 #include "daemon/records/midnight.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/evidence.h"
-#include "daemon/sync/parents.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -205,7 +205,7 @@ static bool let_wait(struct node *node, const struct link *link, uint32_t index,
     waiting->envelope.size = (uint16_t)envelope.size;
     waiting->counter = beat->counter;
     waiting->at_ms = turn_now(node);
-    parents_note_beat(node, link, index, waiting->at_ms);
+    broadcast_tree_note_beat(node, link, index, waiting->at_ms);
     return true;
 }
 
@@ -224,7 +224,7 @@ void beats_take_waiting(struct node *node, uint32_t index)
     if (beat_read(envelope, &beat) == OK && check_signature(node, hq, feed, &beat, envelope))
         keep(feed, hq, &beat, envelope, waiting->at_ms);
     else
-        parents_graft(node, index);
+        broadcast_tree_graft(node, index);
 }
 
 void beats_take_all_waiting(struct node *node)
@@ -330,7 +330,8 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
     beats_note(node, link->peer, &beat, wire.beat);
     show_newer(node, link, index, &beat);
     if (is_newest(node->feeds->list[index], wire.beat)) {
-        parents_note_beat(node, link, index, node->feeds->list[index]->replica.beat_at_ms);
+        broadcast_tree_note_beat(node, link, index,
+                                 node->feeds->list[index]->replica.beat_at_ms);
         if (node->self->is_hq && strcmp(node->feeds->peers[link->peer]->code, beat.origin) == 0)
             show_on_other_links(node, link, index);
         /* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */

@@ -3,9 +3,9 @@
 #include "daemon/sync/events.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/apply.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hints.h"
-#include "daemon/sync/parents.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
@@ -239,7 +239,7 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
         return;
     node->turn->counters.events_applied++;
     if (applied & TIERS_FEDERATION) {
-        const char *topic = parents_note_event(node, peer, index);
+        const char *topic = broadcast_tree_note_event(node, peer, index);
 
         if (event->tiers == TIERS_FEDERATION || BUG(HQ_TIER_PUBLISHED))
             links_publish(node, topic, message); /* as it came */

@@ -2,7 +2,7 @@
 /* hints.c - a hint is an event that leads from its head to its head.  So it is signed, shows a
  * fork, and is a gap to whoever lacks that head, in every version. */
 #include "daemon/sync/hints.h"
-#include "daemon/sync/parents.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/pending_work.h"
@@ -99,7 +99,7 @@ static void end_wait(struct node *node, uint32_t index)
         begin_wait(node, index); /* they are coming */
         return;
     }
-    parents_graft(node, index);
+    broadcast_tree_graft(node, index);
     /* As a claim, not a proof: the roster may have made the head's key void meanwhile. */
     if (node->feeds->peers[hinted->peer]->up)
         feeds_tell(node, &(struct replica_input){ .kind = INPUT_CLAIM,

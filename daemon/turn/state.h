@@ -31,7 +31,7 @@ struct midnight;
 struct moves;
 struct offers;
 struct own_batch;
-struct parents;
+struct broadcast_tree;
 struct persons;
 struct recovery;
 struct removals;
@@ -66,7 +66,7 @@ struct node {
     struct midnight *midnight;
     struct beats *beats;
     struct vector *vector;
-    struct parents *parents;
+    struct broadcast_tree *broadcast_tree;
     struct hints *hints;
     struct delivery *delivery;
     struct link_log *link_log;

@@ -2,8 +2,8 @@
 /* beats_test.c - at a chapter: when its own beat is due, and which beats of others wait with
  * their signatures until somebody looks.  The fixture's HQ stands in for that chapter. */
 #include "daemon/sync/beats.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/hello.h"
-#include "daemon/sync/parents.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
@@ -51,7 +51,7 @@ static int with_first_beat(void **state)
 
 static int64_t parent_until_ms(struct hq *hq)
 {
-    return hq->node->parents->of[feeds_find(hq->node, "fr")].until_ms;
+    return hq->node->broadcast_tree->of[feeds_find(hq->node, "fr")].until_ms;
 }
 
 static void the_newest_is_checked_when_somebody_asks(void **state)

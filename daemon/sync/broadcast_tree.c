@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* parents.c - an origin's parent is HQ for as long as HQ hands its beats on; else it has none,
+/* broadcast_tree.c - an origin's parent is HQ for as long as HQ hands its beats on; else it has none,
  * and every link brings it.
  *
  * Plumtree takes whoever delivers first.  But all chapters dial HQ, so no tree is flatter than
  * HQ's; it has no cycles to mend, and no relay can make itself a parent by being quick. */
-#include "daemon/sync/parents.h"
+#include "daemon/sync/broadcast_tree.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -16,32 +16,32 @@
 
 #define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000) /* before operators are told of silence */
 
-void parents_note_beat(struct node *node, const struct link *link, uint32_t index,
-                       int64_t first_ms)
+void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32_t index,
+                              int64_t first_ms)
 {
     if (links_is_to_hq(node, link) && index != node->feeds->own)
-        node->parents->of[index].until_ms = first_ms + BEAT_OVERDUE_MS;
+        node->broadcast_tree->of[index].until_ms = first_ms + BEAT_OVERDUE_MS;
 }
 
-void parents_graft(struct node *node, uint32_t index)
+void broadcast_tree_graft(struct node *node, uint32_t index)
 {
-    node->parents->of[index].failed = node->parents->of[index].pruned;
-    node->parents->of[index].until_ms = 0;
+    node->broadcast_tree->of[index].failed = node->broadcast_tree->of[index].pruned;
+    node->broadcast_tree->of[index].until_ms = 0;
 }
 
 /* What HQ has failed to bring, others lack as well.  They get it unasked: else each hop
  * would wait for a hint of its own. */
-const char *parents_note_event(struct node *node, uint32_t peer, uint32_t index)
+const char *broadcast_tree_note_event(struct node *node, uint32_t peer, uint32_t index)
 {
     const char *origin = node->feeds->list[index]->replica.feed.origin;
     const char *from = node->feeds->peers[peer]->code;
     const bool by_hq = strcmp(from, "hq") == 0;
     bool failed;
 
-    if (node->parents->of[index].pruned && !by_hq && strcmp(from, origin) != 0)
-        parents_graft(node, index);
-    failed = node->parents->of[index].failed;
-    node->parents->of[index].failed = false;
+    if (node->broadcast_tree->of[index].pruned && !by_hq && strcmp(from, origin) != 0)
+        broadcast_tree_graft(node, index);
+    failed = node->broadcast_tree->of[index].failed;
+    node->broadcast_tree->of[index].failed = false;
     return failed && !by_hq ? "" : origin;
 }
 
@@ -56,22 +56,23 @@ static bool reaches_hq(const struct node *node)
 /* True if the subscriptions are out of date. */
 static bool choose(struct node *node)
 {
-    struct parents *parents = node->parents;
+    struct broadcast_tree *broadcast_tree = node->broadcast_tree;
     const int64_t now = turn_now(node);
-    const int64_t soonest = parents->hello_sent_ms + HELLO_RETRY_MS;
+    const int64_t soonest = broadcast_tree->hello_sent_ms + HELLO_RETRY_MS;
     const bool hq = reaches_hq(node);
-    bool changed = parents->feed_count != node->feeds->replica.feed_count;
+    bool changed = broadcast_tree->feed_count != node->feeds->replica.feed_count;
 
-    parents->feed_count = node->feeds->replica.feed_count;
-    for (size_t i = 0; i < parents->feed_count; i++) {
+    broadcast_tree->feed_count = node->feeds->replica.feed_count;
+    for (size_t i = 0; i < broadcast_tree->feed_count; i++) {
         if (!hq)
-            parents->of[i].until_ms = 0;
-        if (parents->of[i].pruned == (now < parents->of[i].until_ms))
+            broadcast_tree->of[i].until_ms = 0;
+        if (broadcast_tree->of[i].pruned == (now < broadcast_tree->of[i].until_ms))
             continue;
         changed = true;
-        parents->of[i].pruned = !parents->of[i].pruned;
-        if (!parents->of[i].pruned && (!hq || parents->of[i].until_ms != 0)) /* not by a hint */
-            parents->hello_at_ms = soonest > now ? soonest : now;
+        broadcast_tree->of[i].pruned = !broadcast_tree->of[i].pruned;
+        if (!broadcast_tree->of[i].pruned &&
+            (!hq || broadcast_tree->of[i].until_ms != 0)) /* not by a hint */
+            broadcast_tree->hello_at_ms = soonest > now ? soonest : now;
     }
     return changed;
 }
@@ -96,13 +97,13 @@ static void subscribe(struct node *node, const struct link *link)
     }
     for (size_t i = 0; i < count; i++)
         if (order[i] != node->feeds->own &&
-            (link->topics == TOPICS_OF_OTHERS || !node->parents->of[order[i]].pruned))
+            (link->topics == TOPICS_OF_OTHERS || !node->broadcast_tree->of[order[i]].pruned))
             memcpy(topics.list[topics.count++],
                    node->feeds->list[order[i]]->replica.feed.origin, CODE_SIZE);
     transport_subscribe(node->turn->transport, link->handle, &topics);
 }
 
-void parents_turn(struct node *node)
+void broadcast_tree_turn(struct node *node)
 {
     bool changed;
 
@@ -117,21 +118,22 @@ void parents_turn(struct node *node)
         link->topics = topics_for(node, link);
         subscribe(node, link);
     }
-    if (node->parents->hello_at_ms != 0 && turn_now(node) >= node->parents->hello_at_ms) {
-        node->parents->hello_at_ms = 0;
-        node->parents->hello_sent_ms = turn_now(node);
+    if (node->broadcast_tree->hello_at_ms != 0 &&
+        turn_now(node) >= node->broadcast_tree->hello_at_ms) {
+        node->broadcast_tree->hello_at_ms = 0;
+        node->broadcast_tree->hello_sent_ms = turn_now(node);
         node->pending_work->hellos_due =
             true; /* for the newest beats, of which no hint tells */
     }
 }
 
-int64_t parents_next_ms(const struct node *node)
+int64_t broadcast_tree_next_ms(const struct node *node)
 {
-    const struct parents *parents = node->parents;
-    int64_t due = parents->hello_at_ms != 0 ? parents->hello_at_ms : INT64_MAX;
+    const struct broadcast_tree *broadcast_tree = node->broadcast_tree;
+    int64_t due = broadcast_tree->hello_at_ms != 0 ? broadcast_tree->hello_at_ms : INT64_MAX;
 
-    for (size_t i = 0; i < parents->feed_count; i++)
-        if (parents->of[i].pruned && parents->of[i].until_ms < due)
-            due = parents->of[i].until_ms;
+    for (size_t i = 0; i < broadcast_tree->feed_count; i++)
+        if (broadcast_tree->of[i].pruned && broadcast_tree->of[i].until_ms < due)
+            due = broadcast_tree->of[i].until_ms;
     return due;
 }
