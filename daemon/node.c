@@ -34,7 +34,6 @@
 #include "daemon/recovery/offers.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/broadcast_tree.h"
-#include "daemon/sync/build.h"
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
@@ -45,6 +44,7 @@
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
+#include "daemon/sync/staging.h"
 #include "daemon/transfers/moves.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
@@ -273,23 +273,23 @@ static void set_limits(struct node_config *config)
 
 #define MEMBER(name) struct name name;
 
-struct house {
+struct node_memory {
     struct node node; /* first: node_close frees the block by it */
     OWNED(MEMBER)
 };
 
 #undef MEMBER
 
-static struct node *build_house(void)
+static struct node *new_node_memory(void)
 {
-    struct house *house = calloc(1, sizeof *house);
+    struct node_memory *node_memory = calloc(1, sizeof *node_memory);
 
-    if (house == NULL)
+    if (node_memory == NULL)
         return NULL;
-#define POINT_TO(name) house->node.name = &house->name;
+#define POINT_TO(name) node_memory->node.name = &node_memory->name;
     OWNED(POINT_TO)
 #undef POINT_TO
-    return &house->node;
+    return &node_memory->node;
 }
 
 enum status node_open(const struct node_config *config, struct node **out_node)
@@ -299,7 +299,7 @@ enum status node_open(const struct node_config *config, struct node **out_node)
 
     if (strlen(config->dir) >= sizeof node->self->dir - sizeof CONTROL_PATH_SUFFIX)
         return TOO_LARGE;
-    if ((node = build_house()) == NULL)
+    if ((node = new_node_memory()) == NULL)
         return NO_MEMORY;
     node->self->lock_fd = -1;
     node->self->owner = (int64_t)geteuid();
@@ -354,7 +354,7 @@ void node_close(struct node **node_pointer)
     mp_writer_done(&node->turn->writer);
     free(node->turn->id_set);
     free(node->turn->changes);
-    sodium_memzero(node, sizeof(struct house)); /* it held keys */
+    sodium_memzero(node, sizeof(struct node_memory)); /* it held keys */
     free(node);
     *node_pointer = NULL;
 }
@@ -575,7 +575,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         plan_if_due(node);
         node->turn->more = false;
         if (full_has_paused(node)) {
-            node->turn->more |= build_merge_slice(node);
+            node->turn->more |= staging_merge_slice(node);
             node->turn->more |= persons_slice(node);
             keys_turn(node);
             address_turn(node);

@@ -274,35 +274,36 @@ void cleared_on_awaited(struct node *node, struct link *link, struct slice messa
 
 /* --- compacting --------------------------------------------------------------------------- */
 
-static bool is_fetching(const struct node *node, const struct store_build *build)
+static bool is_fetching(const struct node *node, const struct store_staging *staging)
 {
-    const uint32_t index = feeds_find(node, build->origin);
+    const uint32_t index = feeds_find(node, staging->origin);
     const struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
 
-    if (offers_fetch_under(node, build->number))
+    if (offers_fetch_under(node, staging->number))
         return true;
     return feed != NULL &&
            (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active);
 }
 
 /* Drops answers that came in part: they may hold what is to go.  True: there were some. */
-static bool drop_builds(struct node *node)
+static bool drop_stagings(struct node *node)
 {
-    struct store_build build = { .origin = "" };
+    struct store_staging staging = { .origin = "" };
     bool busy = false;
     enum status status;
 
     if (turn_read(node) == NULL)
         return true;
-    for (status = store_next_build(&node->turn->txn, "", 0, &build); status == OK;
-         status = store_next_build(&node->turn->txn, build.origin, build.tiers, &build)) {
+    for (status = store_next_staging(&node->turn->txn, "", 0, &staging); status == OK;
+         status =
+             store_next_staging(&node->turn->txn, staging.origin, staging.tiers, &staging)) {
         busy = true;
-        if (is_fetching(node, &build))
+        if (is_fetching(node, &staging))
             continue;
         if (turn_write(node) == NULL ||
-            store_discard(&node->turn->txn, build.origin, build.number, TIERS_BOTH) != OK ||
-            turn_check(node, store_delete_build(&node->turn->txn, build.origin, build.tiers)) !=
-                OK)
+            store_discard(&node->turn->txn, staging.origin, staging.number, TIERS_BOTH) != OK ||
+            turn_check(node, store_delete_staging(&node->turn->txn, staging.origin,
+                                                  staging.tiers)) != OK)
             return true;
         node->pending_work->sweep_more = true;
     }
@@ -345,7 +346,7 @@ void cleared_prepare(struct node *node)
         tell_hq(node);
     if (pending_work->compact_at_ms == 0 || turn_now(node) < pending_work->compact_at_ms)
         return;
-    compaction->ready = !drop_builds(node) && !node->pending_work->sweep_more &&
+    compaction->ready = !drop_stagings(node) && !node->pending_work->sweep_more &&
                         !awaits_answer(node) && !holds_snapshot(node) &&
                         erased->purge_from == 0 && !backup_runs(node);
     if (!compaction->ready)

@@ -323,7 +323,7 @@ enum status store_next_invite(struct store_txn *txn, const uint8_t after[HASH_SI
                               uint8_t out_hash[HASH_SIZE], struct slice *out) MUST_CHECK;
 
 /* --- builds: transfers under way, and numbers to be deleted ------------------------------- */
-struct store_build {
+struct store_staging {
     char origin[CODE_SIZE];
     unsigned tiers;
     uint32_t number;        /* rows so far are under it */
@@ -337,13 +337,14 @@ struct store_build {
     struct signed_head head; /* the final one, size 0 before the last chunk */
 };
 /* One at a time for each (origin, tiers). */
-enum status store_get_build(struct store_txn *txn, const char *origin, unsigned tiers,
-                            struct store_build *out) MUST_CHECK;
-enum status store_put_build(struct store_txn *txn, const struct store_build *build) MUST_CHECK;
-enum status store_delete_build(struct store_txn *txn, const char *origin,
-                               unsigned tiers) MUST_CHECK;
-enum status store_next_build(struct store_txn *txn, const char *after_origin,
-                             unsigned after_tiers, struct store_build *out) MUST_CHECK;
+enum status store_get_staging(struct store_txn *txn, const char *origin, unsigned tiers,
+                              struct store_staging *out) MUST_CHECK;
+enum status store_put_staging(struct store_txn *txn,
+                              const struct store_staging *staging) MUST_CHECK;
+enum status store_delete_staging(struct store_txn *txn, const char *origin,
+                                 unsigned tiers) MUST_CHECK;
+enum status store_next_staging(struct store_txn *txn, const char *after_origin,
+                               unsigned after_tiers, struct store_staging *out) MUST_CHECK;
 /* --- states of closed epochs, and what was offered of them (core/epoch.h) ----------------- */
 /* The rows of a number at a head that the origin's next epoch does not lead on from. */
 struct store_kept {

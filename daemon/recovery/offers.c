@@ -45,18 +45,18 @@ static void note_settled(struct offers *offers, unsigned tiers, const uint8_t ha
 
 /* --- beginning and end -------------------------------------------------------------------- */
 
-static enum status discard_build(struct node *node, const char *origin, unsigned tiers)
+static enum status discard_staging(struct node *node, const char *origin, unsigned tiers)
 {
-    struct store_build build;
+    struct store_staging staging;
     enum status status;
 
     if (turn_write(node) == NULL)
         return node->turn->error;
-    status = store_get_build(&node->turn->txn, origin, tiers | BUILD_OF_OFFER, &build);
+    status = store_get_staging(&node->turn->txn, origin, tiers | STAGING_OF_OFFER, &staging);
     if (status == OK)
-        status = store_discard(&node->turn->txn, origin, build.number, TIERS_BOTH);
+        status = store_discard(&node->turn->txn, origin, staging.number, TIERS_BOTH);
     if (status == OK)
-        status = store_delete_build(&node->turn->txn, origin, tiers | BUILD_OF_OFFER);
+        status = store_delete_staging(&node->turn->txn, origin, tiers | STAGING_OF_OFFER);
     node->pending_work->sweep_more = true;
     return status == NOT_FOUND ? OK : status;
 }
@@ -74,8 +74,8 @@ static void offers_drop(struct node *node)
     if (!fetch->active)
         return;
     fetch->active = false;
-    (void)turn_check(
-        node, discard_build(node, node->feeds->list[fetch->feed]->stored.origin, fetch->tiers));
+    (void)turn_check(node, discard_staging(node, node->feeds->list[fetch->feed]->stored.origin,
+                                           fetch->tiers));
 }
 
 /* One state is fetched at a time: a peer that held that place in vain leaves it to others for a
@@ -107,16 +107,16 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
                                unsigned tiers, const struct head *head, struct slice envelope)
 {
     struct offer_fetch *fetch = &node->offers->fetch;
-    struct store_build build = { .tiers = tiers | BUILD_OF_OFFER, .epoch = head->epoch };
+    struct store_staging staging = { .tiers = tiers | STAGING_OF_OFFER, .epoch = head->epoch };
     const char *origin = node->feeds->list[index]->stored.origin;
-    enum status status = discard_build(node, origin, tiers);
+    enum status status = discard_staging(node, origin, tiers);
 
     if (status != OK)
         return status;
-    memcpy(build.origin, origin, CODE_SIZE);
-    memcpy(build.peer, link->key, KEY_SIZE);
-    if ((status = store_new_number(&node->turn->txn, &build.number)) != OK ||
-        (status = store_put_build(&node->turn->txn, &build)) != OK)
+    memcpy(staging.origin, origin, CODE_SIZE);
+    memcpy(staging.peer, link->key, KEY_SIZE);
+    if ((status = store_new_number(&node->turn->txn, &staging.number)) != OK ||
+        (status = store_put_staging(&node->turn->txn, &staging)) != OK)
         return status;
     memset(fetch, 0, sizeof *fetch);
     if ((status = signed_head_set(&fetch->envelope, envelope)) != OK)
@@ -127,7 +127,7 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
     fetch->feed = index;
     fetch->tiers = tiers;
     fetch->head = *head;
-    fetch->number = build.number;
+    fetch->number = staging.number;
     fetch->request = ++node->feeds->replica.next_request;
     fetch->begun_ms = turn_now(node);
     fetch->deadline_ms = fetch->begun_ms + WANT_TIMEOUT_MS;
@@ -278,7 +278,7 @@ static enum status keep_for_origin(struct node *node)
     if ((status = store_put_kept(&node->turn->txn, &kept)) != OK)
         return status;
     node->kept->any = true;
-    return store_delete_build(&node->turn->txn, origin, fetch->tiers | BUILD_OF_OFFER);
+    return store_delete_staging(&node->turn->txn, origin, fetch->tiers | STAGING_OF_OFFER);
 }
 
 static enum status issue(struct node *node)
@@ -288,7 +288,7 @@ static enum status issue(struct node *node)
     enum status status = issue_state(node, fetch->number, fetch->tiers, &fetch->head, &manual);
 
     if (status != OK || !manual)
-        return status == OK ? discard_build(node, node->self->code, fetch->tiers) : status;
+        return status == OK ? discard_staging(node, node->self->code, fetch->tiers) : status;
     return keep_for_origin(node);
 }
 
@@ -364,15 +364,15 @@ bool offers_fetch_under(const struct node *node, uint32_t number)
 static void sweep(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
-    struct store_build build = { .origin = "" };
+    struct store_staging staging = { .origin = "" };
     enum status status = OK;
 
     node->offers->swept = true;
     if (txn == NULL)
         return;
-    while ((status = store_next_build(txn, build.origin, build.tiers, &build)) == OK)
-        if ((build.tiers & BUILD_OF_OFFER) && !offers_fetch_under(node, build.number)) {
-            status = discard_build(node, build.origin, build.tiers & TIERS_BOTH);
+    while ((status = store_next_staging(txn, staging.origin, staging.tiers, &staging)) == OK)
+        if ((staging.tiers & STAGING_OF_OFFER) && !offers_fetch_under(node, staging.number)) {
+            status = discard_staging(node, staging.origin, staging.tiers & TIERS_BOTH);
             txn = &node->turn->txn;
             if (status != OK)
                 break;

@@ -14,7 +14,7 @@ struct wire_changes;
 
 #define SETTLED_KEPT 32 /* heads that were dealt with since the start */
 
-#define BUILD_OF_OFFER 4u /* in store_build.tiers */
+#define STAGING_OF_OFFER 4u /* in store_staging.tiers */
 
 /* The state that is being fetched from somebody who offered it. */
 struct offer_fetch {

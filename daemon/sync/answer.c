@@ -19,15 +19,15 @@ int answer_leading_tier(unsigned tiers)
     return tiers & TIERS_FEDERATION ? TIER_FEDERATION : TIER_HQ;
 }
 
-enum status answer_drop_build(struct node *node, const struct store_build *build)
+enum status answer_drop_staging(struct node *node, const struct store_staging *staging)
 {
     enum status status;
 
     if (turn_write(node) == NULL)
         return node->turn->error;
-    status = store_discard(&node->turn->txn, build->origin, build->number, TIERS_BOTH);
+    status = store_discard(&node->turn->txn, staging->origin, staging->number, TIERS_BOTH);
     if (status == OK)
-        status = store_delete_build(&node->turn->txn, build->origin, build->tiers);
+        status = store_delete_staging(&node->turn->txn, staging->origin, staging->tiers);
     node->pending_work->sweep_more = true;
     return turn_check(node, status);
 }

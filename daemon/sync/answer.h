@@ -10,12 +10,12 @@
 
 struct head;
 struct node;
-struct store_build;
+struct store_staging;
 struct wire_changes;
 
 /* The tier whose head and rows stand for a set of tiers. */
 int answer_leading_tier(unsigned tiers);
-enum status answer_drop_build(struct node *node, const struct store_build *build);
+enum status answer_drop_staging(struct node *node, const struct store_staging *staging);
 void answer_ends(struct node *node, uint64_t request);
 void answer_fails(struct node *node, uint64_t request);
 /* An answer of peer did not lead my rows to its head. */

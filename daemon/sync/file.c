@@ -3,7 +3,7 @@
  * code.  There is no peer to be asked again, or to be trusted less. */
 #include "daemon/sync/file.h"
 #include "daemon/sync/answer.h"
-#include "daemon/sync/build.h"
+#include "daemon/sync/staging.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -64,7 +64,7 @@ enum file_outcome file_take(struct node *node, struct wire_changes *chunk)
     chunk->request = NO_REQUEST;
     node->turn->counters.chunks_received++;
     node->turn->counters.changes_received += chunk->changes.count;
-    build_stage(node, NO_PEER, index, chunk, chunk->index == 0);
+    staging_add_chunk(node, NO_PEER, index, chunk, chunk->index == 0);
     if (chunk->head.size == 0)
         return FILE_MORE;
     if (memcmp(before.hash, feed->replica.feed.tier[tier].hash, HASH_SIZE) != 0)

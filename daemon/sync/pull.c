@@ -10,8 +10,8 @@
 #include "daemon/sync/pull.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/broadcast_tree.h"
-#include "daemon/sync/build.h"
 #include "daemon/sync/events.h"
+#include "daemon/sync/staging.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -24,22 +24,22 @@
 /* --- asking ------------------------------------------------------------------------------- */
 
 /* R12.14: may that peer go on with what was staged? */
-static bool build_goes_on(struct node *node, const struct store_build *build,
-                          const struct replica_effect *effect, const struct link *link)
+static bool staging_goes_on(struct node *node, const struct store_staging *staging,
+                            const struct replica_effect *effect, const struct link *link)
 {
-    const struct roster_node *peer = roster_find_key(node, build->peer);
+    const struct roster_node *peer = roster_find_key(node, staging->peer);
     const bool trusted = peer != NULL && (strcmp(peer->entry.code, "hq") == 0 ||
-                                          strcmp(peer->entry.code, build->origin) == 0);
+                                          strcmp(peer->entry.code, staging->origin) == 0);
     const bool whole = effect->since == 0;
 
-    if (build->head.size != 0 || build->reached == 0)
+    if (staging->head.size != 0 || staging->reached == 0)
         return false;
-    if (memcmp(build->peer, link->key, KEY_SIZE) != 0 && !trusted)
+    if (memcmp(staging->peer, link->key, KEY_SIZE) != 0 && !trusted)
         return false;
     /* A delta must have begun at or before my state. */
-    return whole ? build->since == 0
-                 : build->epoch == effect->epoch && build->since <= effect->since &&
-                       build->since != 0;
+    return whole ? staging->since == 0
+                 : staging->epoch == effect->epoch && staging->since <= effect->since &&
+                       staging->since != 0;
 }
 
 static void ask(struct node *node, const struct replica_effect *effect)
@@ -54,7 +54,7 @@ static void ask(struct node *node, const struct replica_effect *effect)
                               .credit = WANT_CREDIT_MAX / 2 };
     struct store_txn *txn;
     struct mp_writer *writer;
-    struct store_build build;
+    struct store_staging staging;
 
     if (link == NULL || feed->building || (txn = turn_read(node)) == NULL) {
         feeds_tell(node,
@@ -64,12 +64,12 @@ static void ask(struct node *node, const struct replica_effect *effect)
     memcpy(want.origin, feed->replica.feed.origin, CODE_SIZE);
     if (effect->since != 0)
         memcpy(want.hash, mine->hash, HASH_SIZE);
-    if (store_get_build(txn, want.origin, effect->tiers, &build) == OK) {
-        if (build_goes_on(node, &build, effect, link)) {
-            want.epoch = build.epoch;
-            want.since = build.reached;
+    if (store_get_staging(txn, want.origin, effect->tiers, &staging) == OK) {
+        if (staging_goes_on(node, &staging, effect, link)) {
+            want.epoch = staging.epoch;
+            want.since = staging.reached;
             memset(want.hash, 0, sizeof want.hash);
-        } else if (answer_drop_build(node, &build) != OK) {
+        } else if (answer_drop_staging(node, &staging) != OK) {
             return;
         }
     }
@@ -92,7 +92,7 @@ void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *r
 {
     struct replica_pull *pull;
     struct store_txn *txn;
-    struct store_build build;
+    struct store_staging staging;
     uint32_t index;
     bool staged;
 
@@ -101,16 +101,16 @@ void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *r
         return;
     if ((txn = turn_read(node)) == NULL)
         return;
-    staged = store_get_build(txn, node->feeds->list[index]->replica.feed.origin, pull->tiers,
-                             &build) == OK &&
-             build.head.size == 0;
+    staged = store_get_staging(txn, node->feeds->list[index]->replica.feed.origin, pull->tiers,
+                               &staging) == OK &&
+             staging.head.size == 0;
     /* If something was staged, the peer may lack only what comes after that. */
     if (refusal->reason == REFUSAL_NOT_HELD ||
         (refusal->reason == REFUSAL_NOTHING_NEWER && !staged))
         FOR_TIERS (tier, pull->tiers)
             node->feeds->peers[peer]->claim[index][tier] = (struct replica_claim){ 0, 0 };
     if (refusal->reason != REFUSAL_BUSY && staged)
-        (void)answer_drop_build(node, &build);
+        (void)answer_drop_staging(node, &staging);
     feeds_tell(node,
                &(struct replica_input){ .kind = INPUT_FAILED, .request = refusal->request });
 }
@@ -151,7 +151,7 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
     if (replacing != 0) {
         /* The list may have to replace my rows, or prove divergence: it is built like a long
          * answer. */
-        build_stage(node, peer, index, answer, true);
+        staging_add_chunk(node, peer, index, answer, true);
         return;
     }
     if (tiers == 0) {
@@ -173,7 +173,7 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
 void pull_take(struct node *node, const struct link *link, const struct wire_changes *answer,
                size_t size)
 {
-    struct store_build build;
+    struct store_staging staging;
     struct replica_pull *pull;
     struct store_txn *txn;
     uint32_t index;
@@ -187,18 +187,18 @@ void pull_take(struct node *node, const struct link *link, const struct wire_cha
     node->turn->counters.chunks_received++;
     node->turn->counters.changes_received += answer->changes.count;
     node->feeds->list[index]->fetched_bytes += size;
-    node->feeds->list[index]->build_bytes =
-        answer->index == 0 ? size : node->feeds->list[index]->build_bytes + size;
+    node->feeds->list[index]->staging_bytes =
+        answer->index == 0 ? size : node->feeds->list[index]->staging_bytes + size;
     feeds_tell(node,
                &(struct replica_input){ .kind = INPUT_CHUNK, .request = answer->request });
     if ((txn = turn_read(node)) == NULL)
         return;
-    resumed = store_get_build(txn, answer->origin, answer->tiers, &build) == OK;
+    resumed = store_get_staging(txn, answer->origin, answer->tiers, &staging) == OK;
     if (answer->index == 0 && answer->head.size != 0 && !resumed) {
         finish_direct(node, link->peer, index, answer);
         return;
     }
-    build_stage(node, link->peer, index, answer, answer->index == 0);
+    staging_add_chunk(node, link->peer, index, answer, answer->index == 0);
     if (answer->head.size == 0) {
         const struct wire_credit credit = { answer->request, 1 };
         struct mp_writer *writer = turn_writer(node);

@@ -25,7 +25,7 @@ struct node_feed {
     size_t parked_bytes;
     bool building; /* a long delta is being merged: nothing else is applied */
     bool unparking;
-    uint64_t build_bytes;        /* of the answer that is being built */
+    uint64_t staging_bytes;      /* of the answer that is being built */
     struct signed_head unproven; /* the last that nobody's key has signed, */
     uint32_t unproven_times;     /* and how often it came in a row */
     uint32_t looks_behind;       /* HQ: looks in a row that found it before its closed head */

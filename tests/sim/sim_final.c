@@ -280,7 +280,7 @@ static void check_leftovers(int index)
                 highest = node->feeds->list[i]->stored.tier[tier].number;
     for (uint32_t number = 1; number < highest + 32; number++) {
         struct store_kept kept = { .origin = "" };
-        struct store_build build;
+        struct store_staging staging;
         uint64_t rows = 0;
         bool known = false;
 
@@ -292,8 +292,8 @@ static void check_leftovers(int index)
             known =
                 feed->stored.tier[0].number == number || feed->stored.tier[1].number == number;
             for (unsigned tiers = 1; tiers <= TIERS_BOTH && !known; tiers++)
-                known = store_get_build(&txn, feed->stored.origin, tiers, &build) == OK &&
-                        build.number == number;
+                known = store_get_staging(&txn, feed->stored.origin, tiers, &staging) == OK &&
+                        staging.number == number;
         }
         while (!known && store_next_kept(&txn, &kept, &kept) == OK)
             known = kept.number == number; /* until its origin has taken it back */

@@ -235,13 +235,13 @@ static void check_fetched_offer(const struct sim_node *sim)
     CLEANUP(store_abort) struct store_txn txn = { 0 };
     const struct node *node = sim->node;
     const struct offer_fetch *fetch = &node->offers->fetch;
-    struct store_build build;
+    struct store_staging staging;
 
     if (!fetch->active || store_begin_read(node->turn->store, &txn) != OK)
         return;
-    if (store_get_build(&txn, node->feeds->list[fetch->feed]->stored.origin,
-                        fetch->tiers | BUILD_OF_OFFER, &build) != OK ||
-        build.number != fetch->number)
+    if (store_get_staging(&txn, node->feeds->list[fetch->feed]->stored.origin,
+                          fetch->tiers | STAGING_OF_OFFER, &staging) != OK ||
+        staging.number != fetch->number)
         sim_fail("%s lost its place for what it fetches of an offer", sim->code);
 }
 

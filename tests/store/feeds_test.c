@@ -160,34 +160,34 @@ static void evidence_is_kept_once_and_bounded(void **state)
 static void a_transfer_is_remembered(void **state)
 {
     struct place *place = *state;
-    struct store_build build;
-    struct store_build read;
+    struct store_staging staging;
+    struct store_staging read;
 
-    memset(&build, 0, sizeof build);
-    memcpy(build.origin, "fr", 3);
-    build.tiers = TIERS_BOTH;
-    build.number = 6;
-    build.epoch = 1;
-    build.since = 2;
-    build.base = 3;
-    build.reached = 4;
-    build.rows = 5;
-    build.copied_to = 6;
-    memset(build.peer, 0x11, KEY_SIZE);
-    assert_status(store_get_build(&place->txn, "fr", TIERS_BOTH, &read), NOT_FOUND);
-    assert_ok(store_put_build(&place->txn, &build));
-    assert_ok(store_get_build(&place->txn, "fr", TIERS_BOTH, &read));
-    assert_memory_equal(&read, &build, sizeof build);
-    build.head = envelope_of("the last head");
-    build.reached = UINT64_MAX;
-    assert_ok(store_put_build(&place->txn, &build));
+    memset(&staging, 0, sizeof staging);
+    memcpy(staging.origin, "fr", 3);
+    staging.tiers = TIERS_BOTH;
+    staging.number = 6;
+    staging.epoch = 1;
+    staging.since = 2;
+    staging.base = 3;
+    staging.reached = 4;
+    staging.rows = 5;
+    staging.copied_to = 6;
+    memset(staging.peer, 0x11, KEY_SIZE);
+    assert_status(store_get_staging(&place->txn, "fr", TIERS_BOTH, &read), NOT_FOUND);
+    assert_ok(store_put_staging(&place->txn, &staging));
+    assert_ok(store_get_staging(&place->txn, "fr", TIERS_BOTH, &read));
+    assert_memory_equal(&read, &staging, sizeof staging);
+    staging.head = envelope_of("the last head");
+    staging.reached = UINT64_MAX;
+    assert_ok(store_put_staging(&place->txn, &staging));
     reopen(place);
-    assert_ok(store_get_build(&place->txn, "fr", TIERS_BOTH, &read));
-    assert_memory_equal(&read, &build, sizeof build);
-    assert_status(store_get_build(&place->txn, "fr", TIERS_HQ, &read), NOT_FOUND);
-    assert_ok(store_delete_build(&place->txn, "fr", TIERS_HQ));
-    assert_ok(store_delete_build(&place->txn, "fr", TIERS_BOTH));
-    assert_status(store_get_build(&place->txn, "fr", TIERS_BOTH, &read), NOT_FOUND);
+    assert_ok(store_get_staging(&place->txn, "fr", TIERS_BOTH, &read));
+    assert_memory_equal(&read, &staging, sizeof staging);
+    assert_status(store_get_staging(&place->txn, "fr", TIERS_HQ, &read), NOT_FOUND);
+    assert_ok(store_delete_staging(&place->txn, "fr", TIERS_HQ));
+    assert_ok(store_delete_staging(&place->txn, "fr", TIERS_BOTH));
+    assert_status(store_get_staging(&place->txn, "fr", TIERS_BOTH, &read), NOT_FOUND);
 }
 
 static void transfers_come_in_order(void **state)
@@ -197,23 +197,24 @@ static void transfers_come_in_order(void **state)
         unsigned tiers;
     } sorted[] = { { "fr", 1 }, { "fr", 2 }, { "fr", 3 }, { "fr-paris", 1 }, { "hq", 3 } };
     struct place *place = *state;
-    struct store_build build = { .origin = "", .tiers = 0 };
+    struct store_staging staging = { .origin = "", .tiers = 0 };
 
     for (size_t i = 5; i-- > 0;) {
-        memset(&build, 0, sizeof build);
-        memcpy(build.origin, sorted[i].origin, strlen(sorted[i].origin));
-        build.tiers = sorted[i].tiers;
-        build.number = (uint32_t)i + 1;
-        assert_ok(store_put_build(&place->txn, &build));
+        memset(&staging, 0, sizeof staging);
+        memcpy(staging.origin, sorted[i].origin, strlen(sorted[i].origin));
+        staging.tiers = sorted[i].tiers;
+        staging.number = (uint32_t)i + 1;
+        assert_ok(store_put_staging(&place->txn, &staging));
     }
-    memset(&build, 0, sizeof build);
+    memset(&staging, 0, sizeof staging);
     for (size_t i = 0; i < 5; i++) {
-        assert_ok(store_next_build(&place->txn, build.origin, build.tiers, &build));
-        assert_string_equal(build.origin, sorted[i].origin);
-        assert_int_equal(build.tiers, sorted[i].tiers);
-        assert_int_equal(build.number, i + 1);
+        assert_ok(store_next_staging(&place->txn, staging.origin, staging.tiers, &staging));
+        assert_string_equal(staging.origin, sorted[i].origin);
+        assert_int_equal(staging.tiers, sorted[i].tiers);
+        assert_int_equal(staging.number, i + 1);
     }
-    assert_status(store_next_build(&place->txn, build.origin, build.tiers, &build), NOT_FOUND);
+    assert_status(store_next_staging(&place->txn, staging.origin, staging.tiers, &staging),
+                  NOT_FOUND);
 }
 
 int main(void)

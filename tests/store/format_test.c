@@ -210,18 +210,18 @@ static void the_origins_own(void **state)
 static void builds_and_discards(void **state)
 {
     struct place *place = *state;
-    struct store_build build = { .origin = "fr",
-                                 .tiers = TIERS_BOTH,
-                                 .number = 6,
-                                 .epoch = 1,
-                                 .base = 9,
-                                 .reached = 4,
-                                 .rows = 2 };
+    struct store_staging staging = { .origin = "fr",
+                                     .tiers = TIERS_BOTH,
+                                     .number = 6,
+                                     .epoch = 1,
+                                     .base = 9,
+                                     .reached = 4,
+                                     .rows = 2 };
     bool more = false;
 
-    memset(build.peer, 0x11, KEY_SIZE);
-    assert_ok(store_put_build(&place->txn, &build));
-    assert_entry(place, TABLE_BUILDS, FR "03",
+    memset(staging.peer, 0x11, KEY_SIZE);
+    assert_ok(store_put_staging(&place->txn, &staging));
+    assert_entry(place, TABLE_STAGING, FR "03",
                  "00000006 1111111111111111111111111111111111111111111111111111111111111111"
                  "0000000000000001 0000000000000000 0000000000000009 0000000000000004"
                  "0000000000000002 0000000000000000 0000");

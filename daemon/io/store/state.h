@@ -53,7 +53,7 @@
     X(PRIVATE, "private")                                                                      \
     X(HISTORY, "history")                                                                      \
     X(INVITES, "invites")                                                                      \
-    X(BUILDS, "builds")                                                                        \
+    X(STAGING, "builds")                                                                       \
     X(DISCARDS, "discards")                                                                    \
     X(KEPT, "kept")                                                                            \
     X(OFFERED, "offered")                                                                      \

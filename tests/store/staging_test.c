@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* build_test.c - what a peer sends before any head vouches for it takes no more room than the
+/* staging_test.c - what a peer sends before any head vouches for it takes no more room than the
  * roster allows its feed, with some for removals. */
 #include "tests/store/node_fixture.h"
 
@@ -7,7 +7,7 @@
 
 #include "daemon/messages.h"
 #include "daemon/own/write.h"
-#include "daemon/sync/build.h"
+#include "daemon/sync/staging.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/id_set.h"
@@ -74,21 +74,21 @@ static void send_chunk(struct hq *hq, struct sender *sender, size_t count)
     }
     wire_write_changes_end(&writer, SLICE_NONE);
     assert_ok(wire_read_changes(mp_writer_bytes(&writer), &chunk));
-    build_stage(hq->node, sender->peer, sender->feed, &chunk, sender->index == 0);
+    staging_add_chunk(hq->node, sender->peer, sender->feed, &chunk, sender->index == 0);
     sender->index++;
     turns(hq, 1);
 }
 
 static bool is_kept(struct hq *hq, uint64_t *out_rows)
 {
-    struct store_build build;
+    struct store_staging staging;
     struct store_txn txn;
     enum status status;
 
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
-    status = store_get_build(&txn, "fr", TIERS_FEDERATION, &build);
+    status = store_get_staging(&txn, "fr", TIERS_FEDERATION, &staging);
     store_abort(&txn);
-    *out_rows = status == OK ? build.rows : 0;
+    *out_rows = status == OK ? staging.rows : 0;
     return status == OK;
 }
 
@@ -113,11 +113,11 @@ static void test_bytes(void **state)
     struct sender sender = sender_new(hq);
     uint64_t rows;
 
-    hq->node->feeds->list[sender.feed]->build_bytes =
+    hq->node->feeds->list[sender.feed]->staging_bytes =
         4 * BYTES_MAX + 3; /* as it is counted there */
     send_chunk(hq, &sender, 1);
     assert_true(is_kept(hq, &rows));
-    hq->node->feeds->list[sender.feed]->build_bytes = 4 * BYTES_MAX + 4;
+    hq->node->feeds->list[sender.feed]->staging_bytes = 4 * BYTES_MAX + 4;
     send_chunk(hq, &sender, 1);
     assert_false(is_kept(hq, &rows));
 }

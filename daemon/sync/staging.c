@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* build.c - long answers: built under a fresh number, durably, chunk by chunk, resumed after a
+/* staging.c - long answers: built under a fresh number, durably, chunk by chunk, resumed after a
  * crash; at the end judged against my rows, or flipped to. */
-#include "daemon/sync/build.h"
+#include "daemon/sync/staging.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
 #include "daemon/io/leaves.h"
@@ -26,18 +26,18 @@
 /* --- builds ------------------------------------------------------------------------------- */
 
 /* R12.11: of versions of one record the newest stays. */
-static enum status stage_one(struct node *node, struct store_build *build,
+static enum status stage_one(struct node *node, struct store_staging *staging,
                              struct leaves *leaves, const struct change *change)
 {
     struct census_delta deltas[CENSUS_DELTAS_MAX];
     struct row_version old;
     struct change gone = { 0 };
     size_t count = 0;
-    enum status status = apply_get_version(&node->turn->txn, build->number, change->id, &old);
+    enum status status = apply_get_version(&node->turn->txn, staging->number, change->id, &old);
 
     if (status != OK)
         return status;
-    FOR_TIERS (tier, build->tiers) {
+    FOR_TIERS (tier, staging->tiers) {
         if (old.tiers & (1u << tier)) {
             if (old.seq[tier] >= change->seq)
                 return OK; /* came again, no newer */
@@ -53,66 +53,68 @@ static enum status stage_one(struct node *node, struct store_build *build,
         leaves_add(leaves, (enum tier)tier, change, 1);
     }
     if (old.tiers == 0)
-        build->rows++;
-    if (build->tiers & TIERS_FEDERATION)
+        staging->rows++;
+    if (staging->tiers & TIERS_FEDERATION)
         count = census_deltas(old.type == RECORD_MEMBER && (old.tiers & TIERS_FEDERATION)
                                   ? old.value[TIER_FEDERATION]
                                   : SLICE_NONE,
                               change->type == RECORD_MEMBER ? change->value[TIER_FEDERATION]
                                                             : SLICE_NONE,
                               deltas);
-    status = store_put_row(&node->turn->txn, build->number, change);
+    status = store_put_row(&node->turn->txn, staging->number, change);
     for (size_t i = 0; i < count && status == OK; i++)
-        status = census_add(node, build->number, &deltas[i]);
+        status = census_add(node, staging->number, &deltas[i]);
     return status;
 }
 
-static enum status load_sums(struct node *node, const struct store_build *build,
+static enum status load_sums(struct node *node, const struct store_staging *staging,
                              struct digest_sum sums[TIERS_PUBLISHED])
 {
     enum status status = OK;
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
-        if (build->tiers & (1u << tier))
+        if (staging->tiers & (1u << tier))
             status =
-                store_get_sum(&node->turn->txn, build->number, (enum tier)tier, &sums[tier]);
+                store_get_sum(&node->turn->txn, staging->number, (enum tier)tier, &sums[tier]);
     return status;
 }
 
-static enum status save_sums(struct node *node, const struct store_build *build,
+static enum status save_sums(struct node *node, const struct store_staging *staging,
                              const struct digest_sum sums[TIERS_PUBLISHED])
 {
     enum status status = OK;
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
-        if (build->tiers & (1u << tier))
+        if (staging->tiers & (1u << tier))
             status =
-                store_put_sum(&node->turn->txn, build->number, (enum tier)tier, &sums[tier]);
+                store_put_sum(&node->turn->txn, staging->number, (enum tier)tier, &sums[tier]);
     return status;
 }
 
-static enum status open_build(struct node *node, uint32_t peer,
-                              const struct wire_changes *answer, struct store_build *out_build)
+static enum status open_staging(struct node *node, uint32_t peer,
+                                const struct wire_changes *answer,
+                                struct store_staging *out_staging)
 {
     const struct link *link = peer != NO_PEER ? links_to_peer(node, peer) : NULL;
     enum status status =
-        store_get_build(&node->turn->txn, answer->origin, answer->tiers, out_build);
+        store_get_staging(&node->turn->txn, answer->origin, answer->tiers, out_staging);
 
     if (status != NOT_FOUND || (link == NULL && peer != NO_PEER))
         return status;
-    memset(out_build, 0, sizeof *out_build);
-    memcpy(out_build->origin, answer->origin, CODE_SIZE);
-    out_build->tiers = answer->tiers;
+    memset(out_staging, 0, sizeof *out_staging);
+    memcpy(out_staging->origin, answer->origin, CODE_SIZE);
+    out_staging->tiers = answer->tiers;
     if (link != NULL)
-        memcpy(out_build->peer, link->key, KEY_SIZE);
-    out_build->epoch = answer->epoch;
-    out_build->since = answer->since;
-    out_build->base = answer->base;
-    return store_new_number(&node->turn->txn, &out_build->number);
+        memcpy(out_staging->peer, link->key, KEY_SIZE);
+    out_staging->epoch = answer->epoch;
+    out_staging->since = answer->since;
+    out_staging->base = answer->base;
+    return store_new_number(&node->turn->txn, &out_staging->number);
 }
 
 static enum status stage_chunk(struct node *node, uint32_t peer,
-                               const struct wire_changes *answer, struct store_build *out_build)
+                               const struct wire_changes *answer,
+                               struct store_staging *out_staging)
 {
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     struct leaves leaves;
@@ -120,29 +122,29 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
     struct change change;
     enum status status;
 
-    if ((status = open_build(node, peer, answer, out_build)) != OK ||
-        (status = load_sums(node, out_build, sums)) != OK)
+    if ((status = open_staging(node, peer, answer, out_staging)) != OK ||
+        (status = load_sums(node, out_staging, sums)) != OK)
         return status;
     leaves_init(&leaves, answer->origin, sums);
     while (status == OK && wire_next_change(&list, answer->tiers, &change)) {
-        status = stage_one(node, out_build, &leaves, &change);
-        out_build->reached = change.seq;
+        status = stage_one(node, out_staging, &leaves, &change);
+        out_staging->reached = change.seq;
     }
     leaves_done(&leaves);
     if (status != OK)
         return status;
     if (answer->head.size != 0 &&
-        (status = signed_head_set(&out_build->head, answer->head)) != OK)
+        (status = signed_head_set(&out_staging->head, answer->head)) != OK)
         return status;
-    if ((status = save_sums(node, out_build, sums)) != OK ||
+    if ((status = save_sums(node, out_staging, sums)) != OK ||
         (status = census_flush(node)) != OK)
         return status;
-    return store_put_build(&node->turn->txn, out_build);
+    return store_put_staging(&node->turn->txn, out_staging);
 }
 
 /* --- a build as a source of changes ------------------------------------------------------- */
 
-struct build_source {
+struct staging_source {
     struct rows *rows;
     struct node *node;
     uint32_t number;
@@ -150,38 +152,38 @@ struct build_source {
 
 static bool source_next(void *context, struct change *out_change)
 {
-    struct build_source *source = context;
+    struct staging_source *source = context;
 
     return rows_next(source->rows, out_change);
 }
 
 static void source_rewind(void *context)
 {
-    struct build_source *source = context;
+    struct staging_source *source = context;
 
     rows_rewind(source->rows);
 }
 
 static bool source_has(void *context, const uint8_t id[ID_SIZE])
 {
-    struct build_source *source = context;
+    struct staging_source *source = context;
     struct store_row row;
 
     return store_get_row(&source->node->turn->txn, source->number, id, &row) == OK;
 }
 
-static enum status apply_build(struct node *node, uint32_t index, unsigned tiers,
-                               const struct store_build *build, const struct head *head,
-                               unsigned *out_applied, unsigned *out_paused)
+static enum status apply_staging(struct node *node, uint32_t index, unsigned tiers,
+                                 const struct store_staging *staging, const struct head *head,
+                                 unsigned *out_applied, unsigned *out_paused)
 {
-    struct rows *rows = rows_open(node, build->number, build->tiers, 0);
-    struct build_source source = { rows, node, build->number };
+    struct rows *rows = rows_open(node, staging->number, staging->tiers, 0);
+    struct staging_source source = { rows, node, staging->number };
     struct change_source list = { source_next, source_rewind, source_has, &source };
     enum status status;
 
     if (rows == NULL)
         return turn_check(node, NO_MEMORY);
-    status = apply_list(node, index, tiers, head, signed_head_bytes(&build->head), &list,
+    status = apply_list(node, index, tiers, head, signed_head_bytes(&staging->head), &list,
                         out_applied, out_paused);
     if (status == OK)
         status = rows_status(rows);
@@ -189,23 +191,23 @@ static enum status apply_build(struct node *node, uint32_t index, unsigned tiers
     return turn_check(node, status);
 }
 
-static unsigned build_verdict(struct node *node, const struct store_build *build,
-                              const struct head *head)
+static unsigned staging_verdict(struct node *node, const struct store_staging *staging,
+                                const struct head *head)
 {
-    struct judge judge = { .tiers = build->tiers };
+    struct judge judge = { .tiers = staging->tiers };
 
-    if (load_sums(node, build, judge.sum) != OK)
+    if (load_sums(node, staging, judge.sum) != OK)
         return 0;
     return judge_verdict(&judge, head);
 }
 
 /* R13.7: the good tiers that are larger than the roster allows. */
-static unsigned build_paused(struct node *node, uint32_t index, const struct store_build *build,
-                             unsigned good)
+static unsigned staging_paused(struct node *node, uint32_t index,
+                               const struct store_staging *staging, unsigned good)
 {
     struct digest_sum sums[TIERS_PUBLISHED];
 
-    if (good == 0 || load_sums(node, build, sums) != OK)
+    if (good == 0 || load_sums(node, staging, sums) != OK)
         return 0;
     return quota_over_bytes(node, index, good, sums);
 }
@@ -256,98 +258,100 @@ static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
 
 /* A snapshot takes many turns, and its origin may forget removals meanwhile: the final head's
  * digests lack what came before its horizon passed it (R13.9). */
-static enum status drop_forgotten(struct node *node, const struct store_build *build,
+static enum status drop_forgotten(struct node *node, const struct store_staging *staging,
                                   const struct head *head)
 {
-    struct judge judge = { .origin = build->origin, .tiers = build->tiers };
-    enum status status = load_sums(node, build, judge.sum);
+    struct judge judge = { .origin = staging->origin, .tiers = staging->tiers };
+    enum status status = load_sums(node, staging, judge.sum);
 
-    FOR_TIERS (tier, build->tiers) {
+    FOR_TIERS (tier, staging->tiers) {
         uint8_t ids[HORIZON_BATCH][ID_SIZE];
         size_t count = HORIZON_BATCH;
 
         while (status == OK && count == HORIZON_BATCH) {
-            status = store_list_removals(&node->turn->txn, build->number, 1u << tier, 0,
+            status = store_list_removals(&node->turn->txn, staging->number, 1u << tier, 0,
                                          head->horizon, ids, HORIZON_BATCH, &count);
             for (size_t i = 0; status == OK && i < count; i++) {
                 struct row_version gone;
 
-                status = apply_get_version(&node->turn->txn, build->number, ids[i], &gone);
+                status = apply_get_version(&node->turn->txn, staging->number, ids[i], &gone);
                 if (status != OK)
                     break;
                 judge_drop(&judge, 1u << tier, ids[i], &gone);
-                status = store_drop_row(&node->turn->txn, build->number, 1u << tier, ids[i]);
+                status = store_drop_row(&node->turn->txn, staging->number, 1u << tier, ids[i]);
             }
         }
     }
-    return status == OK ? save_sums(node, build, judge.sum) : status;
+    return status == OK ? save_sums(node, staging, judge.sum) : status;
 }
 
 static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
-                              const struct store_build *build, const struct head *head)
+                              const struct store_staging *staging, const struct head *head)
 {
-    const unsigned rest = build->tiers & ~tiers;
+    const unsigned rest = staging->tiers & ~tiers;
 
-    if (apply_switch_generation(node, index, tiers, build->number, head,
-                                signed_head_bytes(&build->head)) != OK)
+    if (apply_switch_generation(node, index, tiers, staging->number, head,
+                                signed_head_bytes(&staging->head)) != OK)
         return;
     if (rest != 0)
-        (void)turn_check(node,
-                         store_discard(&node->turn->txn, build->origin, build->number, rest));
-    (void)turn_check(node, store_delete_build(&node->turn->txn, build->origin, build->tiers));
+        (void)turn_check(
+            node, store_discard(&node->turn->txn, staging->origin, staging->number, rest));
+    (void)turn_check(node,
+                     store_delete_staging(&node->turn->txn, staging->origin, staging->tiers));
 }
 
 /* Is the delta too long for one turn?  Then my unchanged rows are merged into the build, slice
  * by slice.  That copies whole rows, so all tiers of the build must live under one number. */
 static bool must_merge(const struct node *node, const struct node_feed *feed,
-                       const struct store_build *build, unsigned tiers)
+                       const struct store_staging *staging, unsigned tiers)
 {
-    return build->rows > node->self->config.delta_one_turn_max && build->since != 0 &&
-           tiers == build->tiers &&
+    return staging->rows > node->self->config.delta_one_turn_max && staging->since != 0 &&
+           tiers == staging->tiers &&
            (tiers != TIERS_BOTH || feed->stored.tier[0].number == feed->stored.tier[1].number);
 }
 
 /* A list since 0 replaces my rows, as far as it verifies by itself. */
 static void finish_by_switch(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
-                             const struct store_build *build, const struct head *head)
+                             const struct store_staging *staging, const struct head *head)
 {
     const unsigned good =
-        BUG(SWITCH_NOT_VERIFIED) ? tiers : build_verdict(node, build, head) & tiers;
-    const unsigned paused = build_paused(node, index, build, good);
+        BUG(SWITCH_NOT_VERIFIED) ? tiers : staging_verdict(node, staging, head) & tiers;
+    const unsigned paused = staging_paused(node, index, staging, good);
 
     if (good != tiers)
         answer_mismatched(node, peer, index, tiers & ~good);
     answer_pauses(node, index, paused);
     if ((good & ~paused) != 0)
-        switch_generation(node, index, good & ~paused, build, head);
+        switch_generation(node, index, good & ~paused, staging, head);
     else
-        (void)answer_drop_build(node, build);
+        (void)answer_drop_staging(node, staging);
     events_unpark(node, index);
 }
 
 /* The list is judged against my rows and put among them in this turn. */
 static void finish_by_apply(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
-                            const struct store_build *build, const struct head *head)
+                            const struct store_staging *staging, const struct head *head)
 {
     unsigned applied = 0;
     unsigned paused = 0;
     unsigned wrong;
 
-    if (apply_build(node, index, tiers, build, head, &applied, &paused) != OK)
+    if (apply_staging(node, index, tiers, staging, head, &applied, &paused) != OK)
         return;
     answer_pauses(node, index, paused);
     wrong = tiers & ~paused & ~applied;
     if (wrong != 0) {
         answer_mismatched(node, peer, index, wrong);
-        if (build->since == 0 && (build_verdict(node, build, head) & wrong))
+        if (staging->since == 0 && (staging_verdict(node, staging, head) & wrong))
             prove_divergence(node, index, wrong, head);
     }
-    (void)answer_drop_build(node, build);
+    (void)answer_drop_staging(node, staging);
     events_unpark(node, index);
 }
 
-static void finish_build(struct node *node, uint32_t peer, uint32_t index,
-                         const struct wire_changes *answer, const struct store_build *build)
+static void finish_staging(struct node *node, uint32_t peer, uint32_t index,
+                           const struct wire_changes *answer,
+                           const struct store_staging *staging)
 {
     struct node_feed *feed = node->feeds->list[index];
     struct wire_changes whole = *answer;
@@ -355,98 +359,100 @@ static void finish_build(struct node *node, uint32_t peer, uint32_t index,
     unsigned tiers = 0;
     unsigned replacing = 0;
 
-    whole.since = build->since;
-    whole.base = build->base;
+    whole.since = staging->since;
+    whole.base = staging->base;
     if (!answer_head_good(node, index, &whole, &head, &tiers)) {
-        answer_mismatched(node, peer, index, build->tiers);
+        answer_mismatched(node, peer, index, staging->tiers);
         answer_fails(node, answer->request);
-        (void)answer_drop_build(node, build);
+        (void)answer_drop_staging(node, staging);
         return;
     }
     if (tiers == 0) {
         answer_fails(node, answer->request);
-        (void)answer_drop_build(node, build);
+        (void)answer_drop_staging(node, staging);
         return;
     }
-    if (build->since == 0 && turn_check(node, drop_forgotten(node, build, &head)) != OK)
+    if (staging->since == 0 && turn_check(node, drop_forgotten(node, staging, &head)) != OK)
         return;
     answer_ends(node, answer->request);
     FOR_TIERS (tier, tiers)
-        if (build->since == 0 && may_replace(feed, tier, &head))
+        if (staging->since == 0 && may_replace(feed, tier, &head))
             replacing |= 1u << tier;
     if (replacing != 0)
-        finish_by_switch(node, peer, index, replacing, build, &head);
-    else if (must_merge(node, feed, build, tiers))
-        feed->building = true; /* build_merge_slice goes on */
+        finish_by_switch(node, peer, index, replacing, staging, &head);
+    else if (must_merge(node, feed, staging, tiers))
+        feed->building = true; /* staging_merge_slice goes on */
     else
-        finish_by_apply(node, peer, index, tiers, build, &head);
+        finish_by_apply(node, peer, index, tiers, staging, &head);
 }
 
 /* R12.10: seqs ascend across the borders of chunks, too. */
 static bool goes_on(struct node *node, const struct wire_changes *answer)
 {
     struct wire_list peek = answer->changes;
-    struct store_build build;
+    struct store_staging staging;
     struct change change;
 
-    return store_get_build(&node->turn->txn, answer->origin, answer->tiers, &build) != OK ||
-           !wire_next_change(&peek, answer->tiers, &change) || change.seq > build.reached;
+    return store_get_staging(&node->turn->txn, answer->origin, answer->tiers, &staging) != OK ||
+           !wire_next_change(&peek, answer->tiers, &change) || change.seq > staging.reached;
 }
 
 /* R13.7: no head vouches yet for what was built.  Four times the roster's limits leave room for
  * removals. */
-static bool build_too_large(struct node *node, uint32_t index, const struct store_build *build)
+static bool staging_too_large(struct node *node, uint32_t index,
+                              const struct store_staging *staging)
 {
     const struct node_feed *feed = node->feeds->list[index];
-    const struct roster_node *place = roster_find(node, build->origin);
+    const struct roster_node *place = roster_find(node, staging->origin);
 
     if (place == NULL)
         return true;
-    return (place->entry.records_max != 0 && build->rows / 4 > place->entry.records_max) ||
-           (place->entry.bytes_max != 0 && feed->build_bytes / 4 > place->entry.bytes_max);
+    return (place->entry.records_max != 0 && staging->rows / 4 > place->entry.records_max) ||
+           (place->entry.bytes_max != 0 && feed->staging_bytes / 4 > place->entry.bytes_max);
 }
 
-void build_stage(struct node *node, uint32_t peer, uint32_t index,
-                 const struct wire_changes *answer, bool first)
+void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
+                       const struct wire_changes *answer, bool first)
 {
-    struct store_build build;
+    struct store_staging staging;
     enum status status;
 
     if (turn_write(node) == NULL)
         return;
     if (first &&
-        store_get_build(&node->turn->txn, answer->origin, answer->tiers, &build) == OK &&
-        answer->since != build.reached && answer_drop_build(node, &build) != OK)
+        store_get_staging(&node->turn->txn, answer->origin, answer->tiers, &staging) == OK &&
+        answer->since != staging.reached && answer_drop_staging(node, &staging) != OK)
         return;
     if (!goes_on(node, answer)) {
-        if (store_get_build(&node->turn->txn, answer->origin, answer->tiers, &build) == OK &&
-            answer_drop_build(node, &build) != OK)
+        if (store_get_staging(&node->turn->txn, answer->origin, answer->tiers, &staging) ==
+                OK &&
+            answer_drop_staging(node, &staging) != OK)
             return;
         answer_mismatched(node, peer, index, answer->tiers);
         answer_fails(node, answer->request);
         return;
     }
-    if ((status = stage_chunk(node, peer, answer, &build)) != OK) {
+    if ((status = stage_chunk(node, peer, answer, &staging)) != OK) {
         (void)turn_check(node, status);
         return;
     }
-    if (build_too_large(node, index, &build)) {
+    if (staging_too_large(node, index, &staging)) {
         node->feeds->list[index]->over_quota = true;
-        (void)answer_drop_build(node, &build);
+        (void)answer_drop_staging(node, &staging);
         answer_fails(node, answer->request);
         return;
     }
     if (answer->head.size != 0)
-        finish_build(node, peer, index, answer, &build);
+        finish_staging(node, peer, index, answer, &staging);
 }
 
 /* --- long deltas: my unchanged rows are copied under the build's number ------------------- */
 
 /* MISMATCH: the build has another record at the seq of one of mine (R13.8, step 1). */
 static enum status copy_slice(struct node *node, const struct node_feed *feed,
-                              struct store_build *build, bool *out_done)
+                              struct store_staging *staging, bool *out_done)
 {
-    const int tier = answer_leading_tier(build->tiers);
+    const int tier = answer_leading_tier(staging->tiers);
     struct digest_sum sums[TIERS_PUBLISHED] = { 0 };
     struct leaves leaves;
     struct change change;
@@ -455,20 +461,20 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
     size_t rows = 0;
     enum status status;
 
-    if (head_read(signed_head_bytes(&build->head), &head) != OK)
+    if (head_read(signed_head_bytes(&staging->head), &head) != OK)
         return STORE_DAMAGED;
-    own = rows_open(node, feed->stored.tier[tier].number, build->tiers, build->copied_to);
+    own = rows_open(node, feed->stored.tier[tier].number, staging->tiers, staging->copied_to);
     if (own == NULL)
         return NO_MEMORY;
-    status = load_sums(node, build, sums);
-    leaves_init(&leaves, build->origin, sums);
+    status = load_sums(node, staging, sums);
+    leaves_init(&leaves, staging->origin, sums);
     while (status == OK && rows < node->self->config.rows_per_slice &&
            rows_next(own, &change)) {
         rows++;
-        build->copied_to = change.seq;
+        staging->copied_to = change.seq;
         if (change.seq <= head.horizon && value_is_removal(change.value[tier]))
             continue; /* R13.9: it is in no state at that head */
-        status = stage_one(node, build, &leaves, &change);
+        status = stage_one(node, staging, &leaves, &change);
     }
     leaves_done(&leaves);
     if (status == INVALID)
@@ -478,60 +484,60 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
     *out_done = rows < node->self->config.rows_per_slice;
     rows_close(&own);
     if (status == OK)
-        status = save_sums(node, build, sums);
+        status = save_sums(node, staging, sums);
     if (status == OK)
         status = census_flush(node);
-    return status == OK ? store_put_build(&node->turn->txn, build) : status;
+    return status == OK ? store_put_staging(&node->turn->txn, staging) : status;
 }
 
-static void merge_ends(struct node *node, uint32_t index, const struct store_build *build,
+static void merge_ends(struct node *node, uint32_t index, const struct store_staging *staging,
                        bool merged)
 {
     struct node_feed *feed = node->feeds->list[index];
-    const struct roster_node *from = roster_find_key(node, build->peer);
+    const struct roster_node *from = roster_find_key(node, staging->peer);
     const uint32_t peer = from != NULL ? feeds_make_peer(node, from->entry.code) : NO_PEER;
     struct head head;
     unsigned good = 0;
     unsigned paused = 0;
 
     feed->building = false;
-    if (merged && head_read(signed_head_bytes(&build->head), &head) == OK)
-        good = build_verdict(node, build, &head);
-    paused = build_paused(node, index, build, good);
+    if (merged && head_read(signed_head_bytes(&staging->head), &head) == OK)
+        good = staging_verdict(node, staging, &head);
+    paused = staging_paused(node, index, staging, good);
     if (paused != 0) {
-        answer_pauses(node, index, build->tiers);
-        (void)answer_drop_build(node, build);
-    } else if (good == build->tiers) {
-        switch_generation(node, index, good, build, &head);
+        answer_pauses(node, index, staging->tiers);
+        (void)answer_drop_staging(node, staging);
+    } else if (good == staging->tiers) {
+        switch_generation(node, index, good, staging, &head);
     } else {
         if (peer != NO_PEER)
-            answer_mismatched(node, peer, index, build->tiers & ~good);
+            answer_mismatched(node, peer, index, staging->tiers & ~good);
         else
             answer_pauses(node, index, TIERS_BOTH);
-        (void)answer_drop_build(node, build);
+        (void)answer_drop_staging(node, staging);
     }
     events_unpark(node, index);
 }
 
 /* The finished build of a feed, of whichever tiers. */
-static bool find_finished(struct node *node, const char *origin, struct store_build *out)
+static bool find_finished(struct node *node, const char *origin, struct store_staging *out)
 {
     static const unsigned sets[] = { TIERS_FEDERATION, TIERS_HQ, TIERS_BOTH };
 
     for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++)
-        if (store_get_build(&node->turn->txn, origin, sets[i], out) == OK &&
+        if (store_get_staging(&node->turn->txn, origin, sets[i], out) == OK &&
             out->head.size != 0)
             return true;
     return false;
 }
 
-bool build_merge_slice(struct node *node)
+bool staging_merge_slice(struct node *node)
 {
     bool more = false;
 
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         struct node_feed *feed = node->feeds->list[i];
-        struct store_build build;
+        struct store_staging staging;
         bool done = false;
         enum status status;
 
@@ -539,15 +545,15 @@ bool build_merge_slice(struct node *node)
             continue;
         if (turn_write(node) == NULL)
             return false;
-        if (!find_finished(node, feed->stored.origin, &build)) {
+        if (!find_finished(node, feed->stored.origin, &staging)) {
             feed->building = false;
             continue;
         }
-        status = copy_slice(node, feed, &build, &done);
+        status = copy_slice(node, feed, &staging, &done);
         if (turn_check(node, status == MISMATCH ? census_flush(node) : status) != OK)
             return false;
         if (done || status == MISMATCH)
-            merge_ends(node, (uint32_t)i, &build, status == OK);
+            merge_ends(node, (uint32_t)i, &staging, status == OK);
         else
             more = true;
     }
