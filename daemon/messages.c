@@ -10,10 +10,10 @@
 #include "daemon/recovery/offers.h"
 #include "daemon/recovery/surplus.h"
 #include "daemon/sync/beats.h"
+#include "daemon/sync/compress.h"
 #include "daemon/sync/events.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hello.h"
-#include "daemon/sync/packed.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
@@ -52,10 +52,10 @@ static void on_changes(struct node *node, struct link *link, struct slice messag
 }
 
 /* Without memory it is as if it had been lost on its way. */
-static void on_packed(struct node *node, struct link *link, struct slice message)
+static void on_compressed(struct node *node, struct link *link, struct slice message)
 {
-    CLEANUP(packed_free) struct packed_bytes chunk = { 0 };
-    const enum status status = packed_read(message, &chunk);
+    CLEANUP(compress_buffer_done) struct compress_buffer chunk = { 0 };
+    const enum status status = compress_expand(message, &chunk);
 
     if (status == OK)
         on_changes(node, link, slice_of(chunk.data, chunk.size));
@@ -162,8 +162,8 @@ void messages_on_peer(struct node *node, const struct transport_message *message
             transport_hang_up(node->turn->transport, message->link);
         return;
     }
-    if (packed_is(message->data))
-        on_packed(node, link, message->data);
+    if (compress_is_frame(message->data))
+        on_compressed(node, link, message->data);
     else
         on_message(node, link, message->data, false);
     if (node->turn->counters.messages_malformed != malformed)

@@ -34,12 +34,12 @@
 #include "daemon/recovery/offers.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/broadcast_tree.h"
+#include "daemon/sync/compress.h"
 #include "daemon/sync/delivery.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
 #include "daemon/sync/link_log.h"
-#include "daemon/sync/packed.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
@@ -404,7 +404,7 @@ static void drain(struct node *node)
             return;
         }
         /* What is compressed may be as large as any chunk. */
-        bytes += packed_is(message.data) ? EVENT_SIZE_MAX : message.data.size;
+        bytes += compress_is_frame(message.data) ? EVENT_SIZE_MAX : message.data.size;
         dispatch(node, &message);
     }
 }

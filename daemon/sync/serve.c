@@ -5,8 +5,8 @@
 #include "daemon/records/kept.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/chunk.h"
+#include "daemon/sync/compress.h"
 #include "daemon/sync/evidence.h"
-#include "daemon/sync/packed.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -331,12 +331,12 @@ static enum status write_chunk(struct node *node, struct walk *walk, struct mp_w
 
 static void send_chunk(struct node *node, transport_link handle, struct slice chunk)
 {
-    CLEANUP(packed_free) struct packed_bytes packed = { 0 };
+    CLEANUP(compress_buffer_done) struct compress_buffer compressed = { 0 };
     const struct link *link = links_find(node, handle);
 
     if (link != NULL && link->greeted && link->unpacks && node->self->config.packs &&
-        node->turn->writer.status == OK && packed_write(chunk, &packed))
-        chunk = slice_of(packed.data, packed.size);
+        node->turn->writer.status == OK && compress_chunk(chunk, &compressed))
+        chunk = slice_of(compressed.data, compressed.size);
     turn_send(node, handle, chunk);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* packed.c - a chunk of changes as one Zstandard frame. */
-#include "daemon/sync/packed.h"
+/* compress.c - a chunk of changes as one Zstandard frame. */
+#include "daemon/sync/compress.h"
 
 #include "chapterd/limits.h"
 
@@ -11,39 +11,39 @@
 #define LEVEL 1
 #define WORTH_SIZE_MIN 1024
 
-void packed_free(struct packed_bytes *bytes)
+void compress_buffer_done(struct compress_buffer *bytes)
 {
     free(bytes->data);
     bytes->data = NULL;
 }
 
 /* No other message begins so: they are arrays. */
-bool packed_is(struct slice message)
+bool compress_is_frame(struct slice message)
 {
     static const uint8_t magic[] = { 0x28, 0xb5, 0x2f, 0xfd };
 
     return slice_begins(message, slice_of(magic, sizeof magic));
 }
 
-bool packed_write(struct slice chunk, struct packed_bytes *out)
+bool compress_chunk(struct slice chunk, struct compress_buffer *out)
 {
     if (chunk.size < WORTH_SIZE_MIN || (out->data = malloc(chunk.size)) == NULL)
         return false;
     out->size = ZSTD_compress(out->data, chunk.size, chunk.data, chunk.size, LEVEL);
-    return !ZSTD_isError(out->size) && chunk.size <= PACKED_RATIO_MAX * out->size;
+    return !ZSTD_isError(out->size) && chunk.size <= COMPRESS_RATIO_MAX * out->size;
 }
 
-enum status packed_read(struct slice message, struct packed_bytes *out)
+enum status compress_expand(struct slice message, struct compress_buffer *out)
 {
     unsigned long long size;
 
-    if (!packed_is(message) ||
+    if (!compress_is_frame(message) ||
         ZSTD_findFrameCompressedSize(message.data, message.size) != message.size)
         return INVALID;
     size = ZSTD_getFrameContentSize(message.data, message.size);
     if (size == 0 || size == ZSTD_CONTENTSIZE_UNKNOWN || size == ZSTD_CONTENTSIZE_ERROR)
         return INVALID;
-    if (size > EVENT_SIZE_MAX || size > PACKED_RATIO_MAX * message.size)
+    if (size > EVENT_SIZE_MAX || size > COMPRESS_RATIO_MAX * message.size)
         return TOO_LARGE;
     if ((out->data = malloc((size_t)size)) == NULL)
         return NO_MEMORY;
