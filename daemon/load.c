@@ -7,10 +7,10 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/kept.h"
 #include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/retained.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/trust/closure.h"
@@ -129,7 +129,7 @@ enum status load_node(struct node *node)
     if (node->self->is_hq && (status = persons_load(node, &txn)) != OK)
         return status;
     if ((status = keys_load(node, &txn)) != OK || (status = closure_load(node, &txn)) != OK ||
-        (status = epoch_load(node, &txn)) != OK || (status = kept_load(node, &txn)) != OK ||
+        (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
         (status = calendar_load(node, &txn)) != OK ||
         (status = midnight_load(node, &txn)) != OK ||

@@ -24,10 +24,10 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/kept.h"
 #include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/retained.h"
 #include "daemon/records/sweep.h"
 #include "daemon/records/verify.h"
 #include "daemon/recovery/epoch.h"
@@ -260,7 +260,7 @@ static void set_limits(struct node_config *config)
 #define OWNED(X)                                                                               \
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
-    X(census) X(persons) X(removals) X(erased) X(kept) X(calendar) X(midnight)                 \
+    X(census) X(persons) X(removals) X(erased) X(retained) X(calendar) X(midnight)                 \
     X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(broadcast_tree) X(hints) \
     X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \

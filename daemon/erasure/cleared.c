@@ -354,15 +354,15 @@ void cleared_prepare(struct node *node)
 }
 
 /* Is a state of a closed epoch of that feed kept?  It may hold what was removed since. */
-static enum status is_kept(struct store_txn *txn, const char *origin, bool *out_kept)
+static enum status is_retained(struct store_txn *txn, const char *origin, bool *out_retained)
 {
-    struct store_kept kept;
-    enum status status = store_next_kept(txn, NULL, &kept);
+    struct store_retained retained;
+    enum status status = store_next_retained(txn, NULL, &retained);
 
-    *out_kept = false;
+    *out_retained = false;
     while (status == OK) {
-        *out_kept |= strcmp(kept.origin, origin) == 0;
-        status = store_next_kept(txn, &kept, &kept);
+        *out_retained |= strcmp(retained.origin, origin) == 0;
+        status = store_next_retained(txn, &retained, &retained);
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -376,11 +376,11 @@ static enum status state_all(struct node *node)
     for (size_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
         struct store_cleared now;
         bool news = false;
-        bool kept = false;
+        bool retained = false;
 
         if (!state_of_feed(node, node->feeds->list[i], &now))
             continue;
-        if ((status = is_kept(&txn, now.origin, &kept)) == OK && !kept &&
+        if ((status = is_retained(&txn, now.origin, &retained)) == OK && !retained &&
             (status = is_news(&txn, &now, &news)) == OK && news)
             status = store_put_cleared(&txn, &now);
     }

@@ -347,7 +347,7 @@ enum status store_next_staging(struct store_txn *txn, const char *after_origin,
                                unsigned after_tiers, struct store_staging *out) MUST_CHECK;
 /* --- states of closed epochs, and what was offered of them (core/epoch.h) ----------------- */
 /* The rows of a number at a head that the origin's next epoch does not lead on from. */
-struct store_kept {
+struct store_retained {
     char origin[CODE_SIZE];
     uint64_t epoch;
     uint8_t hash[HASH_SIZE]; /* of the head */
@@ -356,14 +356,17 @@ struct store_kept {
     unsigned flags; /* the caller's, none of TIERS_BOTH; stored in one byte with tiers */
     struct signed_head head;
 };
-enum status store_get_kept(struct store_txn *txn, const char *origin, uint64_t epoch,
-                           const uint8_t hash[HASH_SIZE], struct store_kept *out) MUST_CHECK;
-enum status store_put_kept(struct store_txn *txn, const struct store_kept *kept) MUST_CHECK;
+enum status store_get_retained(struct store_txn *txn, const char *origin, uint64_t epoch,
+                               const uint8_t hash[HASH_SIZE],
+                               struct store_retained *out) MUST_CHECK;
+enum status store_put_retained(struct store_txn *txn,
+                               const struct store_retained *retained) MUST_CHECK;
 /* Takes the entry away; its number is the caller's to discard. */
-enum status store_delete_kept(struct store_txn *txn, const struct store_kept *kept) MUST_CHECK;
+enum status store_delete_retained(struct store_txn *txn,
+                                  const struct store_retained *retained) MUST_CHECK;
 /* The first after `after` (NULL: of all), ascending by origin, epoch, hash.  NOT_FOUND. */
-enum status store_next_kept(struct store_txn *txn, const struct store_kept *after,
-                            struct store_kept *out) MUST_CHECK;
+enum status store_next_retained(struct store_txn *txn, const struct store_retained *after,
+                                struct store_retained *out) MUST_CHECK;
 /* What the origin remembers of an id that was offered; the caller's business. */
 struct store_offered {
     uint64_t epoch;

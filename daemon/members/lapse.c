@@ -38,7 +38,7 @@ struct lapse_job {
     uint64_t reached;   /* seq of the own feed; up to `last` */
     uint64_t last;      /* where the feed stood: who is lapsed gets a seq above it */
     uint64_t active;
-    uint64_t kept_reached; /* as they were before the slice, should its turn be dropped */
+    uint64_t retained_reached; /* as they were before the slice, should its turn be dropped */
     uint64_t kept_lapsed;
     bool asks;
     struct lapse_result result;
@@ -146,7 +146,7 @@ static bool count_slice(struct node *node, struct lapse_job *job)
     }
     job->phase = LAPSE_WRITING;
     job->reached = 0;
-    job->kept_reached = 0;
+    job->retained_reached = 0;
     return false;
 }
 
@@ -190,7 +190,7 @@ static bool write_slice(struct node *node, struct lapse_job *job)
 
     if (must_stop(node, job))
         return true;
-    job->kept_reached = job->reached;
+    job->retained_reached = job->reached;
     job->kept_lapsed = job->result.lapsed;
     if (turn_check(node, scan(node, job, ids, &due, &more)) != OK)
         return false;
@@ -217,7 +217,7 @@ static void lapse_undo(struct node *node, struct job *base)
     struct lapse_job *job = (struct lapse_job *)base;
 
     (void)node;
-    job->reached = job->kept_reached;
+    job->reached = job->retained_reached;
     job->result.lapsed = job->kept_lapsed;
     job->asks = false;
     if (job->phase == LAPSE_COUNTING) {

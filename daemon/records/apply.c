@@ -6,9 +6,9 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/kept.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/retained.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -507,14 +507,14 @@ static enum status switch_tier_generation(struct node *node, uint32_t index, int
 {
     struct node_feed *feed = node->feeds->list[index];
     const uint32_t former = feed->stored.tier[tier].number;
-    bool kept = false;
+    bool retained = false;
     enum status status = OK;
 
     if (former != 0 && tier == TIER_FEDERATION && !BUG(SWITCH_COUNTS_TWICE))
         status = store_census_merge(&node->turn->txn, former, -1);
     if (former != 0 && status == OK)
-        status = kept_keep(node, index, tier, head, &kept);
-    if (former != 0 && status == OK && !kept && !BUG(SWITCH_LEAVES_ROWS))
+        status = retained_add(node, index, tier, head, &retained);
+    if (former != 0 && status == OK && !retained && !BUG(SWITCH_LEAVES_ROWS))
         status = store_discard(&node->turn->txn, feed->replica.feed.origin, former, 1u << tier);
     if (status == OK && tier == TIER_FEDERATION)
         status = store_census_merge(&node->turn->txn, number, 1);
@@ -544,7 +544,7 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
         note_shrinking(node, index, members);
     /* If tier hq came in the same list, it has just been replaced, too. */
     if (status == OK && feed->replica.feed.replacing && tiers == TIERS_FEDERATION)
-        status = kept_leave_hq(node, index, head);
+        status = retained_leave_hq(node, index, head);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         if (feed_compare(head->epoch, head->seq, feed->replica.feed.tier[tier].epoch,
                          feed->replica.feed.tier[tier].seq) < 0)
@@ -552,7 +552,7 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
     if (status == OK)
         status = apply_advance(node, index, tiers, head, envelope);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
-        status = kept_review(node, index, former, &was);
+        status = retained_review(node, index, former, &was);
     if (status == OK && node->self->is_hq && !BUG(SWITCH_FORGETS_PERSONS))
         status = persons_mark(node, index, 1);
     node->pending_work->sweep_more = true;

@@ -7,7 +7,7 @@
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -135,18 +135,18 @@ static bool was_decided(const struct store_offered *former, uint64_t epoch, uint
     return former->epoch != 0 && feed_compare(former->epoch, former->seq, epoch, seq) >= 0;
 }
 
-static void judge_gone(const struct change *row, const struct store_kept *state,
+static void judge_gone(const struct change *row, const struct store_retained *state,
                        struct outlook *out)
 {
     out->verdict = SURPLUS_NONE;
-    out->gone = (state->flags & KEPT_OWN) && !value_is_removal(row->value[TIER_FEDERATION]);
-    if (out->gone && !(state->flags & KEPT_COPY) && !out->presumed &&
+    out->gone = (state->flags & RETAINED_OWN) && !value_is_removal(row->value[TIER_FEDERATION]);
+    if (out->gone && !(state->flags & RETAINED_COPY) && !out->presumed &&
         !was_decided(&out->former, state->epoch, row->seq))
         out->verdict = SURPLUS_MANUAL; /* erased, or never told to anybody */
 }
 
 static void judge_held(struct node *node, const struct change *row,
-                       const struct store_kept *state, struct outlook *out)
+                       const struct store_retained *state, struct outlook *out)
 {
     const struct store_offered *former = &out->former;
     const struct feed_term term = signing_term(node);
@@ -183,7 +183,7 @@ static bool is_by_another_key(const struct node *node, const struct change *row)
 }
 
 static enum status judge_surplus(struct node *node, const struct change *row,
-                                 const struct store_kept *state, struct outlook *out)
+                                 const struct store_retained *state, struct outlook *out)
 {
     const struct store_feed_tier *mine = &feeds_own(node)->stored.tier[TIER_FEDERATION];
     enum erased_how erased = ERASED_NOT;
@@ -229,7 +229,8 @@ static enum status remember(struct node *node, const struct change *row, uint64_
 }
 
 static enum status issue_again(struct node *node, const struct change *row,
-                               const struct store_kept *state, const struct outlook *outlook)
+                               const struct store_retained *state,
+                               const struct outlook *outlook)
 {
     uint64_t put_seq = 0;
     enum status status =
@@ -244,18 +245,18 @@ static enum status issue_again(struct node *node, const struct change *row,
 }
 
 static enum status look_at(struct node *node, const struct change *row,
-                           const struct store_kept *state, bool *out_manual)
+                           const struct store_retained *state, bool *out_manual)
 {
     struct outlook outlook;
     enum status status;
 
-    if ((state->flags & KEPT_OWN) && (status = drop_private(node, row)) != OK)
+    if ((state->flags & RETAINED_OWN) && (status = drop_private(node, row)) != OK)
         return status;
     if ((status = judge_surplus(node, row, state, &outlook)) != OK)
         return status;
     switch (outlook.verdict) {
     case SURPLUS_NONE:
-        return outlook.gone && (state->flags & KEPT_COPY) ? erased_presume(node, row) : OK;
+        return outlook.gone && (state->flags & RETAINED_COPY) ? erased_presume(node, row) : OK;
     case SURPLUS_MANUAL:
         *out_manual = true;
         return OK;
@@ -267,7 +268,7 @@ static enum status look_at(struct node *node, const struct change *row,
     return INVALID;
 }
 
-static enum status look_through(struct node *node, const struct store_kept *state,
+static enum status look_through(struct node *node, const struct store_retained *state,
                                 const struct head *head, bool *out_manual)
 {
     const struct node_feed *own = feeds_own(node);
@@ -280,8 +281,9 @@ static enum status look_through(struct node *node, const struct store_kept *stat
     if (turn_write(node) == NULL)
         return node->turn->error;
     /* The horizon of what is offered says nothing of what it has, but of what it has not. */
-    rows = rows_open(node, state->number, state->tiers,
-                     state->flags & KEPT_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon);
+    rows =
+        rows_open(node, state->number, state->tiers,
+                  state->flags & RETAINED_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon);
     if (rows == NULL)
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &row))
@@ -300,7 +302,9 @@ static enum status look_through(struct node *node, const struct store_kept *stat
 enum status issue_state(struct node *node, uint32_t number, unsigned tiers,
                         const struct head *head, bool *out_manual)
 {
-    const struct store_kept state = { .epoch = head->epoch, .number = number, .tiers = tiers };
+    const struct store_retained state = { .epoch = head->epoch,
+                                          .number = number,
+                                          .tiers = tiers };
 
     return look_through(node, &state, head, out_manual);
 }
@@ -309,30 +313,31 @@ enum status issue_state(struct node *node, uint32_t number, unsigned tiers,
 void issue_own(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
-    struct store_kept kept;
+    struct store_retained retained;
     struct head head;
     bool manual = false;
     enum status status;
 
     if (txn == NULL)
         return;
-    for (status = store_next_kept(txn, NULL, &kept); status == OK;
-         status = store_next_kept(txn, &kept, &kept))
-        if (strcmp(kept.origin, node->self->code) == 0 && !(kept.flags & KEPT_MANUAL))
+    for (status = store_next_retained(txn, NULL, &retained); status == OK;
+         status = store_next_retained(txn, &retained, &retained))
+        if (strcmp(retained.origin, node->self->code) == 0 &&
+            !(retained.flags & RETAINED_MANUAL))
             break;
     if (status != OK)
         return;
     if (turn_write(node) == NULL)
         return;
-    if ((status = head_read(signed_head_bytes(&kept.head), &head)) != OK)
+    if ((status = head_read(signed_head_bytes(&retained.head), &head)) != OK)
         status = STORE_DAMAGED;
     if (status == OK)
-        status = look_through(node, &kept, &head, &manual);
+        status = look_through(node, &retained, &head, &manual);
     if (status == OK && manual) {
-        kept.flags |= KEPT_MANUAL;
-        status = store_put_kept(&node->turn->txn, &kept);
+        retained.flags |= RETAINED_MANUAL;
+        status = store_put_retained(&node->turn->txn, &retained);
     } else if (status == OK) {
-        status = kept_drop(node, &kept);
+        status = retained_drop(node, &retained);
     }
     (void)turn_check(node, status);
 }
@@ -340,13 +345,14 @@ void issue_own(struct node *node)
 /* --- what the operator decides ------------------------------------------------------------ */
 
 typedef enum status manual_visit(void *context, const struct change *row,
-                                 const struct store_kept *kept, const struct outlook *outlook);
+                                 const struct store_retained *retained,
+                                 const struct outlook *outlook);
 
 /* Visits the rows of one state that wait for the operator. */
-static enum status visit_manual(struct node *node, const struct store_kept *kept,
+static enum status visit_manual(struct node *node, const struct store_retained *retained,
                                 manual_visit *visit, void *context)
 {
-    struct rows *rows = rows_open(node, kept->number, kept->tiers, 0);
+    struct rows *rows = rows_open(node, retained->number, retained->tiers, 0);
     struct outlook outlook;
     struct change row;
     enum status status = OK;
@@ -356,9 +362,9 @@ static enum status visit_manual(struct node *node, const struct store_kept *kept
     while (status == OK && rows_next(rows, &row)) {
         if (!(row.tiers & TIERS_FEDERATION))
             continue;
-        status = judge_surplus(node, &row, kept, &outlook);
+        status = judge_surplus(node, &row, retained, &outlook);
         if (status == OK && outlook.verdict == SURPLUS_MANUAL)
-            status = visit(context, &row, kept, &outlook);
+            status = visit(context, &row, retained, &outlook);
     }
     if (status == OK)
         status = rows_status(rows);
@@ -366,21 +372,22 @@ static enum status visit_manual(struct node *node, const struct store_kept *kept
     return status;
 }
 
-static bool waits(const struct node *node, const struct store_kept *kept)
+static bool waits(const struct node *node, const struct store_retained *retained)
 {
-    return strcmp(kept->origin, node->self->code) == 0 && (kept->flags & KEPT_MANUAL);
+    return strcmp(retained->origin, node->self->code) == 0 &&
+           (retained->flags & RETAINED_MANUAL);
 }
 
 bool issue_waits(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
-    struct store_kept kept;
+    struct store_retained retained;
 
-    if (!node->kept->any || txn == NULL)
+    if (!node->retained->any || txn == NULL)
         return false;
-    for (enum status status = store_next_kept(txn, NULL, &kept); status == OK;
-         status = store_next_kept(txn, &kept, &kept))
-        if (waits(node, &kept))
+    for (enum status status = store_next_retained(txn, NULL, &retained); status == OK;
+         status = store_next_retained(txn, &retained, &retained))
+        if (waits(node, &retained))
             return true;
     return false;
 }
@@ -391,10 +398,11 @@ struct listing {
 };
 
 static enum status list_one(void *context, const struct change *row,
-                            const struct store_kept *kept, const struct outlook *outlook)
+                            const struct store_retained *retained,
+                            const struct outlook *outlook)
 {
     const struct listing *listing = context;
-    struct surplus_item item = { .row = row, .epoch = kept->epoch, .here = SURPLUS_GONE };
+    struct surplus_item item = { .row = row, .epoch = retained->epoch, .here = SURPLUS_GONE };
 
     if (outlook->held)
         item.here = value_is_removal(outlook->row.value[TIER_FEDERATION]) ? SURPLUS_REMOVED
@@ -406,17 +414,17 @@ enum status issue_list(struct node *node, issue_visit *visit, void *context)
 {
     struct listing listing = { visit, context };
     struct store_txn *txn = turn_read(node);
-    struct store_kept kept;
+    struct store_retained retained;
     enum status status;
 
     if (txn == NULL)
         return node->turn->error;
-    status = store_next_kept(txn, NULL, &kept);
+    status = store_next_retained(txn, NULL, &retained);
     while (status == OK) {
-        if (waits(node, &kept) &&
-            (status = visit_manual(node, &kept, list_one, &listing)) != OK)
+        if (waits(node, &retained) &&
+            (status = visit_manual(node, &retained, list_one, &listing)) != OK)
             return status;
-        status = store_next_kept(txn, &kept, &kept);
+        status = store_next_retained(txn, &retained, &retained);
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -429,7 +437,8 @@ struct decision {
 };
 
 static enum status decide_one(void *context, const struct change *row,
-                              const struct store_kept *kept, const struct outlook *outlook)
+                              const struct store_retained *retained,
+                              const struct outlook *outlook)
 {
     struct decision *decision = context;
     enum status status = OK;
@@ -440,33 +449,34 @@ static enum status decide_one(void *context, const struct change *row,
     }
     decision->done++;
     if (decision->adopt)
-        return issue_again(decision->node, row, kept, outlook);
+        return issue_again(decision->node, row, retained, outlook);
     if (outlook->gone)
         status = erased_presume(decision->node, row);
-    return status == OK ? remember(decision->node, row, kept->epoch, outlook, 0) : status;
+    return status == OK ? remember(decision->node, row, retained->epoch, outlook, 0) : status;
 }
 
 /* A state of which nothing waits any more can go. */
-static enum status decide_in(struct decision *decision, struct store_kept *kept)
+static enum status decide_in(struct decision *decision, struct store_retained *retained)
 {
     const uint64_t left = decision->left;
-    enum status status = visit_manual(decision->node, kept, decide_one, decision);
+    enum status status = visit_manual(decision->node, retained, decide_one, decision);
 
-    return status == OK && decision->left == left ? kept_drop(decision->node, kept) : status;
+    return status == OK && decision->left == left ? retained_drop(decision->node, retained)
+                                                  : status;
 }
 
 enum status issue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
                          uint64_t *out_left)
 {
     struct decision decision = { .node = node, .id = id, .adopt = adopt };
-    struct store_kept kept;
+    struct store_retained retained;
     enum status status;
 
     if (turn_write(node) == NULL)
         return node->turn->error;
-    for (status = store_next_kept(&node->turn->txn, NULL, &kept); status == OK;
-         status = store_next_kept(&node->turn->txn, &kept, &kept))
-        if (waits(node, &kept) && (status = decide_in(&decision, &kept)) != OK)
+    for (status = store_next_retained(&node->turn->txn, NULL, &retained); status == OK;
+         status = store_next_retained(&node->turn->txn, &retained, &retained))
+        if (waits(node, &retained) && (status = decide_in(&decision, &retained)) != OK)
             break;
     if (status != NOT_FOUND)
         return turn_check(node, status);

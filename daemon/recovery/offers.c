@@ -5,7 +5,7 @@
  * anybody looks at it. */
 #include "daemon/recovery/offers.h"
 #include "daemon/core/judge.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/recovery/issue.h"
 #include "daemon/recovery/surplus.h"
 #include "daemon/trust/roster.h"
@@ -157,7 +157,7 @@ static bool is_worth_a_look(struct node *node, uint32_t index, unsigned tiers,
                             const struct head *head)
 {
     const struct feed *feed = &node->feeds->list[index]->replica.feed;
-    struct store_kept kept;
+    struct store_retained retained;
     struct feed_term term;
 
     roster_term_of(node, head->origin, &term);
@@ -165,8 +165,8 @@ static bool is_worth_a_look(struct node *node, uint32_t index, unsigned tiers,
         feed_remembers(feed, head))
         return false;
     return node->feeds->list[index]->replica.own ||
-           !kept_find(node, head->origin, head->epoch, head->hash, &kept) ||
-           (tiers & ~kept.tiers) != 0;
+           !retained_find(node, head->origin, head->epoch, head->hash, &retained) ||
+           (tiers & ~retained.tiers) != 0;
 }
 
 /* R21.22, R21.23 */
@@ -261,23 +261,24 @@ static enum status keep_for_origin(struct node *node)
 {
     const struct offer_fetch *fetch = &node->offers->fetch;
     const char *origin = node->feeds->list[fetch->feed]->stored.origin;
-    struct store_kept former;
-    struct store_kept kept = { .epoch = fetch->head.epoch,
-                               .number = fetch->number,
-                               .tiers = fetch->tiers,
-                               .head = fetch->envelope };
+    struct store_retained former;
+    struct store_retained retained = { .epoch = fetch->head.epoch,
+                                       .number = fetch->number,
+                                       .tiers = fetch->tiers,
+                                       .head = fetch->envelope };
     enum status status;
 
-    memcpy(kept.origin, origin, CODE_SIZE);
-    memcpy(kept.hash, fetch->head.hash, HASH_SIZE);
-    status = store_get_kept(&node->turn->txn, origin, kept.epoch, kept.hash, &former);
+    memcpy(retained.origin, origin, CODE_SIZE);
+    memcpy(retained.hash, fetch->head.hash, HASH_SIZE);
+    status =
+        store_get_retained(&node->turn->txn, origin, retained.epoch, retained.hash, &former);
     if (status == OK) /* in fewer tiers */
-        status = kept_drop(node, &former);
+        status = retained_drop(node, &former);
     if (status != OK && status != NOT_FOUND)
         return status;
-    if ((status = store_put_kept(&node->turn->txn, &kept)) != OK)
+    if ((status = store_put_retained(&node->turn->txn, &retained)) != OK)
         return status;
-    node->kept->any = true;
+    node->retained->any = true;
     return store_delete_staging(&node->turn->txn, origin, fetch->tiers | STAGING_OF_OFFER);
 }
 
@@ -402,7 +403,7 @@ void offers_turn(struct node *node)
     const int64_t now = turn_now(node);
 
     fetch_turn(node);
-    if (!node->kept->any)
+    if (!node->retained->any)
         return;
     if (node->signing->phase == EPOCH_SIGNING && node->signing->own_epoch.wanted == 0)
         issue_own(node);

@@ -9,7 +9,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
@@ -352,7 +352,7 @@ enum status rejoin_begin(struct node *node)
     if ((status = see_forgotten(&rejoin)) == OK)
         status = forget_offered(node);
     if (status == OK)
-        status = kept_known(node, rejoin.federation, &rejoin.known);
+        status = retained_known(node, rejoin.federation, &rejoin.known);
     if (status == OK)
         status = rejoin.federation != 0 ? rejoin_rows(&rejoin) : leave_hq(&rejoin);
     if (status == OK)

@@ -2,7 +2,7 @@
 /* surplus.c - kept states of closed epochs are offered to their origin until it has looked at
  * them; there offers.c and issue.c go on.  R21.20 to R21.22. */
 #include "daemon/recovery/surplus.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -16,31 +16,32 @@
 
 /* --- offering ----------------------------------------------------------------------------- */
 
-static void offer_one(struct node *node, const struct link *link, const struct store_kept *kept)
+static void offer_one(struct node *node, const struct link *link,
+                      const struct store_retained *retained)
 {
     struct mp_writer *writer = turn_writer(node);
 
-    wire_write_offer(writer, kept->tiers & TIERS_BOTH, signed_head_bytes(&kept->head));
+    wire_write_offer(writer, retained->tiers & TIERS_BOTH, signed_head_bytes(&retained->head));
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
 /* Its key has left the roster since it was kept, so the origin would never take it (R14.11). */
-static bool is_void(struct node *node, const struct store_kept *kept)
+static bool is_void(struct node *node, const struct store_retained *retained)
 {
-    const struct slice envelope = signed_head_bytes(&kept->head);
+    const struct slice envelope = signed_head_bytes(&retained->head);
     struct head head;
 
-    return !(kept->flags & KEPT_MANUAL) && head_read(envelope, &head) == OK &&
+    return !(retained->flags & RETAINED_MANUAL) && head_read(envelope, &head) == OK &&
            !roster_head_proven(node, envelope, &head);
 }
 
-static void drop_void(struct node *node, const struct store_kept *kept)
+static void drop_void(struct node *node, const struct store_retained *retained)
 {
-    if (turn_write(node) != NULL && turn_check(node, kept_drop(node, kept)) == OK)
+    if (turn_write(node) != NULL && turn_check(node, retained_drop(node, retained)) == OK)
         log_event(LOG_WARNING,
                   "event=surplus_not_kept feed=%s epoch=%llu remedy=\"its key is void now: ask"
                   " that chapter to check its last changes of that epoch\"",
-                  kept->origin, (unsigned long long)kept->epoch);
+                  retained->origin, (unsigned long long)retained->epoch);
 }
 
 /* R21.21, R21.22 */
@@ -49,22 +50,22 @@ void surplus_offer(struct node *node, const struct link *link)
     const char *code = node->feeds->peers[link->peer]->code;
     const struct feed_mark *mine = feeds_own_mark(node);
     struct store_txn *txn;
-    struct store_kept kept;
+    struct store_retained retained;
     enum status status;
 
     if (node->signing->locked_out && strcmp(code, "hq") == 0 && mine->seq != 0 &&
-        kept_find(node, node->self->code, mine->epoch, mine->hash, &kept))
-        offer_one(node, link, &kept);
-    if (!node->kept->any || (txn = turn_read(node)) == NULL)
+        retained_find(node, node->self->code, mine->epoch, mine->hash, &retained))
+        offer_one(node, link, &retained);
+    if (!node->retained->any || (txn = turn_read(node)) == NULL)
         return;
-    for (status = store_next_kept(txn, NULL, &kept); status == OK;
-         status = store_next_kept(txn, &kept, &kept)) {
-        if (strcmp(kept.origin, code) != 0 || !(kept.tiers & TIERS_FEDERATION))
+    for (status = store_next_retained(txn, NULL, &retained); status == OK;
+         status = store_next_retained(txn, &retained, &retained)) {
+        if (strcmp(retained.origin, code) != 0 || !(retained.tiers & TIERS_FEDERATION))
             continue;
-        if (is_void(node, &kept))
-            drop_void(node, &kept);
+        if (is_void(node, &retained))
+            drop_void(node, &retained);
         else
-            offer_one(node, link, &kept);
+            offer_one(node, link, &retained);
         if (node->turn->failed)
             return;
     }
@@ -83,8 +84,8 @@ void surplus_on_settled(struct node *node, struct link *link, struct slice messa
 {
     const char *code = node->feeds->peers[link->peer]->code;
     struct wire_settled settled;
-    struct store_kept kept;
-    struct store_kept found = { .number = 0 };
+    struct store_retained retained;
+    struct store_retained found = { .number = 0 };
     struct store_txn *txn;
     enum status status;
 
@@ -92,12 +93,13 @@ void surplus_on_settled(struct node *node, struct link *link, struct slice messa
         node->turn->counters.messages_malformed++;
         return;
     }
-    if (!node->kept->any || (txn = turn_read(node)) == NULL)
+    if (!node->retained->any || (txn = turn_read(node)) == NULL)
         return;
-    for (status = store_next_kept(txn, NULL, &kept); status == OK;
-         status = store_next_kept(txn, &kept, &kept))
-        if (strcmp(kept.origin, code) == 0 && memcmp(kept.hash, settled.hash, HASH_SIZE) == 0)
-            found = kept;
+    for (status = store_next_retained(txn, NULL, &retained); status == OK;
+         status = store_next_retained(txn, &retained, &retained))
+        if (strcmp(retained.origin, code) == 0 &&
+            memcmp(retained.hash, settled.hash, HASH_SIZE) == 0)
+            found = retained;
     if (found.number != 0 && turn_write(node) != NULL)
-        (void)turn_check(node, kept_drop(node, &found));
+        (void)turn_check(node, retained_drop(node, &found));
 }

@@ -2,7 +2,7 @@
 /* serve.c - answers to `want`: a walk over a feed's rows, upward by seq, in chunks.  The last
  * chunk has the head at which the feed stands in that very turn (R12.5, R12.6). */
 #include "daemon/sync/serve.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/chunk.h"
 #include "daemon/sync/compress.h"
@@ -38,8 +38,8 @@ struct walk {
     uint64_t index;
     uint64_t credit;
     int64_t credited_at_ms;
-    bool kept; /* the walk is over a closed epoch's state, which nobody changes */
-    struct store_kept state;
+    bool retained; /* the walk is over a closed epoch's state, which nobody changes */
+    struct store_retained state;
 };
 
 static void refuse(struct node *node, transport_link link, uint64_t request,
@@ -148,25 +148,25 @@ static struct walk *walk_new(struct node *node, const struct link *link, uint32_
 }
 
 /* R12.3: the want is for the state at exactly that head of a closed epoch. */
-static void walk_kept(struct node *node, const struct link *link, uint32_t index,
-                      const struct wire_want *want)
+static void walk_retained(struct node *node, const struct link *link, uint32_t index,
+                          const struct wire_want *want)
 {
-    struct store_kept kept;
+    struct store_retained retained;
     struct head head;
     struct walk *walk;
 
-    if (!kept_find(node, want->origin, want->epoch, want->hash, &kept) ||
-        (want->tiers & ~kept.tiers) != 0 ||
-        head_read(signed_head_bytes(&kept.head), &head) != OK) {
+    if (!retained_find(node, want->origin, want->epoch, want->hash, &retained) ||
+        (want->tiers & ~retained.tiers) != 0 ||
+        head_read(signed_head_bytes(&retained.head), &head) != OK) {
         refuse(node, link->handle, want->request, REFUSAL_NOT_HELD);
         return;
     }
     if ((walk = walk_new(node, link, index, want)) == NULL)
         return;
-    walk->kept = true;
-    walk->state = kept;
-    walk->number[0] = walk->number[1] = kept.number;
-    walk->epoch = kept.epoch;
+    walk->retained = true;
+    walk->state = retained;
+    walk->number[0] = walk->number[1] = retained.number;
+    walk->epoch = retained.epoch;
     walk->base = head.seq;
 }
 
@@ -238,7 +238,7 @@ void serve_on_want(struct node *node, struct link *link, struct slice message)
     index = feeds_find(node, want.origin);
     if (index != NO_PEER && want.since == 0 && !sodium_is_zero(want.hash, HASH_SIZE) &&
         may_have(node, link, node->feeds->list[index], want.tiers)) {
-        walk_kept(node, link, index, &want);
+        walk_retained(node, link, index, &want);
         return;
     }
     if (index == NO_PEER || !holds(node->feeds->list[index], want.tiers) ||
@@ -289,11 +289,12 @@ static bool still_the_same(struct node *node, const struct node_feed *feed,
                            const struct walk *walk)
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[answer_leading_tier(walk->tiers)];
-    struct store_kept kept;
+    struct store_retained retained;
 
-    if (walk->kept)
-        return kept_find(node, feed->stored.origin, walk->epoch, walk->state.hash, &kept) &&
-               kept.number == walk->number[0];
+    if (walk->retained)
+        return retained_find(node, feed->stored.origin, walk->epoch, walk->state.hash,
+                             &retained) &&
+               retained.number == walk->number[0];
     return holds(feed, walk->tiers) && mine->epoch == walk->epoch &&
            (feed->replica.feed.freeze == FREEZE_NONE || stands_at_closed_head(node, feed) ||
             BUG(FROZEN_SERVED)) &&
@@ -310,7 +311,7 @@ static enum status write_chunk(struct node *node, struct walk *walk, struct mp_w
     const struct node_feed *feed = node->feeds->list[walk->feed];
     const int tier = answer_leading_tier(walk->tiers);
     const struct signed_head *head =
-        walk->kept ? &walk->state.head : &feed->stored.tier[tier].head;
+        walk->retained ? &walk->state.head : &feed->stored.tier[tier].head;
     struct wire_changes chunk = { .request = walk->request,
                                   .index = walk->index,
                                   .epoch = walk->epoch,

@@ -24,7 +24,7 @@ struct horizon;
 struct hq_closure;
 struct hq_keys;
 struct jobs;
-struct kept;
+struct retained;
 struct lapse;
 struct links;
 struct midnight;
@@ -61,7 +61,7 @@ struct node {
     struct persons *persons;
     struct removals *removals;
     struct erased *erased;
-    struct kept *kept;
+    struct retained *retained;
     struct calendar *calendar;
     struct midnight *midnight;
     struct beats *beats;

@@ -279,7 +279,7 @@ static void check_leftovers(int index)
             if (node->feeds->list[i]->stored.tier[tier].number > highest)
                 highest = node->feeds->list[i]->stored.tier[tier].number;
     for (uint32_t number = 1; number < highest + 32; number++) {
-        struct store_kept kept = { .origin = "" };
+        struct store_retained retained = { .origin = "" };
         struct store_staging staging;
         uint64_t rows = 0;
         bool known = false;
@@ -295,8 +295,8 @@ static void check_leftovers(int index)
                 known = store_get_staging(&txn, feed->stored.origin, tiers, &staging) == OK &&
                         staging.number == number;
         }
-        while (!known && store_next_kept(&txn, &kept, &kept) == OK)
-            known = kept.number == number; /* until its origin has taken it back */
+        while (!known && store_next_retained(&txn, &retained, &retained) == OK)
+            known = retained.number == number; /* until its origin has taken it back */
         if (!known)
             sim_fail("%s keeps rows that belong to nothing", node->self->code);
     }

@@ -256,7 +256,7 @@ static uint32_t stored_value(const struct node *node, struct store_txn *txn,
     return value == 0 && live ? number_in(private_map, "name", "name ") : value;
 }
 
-static bool kept(const struct sim_op *op, uint32_t value, size_t from)
+static bool retained(const struct sim_op *op, uint32_t value, size_t from)
 {
     for (size_t i = from; i < op->value_count; i++)
         if (op->values[i] == value)
@@ -279,8 +279,8 @@ void sim_check_reply(transport_link link, struct slice data)
             continue;
         if (store_begin_read(node->turn->store, &txn) != OK)
             return;
-        if (!kept(op, stored_value(node, &txn, op, &note),
-                  sim_place_of(op, request->value) % op->value_count))
+        if (!retained(op, stored_value(node, &txn, op, &note),
+                      sim_place_of(op, request->value) % op->value_count))
             sim_fail("%s acknowledged value %u, which its store does not hold",
                      node->self->code, request->value);
     }
@@ -328,7 +328,7 @@ void sim_check_promises(int origin)
             continue;
         value = stored_value(node, &txn, op, &note);
         uuid_format(op->id, id);
-        if (!kept(op, value, 0) && !op->unsure && !world.tainted[origin])
+        if (!retained(op, value, 0) && !op->unsure && !world.tainted[origin])
             sim_fail("%s of %s has value %u, acknowledged was %u", id, node->self->code, value,
                      op->values[0]);
         else if (note != value && !world.restored[origin] && !world.tainted[origin])

@@ -8,7 +8,7 @@
 #include "daemon/erasure/erase.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -325,18 +325,18 @@ static bool has_link_with(const struct node *node, const char *code)
 static bool keeps_surplus(const struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
-    struct store_kept kept = { .origin = "" };
+    struct store_retained retained = { .origin = "" };
     bool found = false;
 
-    if (!node->kept->any || store_begin_read(node->turn->store, &txn) != OK)
+    if (!node->retained->any || store_begin_read(node->turn->store, &txn) != OK)
         return false;
-    for (enum status status = store_next_kept(&txn, NULL, &kept); status == OK && !found;
-         status = store_next_kept(&txn, &kept, &kept)) {
-        const int origin = sim_node_of(kept.origin);
+    for (enum status status = store_next_retained(&txn, NULL, &retained);
+         status == OK && !found; status = store_next_retained(&txn, &retained, &retained)) {
+        const int origin = sim_node_of(retained.origin);
 
-        found = (kept.tiers & TIERS_FEDERATION) && !(kept.flags & KEPT_MANUAL) &&
+        found = (retained.tiers & TIERS_FEDERATION) && !(retained.flags & RETAINED_MANUAL) &&
                 !world.tainted[origin] && !sim_is_shut_out(origin) &&
-                has_link_with(node, kept.origin);
+                has_link_with(node, retained.origin);
     }
     return found;
 }

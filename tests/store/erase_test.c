@@ -6,7 +6,7 @@
 #include "daemon/erasure/cleared.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/kept.h"
+#include "daemon/records/retained.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 
@@ -329,8 +329,8 @@ static void test_what_others_may_say(void **state)
 static void keep_state_with(struct hq *hq, const char *text)
 {
     static const uint8_t value[] = { 0x80 };
-    struct store_kept kept = {
-        .origin = "hq", .epoch = 1, .tiers = TIERS_BOTH, .flags = KEPT_MANUAL
+    struct store_retained kept = {
+        .origin = "hq", .epoch = 1, .tiers = TIERS_BOTH, .flags = RETAINED_MANUAL
     };
     struct change change = { .type = RECORD_MEMBER, .tiers = TIERS_BOTH, .seq = 1 };
     struct store_txn txn;
@@ -341,9 +341,9 @@ static void keep_state_with(struct hq *hq, const char *text)
     assert_ok(store_begin_write(hq->node->turn->store, &txn));
     assert_ok(store_new_number(&txn, &kept.number));
     assert_ok(store_put_row(&txn, kept.number, &change));
-    assert_ok(store_put_kept(&txn, &kept));
+    assert_ok(store_put_retained(&txn, &kept));
     assert_ok(store_commit_turn(&txn));
-    hq->node->kept->any = true;
+    hq->node->retained->any = true;
 }
 
 /* The files were copied without what was deleted, but a kept state still has the row: to say

@@ -238,23 +238,23 @@ static void kept_and_offered(void **state)
     static const char *const ones =
         "0101010101010101010101010101010101010101010101010101010101010101";
     struct place *place = *state;
-    struct store_kept kept = { .origin = "fr", .epoch = 1, .number = 7, .tiers = 1 };
+    struct store_retained retained = { .origin = "fr", .epoch = 1, .number = 7, .tiers = 1 };
     const struct store_offered offered = { .epoch = 1, .seq = 5, .put_seq = 9 };
     struct store_offered found;
-    struct store_kept next;
+    struct store_retained next;
     char key[256];
     bool more = true;
 
-    memset(kept.hash, 1, HASH_SIZE);
-    assert_ok(signed_head_set(&kept.head, slice_of_text("\xaa\xbb\xcc")));
-    assert_ok(store_put_kept(&place->txn, &kept));
+    memset(retained.hash, 1, HASH_SIZE);
+    assert_ok(signed_head_set(&retained.head, slice_of_text("\xaa\xbb\xcc")));
+    assert_ok(store_put_retained(&place->txn, &retained));
     (void)snprintf(key, sizeof key, "%s 0000000000000001 %s", FR, ones);
-    assert_entry(place, TABLE_KEPT, key, "00000007 01 0003 aabbcc");
-    assert_ok(store_next_kept(&place->txn, NULL, &next));
-    assert_memory_equal(&next, &kept, sizeof kept);
-    assert_status(store_next_kept(&place->txn, &kept, &next), NOT_FOUND);
-    assert_ok(store_delete_kept(&place->txn, &kept));
-    assert_status(store_get_kept(&place->txn, "fr", 1, kept.hash, &next), NOT_FOUND);
+    assert_entry(place, TABLE_RETAINED, key, "00000007 01 0003 aabbcc");
+    assert_ok(store_next_retained(&place->txn, NULL, &next));
+    assert_memory_equal(&next, &retained, sizeof retained);
+    assert_status(store_next_retained(&place->txn, &retained, &next), NOT_FOUND);
+    assert_ok(store_delete_retained(&place->txn, &retained));
+    assert_status(store_get_retained(&place->txn, "fr", 1, retained.hash, &next), NOT_FOUND);
     assert_ok(store_get_offered(&place->txn, id, &found));
     assert_int_equal(found.epoch, 0);
     assert_ok(store_put_offered(&place->txn, id, &offered));

@@ -55,7 +55,7 @@
     X(INVITES, "invites")                                                                      \
     X(STAGING, "builds")                                                                       \
     X(DISCARDS, "discards")                                                                    \
-    X(KEPT, "kept")                                                                            \
+    X(RETAINED, "kept")                                                                        \
     X(OFFERED, "offered")                                                                      \
     X(ERASED, "erased")                                                                        \
     X(CLEARED, "cleared")

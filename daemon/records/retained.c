@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* kept.c - states of closed epochs from which the next epoch does not lead on. */
-#include "daemon/records/kept.h"
+/* retained.c - states of closed epochs from which the next epoch does not lead on. */
+#include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -13,39 +13,39 @@
 
 #include <string.h>
 
-enum status kept_load(struct node *node, struct store_txn *txn)
+enum status retained_load(struct node *node, struct store_txn *txn)
 {
-    struct store_kept kept;
-    const enum status status = store_next_kept(txn, NULL, &kept);
+    struct store_retained retained;
+    const enum status status = store_next_retained(txn, NULL, &retained);
 
-    node->kept->any = status == OK;
+    node->retained->any = status == OK;
     return status == NOT_FOUND ? OK : status;
 }
 
 /* Is no state of that origin kept yet?  The operator's do not count. */
 static enum status is_first_left(struct store_txn *txn, const char *origin, bool *out_first)
 {
-    struct store_kept kept;
-    enum status status = store_next_kept(txn, NULL, &kept);
+    struct store_retained retained;
+    enum status status = store_next_retained(txn, NULL, &retained);
 
     *out_first = true;
     while (status == OK) {
-        if (strcmp(kept.origin, origin) == 0 && !(kept.flags & KEPT_MANUAL))
+        if (strcmp(retained.origin, origin) == 0 && !(retained.flags & RETAINED_MANUAL))
             *out_first = false;
-        status = store_next_kept(txn, &kept, &kept);
+        status = store_next_retained(txn, &retained, &retained);
     }
     return status == NOT_FOUND ? OK : status;
 }
 
 /* A copied directory has signed nothing since, and others have what it fetched. */
-static unsigned kept_flags(const struct node *node, const struct node_feed *feed)
+static unsigned retained_flags(const struct node *node, const struct node_feed *feed)
 {
     if (!feed->replica.own)
         return 0;
     return node->signing->own_epoch.reason == EPOCH_COPIED &&
                    feed->replica.feed.freeze == FREEZE_NONE
-               ? KEPT_OWN | KEPT_COPY
-               : KEPT_OWN;
+               ? RETAINED_OWN | RETAINED_COPY
+               : RETAINED_OWN;
 }
 
 /* R21.19, R21.20, R21.27 */
@@ -76,15 +76,15 @@ static bool is_alone(const struct node_feed *feed, int tier)
             memcmp(marks[TIER_FEDERATION].hash, marks[TIER_HQ].hash, HASH_SIZE) != 0);
 }
 
-static enum status count_kept(struct store_txn *txn, const char *origin, size_t *out_count)
+static enum status count_retained(struct store_txn *txn, const char *origin, size_t *out_count)
 {
-    struct store_kept kept;
+    struct store_retained retained;
     size_t count = 0;
-    enum status status = store_next_kept(txn, NULL, &kept);
+    enum status status = store_next_retained(txn, NULL, &retained);
 
     while (status == OK) {
-        count += strcmp(kept.origin, origin) == 0;
-        status = store_next_kept(txn, &kept, &kept);
+        count += strcmp(retained.origin, origin) == 0;
+        status = store_next_retained(txn, &retained, &retained);
     }
     *out_count = count;
     return status == NOT_FOUND ? OK : status;
@@ -103,10 +103,10 @@ enum kept_rule {
     GOES_TOO_MANY   /* KEPT_STATES_MAX wait for the origin already */
 };
 
-/* *out_kept: the entry of KEPT_WITH_OTHER_TIER. */
+/* *out_retained: the entry of KEPT_WITH_OTHER_TIER. */
 static enum status kept_rule(struct node *node, const struct node_feed *feed, int tier,
                              const struct head *head, enum kept_rule *out_rule,
-                             struct store_kept *out_kept)
+                             struct store_retained *out_retained)
 {
     const struct feed_mark *mark = &feed->replica.feed.tier[tier];
     const char *origin = feed->stored.origin;
@@ -118,10 +118,11 @@ static enum status kept_rule(struct node *node, const struct node_feed *feed, in
     *out_rule = GOES_NEEDLESS;
     if (!must_keep(node, feed, tier, head))
         return OK;
-    status = store_get_kept(txn, origin, mark->epoch, mark->hash, out_kept);
+    status = store_get_retained(txn, origin, mark->epoch, mark->hash, out_retained);
     if (status == OK)
-        *out_rule = out_kept->number == feed->stored.tier[tier].number ? KEPT_WITH_OTHER_TIER
-                                                                       : GOES_KEPT_BEFORE;
+        *out_rule = out_retained->number == feed->stored.tier[tier].number
+                        ? KEPT_WITH_OTHER_TIER
+                        : GOES_KEPT_BEFORE;
     if (status != NOT_FOUND)
         return status;
     *out_rule = GOES_ALONE;
@@ -131,35 +132,35 @@ static enum status kept_rule(struct node *node, const struct node_feed *feed, in
     if (feed->replica.own && !feed->replica.feed.replacing &&
         ((status = is_first_left(txn, origin, &first)) != OK || !first))
         return status;
-    status = count_kept(txn, origin, &count);
+    status = count_retained(txn, origin, &count);
     *out_rule = count < KEPT_STATES_MAX ? KEPT_AS_NEW : GOES_TOO_MANY;
     return status;
 }
 
 static void kept_entry(const struct node *node, const struct node_feed *feed, int tier,
-                       struct store_kept *out_kept)
+                       struct store_retained *out_retained)
 {
     const struct feed_mark *mark = &feed->replica.feed.tier[tier];
 
-    memset(out_kept, 0, sizeof *out_kept);
-    memcpy(out_kept->origin, feed->stored.origin, CODE_SIZE);
-    out_kept->epoch = mark->epoch;
-    memcpy(out_kept->hash, mark->hash, HASH_SIZE);
-    out_kept->number = feed->stored.tier[tier].number;
-    out_kept->flags = kept_flags(node, feed);
-    out_kept->head = feed->stored.tier[tier].head;
+    memset(out_retained, 0, sizeof *out_retained);
+    memcpy(out_retained->origin, feed->stored.origin, CODE_SIZE);
+    out_retained->epoch = mark->epoch;
+    memcpy(out_retained->hash, mark->hash, HASH_SIZE);
+    out_retained->number = feed->stored.tier[tier].number;
+    out_retained->flags = retained_flags(node, feed);
+    out_retained->head = feed->stored.tier[tier].head;
 }
 
-enum status kept_keep(struct node *node, uint32_t index, int tier, const struct head *head,
-                      bool *out_kept)
+enum status retained_add(struct node *node, uint32_t index, int tier, const struct head *head,
+                         bool *out_retained)
 {
     const struct node_feed *feed = node->feeds->list[index];
     const struct feed_mark *mark = &feed->replica.feed.tier[tier];
     enum kept_rule rule;
-    struct store_kept kept;
-    const enum status status = kept_rule(node, feed, tier, head, &rule, &kept);
+    struct store_retained retained;
+    const enum status status = kept_rule(node, feed, tier, head, &rule, &retained);
 
-    *out_kept = false;
+    *out_retained = false;
     if (status != OK)
         return status;
     if (rule == GOES_TOO_MANY)
@@ -170,25 +171,25 @@ enum status kept_keep(struct node *node, uint32_t index, int tier, const struct 
                   feed->stored.origin, (unsigned long long)mark->epoch,
                   (unsigned long long)mark->seq, KEPT_STATES_MAX);
     if (rule == KEPT_AS_NEW)
-        kept_entry(node, feed, tier, &kept);
+        kept_entry(node, feed, tier, &retained);
     else if (rule != KEPT_WITH_OTHER_TIER)
         return OK;
-    kept.tiers |= 1u << tier;
-    *out_kept = true;
-    node->kept->any = true;
-    return store_put_kept(&node->turn->txn, &kept);
+    retained.tiers |= 1u << tier;
+    *out_retained = true;
+    node->retained->any = true;
+    return store_put_retained(&node->turn->txn, &retained);
 }
 
-enum status kept_leave_hq(struct node *node, uint32_t index, const struct head *head)
+enum status retained_leave_hq(struct node *node, uint32_t index, const struct head *head)
 {
     struct node_feed *feed = node->feeds->list[index];
     struct store_feed_tier *hq = &feed->stored.tier[TIER_HQ];
-    bool kept = false;
+    bool retained = false;
     enum status status = OK;
 
     if (hq->number == 0)
         return OK;
-    if ((status = kept_keep(node, index, TIER_HQ, head, &kept)) == OK && !kept)
+    if ((status = retained_add(node, index, TIER_HQ, head, &retained)) == OK && !retained)
         status = store_discard(&node->turn->txn, feed->stored.origin, hq->number, TIERS_HQ);
     memset(hq, 0, sizeof *hq);
     memset(&feed->replica.feed.tier[TIER_HQ], 0, sizeof feed->replica.feed.tier[TIER_HQ]);
@@ -196,12 +197,13 @@ enum status kept_leave_hq(struct node *node, uint32_t index, const struct head *
     return status;
 }
 
-enum status kept_drop(struct node *node, const struct store_kept *kept)
+enum status retained_drop(struct node *node, const struct store_retained *retained)
 {
-    enum status status = store_delete_kept(&node->turn->txn, kept);
+    enum status status = store_delete_retained(&node->turn->txn, retained);
 
     if (status == OK)
-        status = store_discard(&node->turn->txn, kept->origin, kept->number, kept->tiers);
+        status = store_discard(&node->turn->txn, retained->origin, retained->number,
+                               retained->tiers);
     node->pending_work->sweep_more = true;
     pending_work_compact(node);
     return status;
@@ -240,17 +242,17 @@ static enum status lacks(struct node *node, const struct node_feed *feed, uint32
     return status;
 }
 
-enum status kept_review(struct node *node, uint32_t index, uint32_t number,
-                        const struct feed_mark *was)
+enum status retained_review(struct node *node, uint32_t index, uint32_t number,
+                            const struct feed_mark *was)
 {
     const struct node_feed *feed = node->feeds->list[index];
-    struct store_kept kept;
+    struct store_retained retained;
     struct feed_term term;
     bool lacking = false;
-    enum status status =
-        store_get_kept(&node->turn->txn, feed->stored.origin, was->epoch, was->hash, &kept);
+    enum status status = store_get_retained(&node->turn->txn, feed->stored.origin, was->epoch,
+                                            was->hash, &retained);
 
-    if (status != OK || kept.number != number)
+    if (status != OK || retained.number != number)
         return status == NOT_FOUND ? OK : status;
     roster_term_of(node, feed->stored.origin, &term);
     if (!feed->replica.own)
@@ -265,12 +267,13 @@ enum status kept_review(struct node *node, uint32_t index, uint32_t number,
                   (unsigned long long)was->seq);
         return status;
     }
-    return kept_drop(node, &kept);
+    return retained_drop(node, &retained);
 }
 
 /* The last record that both have: if two histories share one, they share all before it. */
-static enum status last_shared(struct node *node, uint32_t number, const struct store_kept *was,
-                               uint64_t was_seq, uint64_t *out_seq)
+static enum status last_shared(struct node *node, uint32_t number,
+                               const struct store_retained *was, uint64_t was_seq,
+                               uint64_t *out_seq)
 {
     struct rows *rows = rows_open(node, number, TIERS_FEDERATION, 0);
     struct change now;
@@ -296,22 +299,24 @@ static enum status last_shared(struct node *node, uint32_t number, const struct 
     return status;
 }
 
-enum status kept_known(struct node *node, uint32_t number, uint64_t *out_seq)
+enum status retained_known(struct node *node, uint32_t number, uint64_t *out_seq)
 {
     uint64_t known = UINT64_MAX;
-    struct store_kept kept;
-    enum status status = store_next_kept(&node->turn->txn, NULL, &kept);
+    struct store_retained retained;
+    enum status status = store_next_retained(&node->turn->txn, NULL, &retained);
 
-    for (; status == OK; status = store_next_kept(&node->turn->txn, &kept, &kept)) {
+    for (; status == OK; status = store_next_retained(&node->turn->txn, &retained, &retained)) {
         uint64_t seq;
         struct head head;
 
-        if (strcmp(kept.origin, node->self->code) != 0 || !(kept.flags & KEPT_OWN) ||
-            !(kept.tiers & TIERS_FEDERATION) || (kept.flags & KEPT_MANUAL))
+        if (strcmp(retained.origin, node->self->code) != 0 ||
+            !(retained.flags & RETAINED_OWN) || !(retained.tiers & TIERS_FEDERATION) ||
+            (retained.flags & RETAINED_MANUAL))
             continue;
-        if (head_read(signed_head_bytes(&kept.head), &head) != OK)
+        if (head_read(signed_head_bytes(&retained.head), &head) != OK)
             return STORE_DAMAGED;
-        if (number != 0 && (status = last_shared(node, number, &kept, head.seq, &seq)) != OK)
+        if (number != 0 &&
+            (status = last_shared(node, number, &retained, head.seq, &seq)) != OK)
             return status;
         if (number != 0 && seq < known)
             known = seq;
@@ -320,8 +325,8 @@ enum status kept_known(struct node *node, uint32_t number, uint64_t *out_seq)
     return status == NOT_FOUND ? OK : status;
 }
 
-bool kept_find(struct node *node, const char *origin, uint64_t epoch,
-               const uint8_t hash[HASH_SIZE], struct store_kept *out)
+bool retained_find(struct node *node, const char *origin, uint64_t epoch,
+                   const uint8_t hash[HASH_SIZE], struct store_retained *out)
 {
     const struct node_feed *own = feeds_own(node);
     const struct feed_mark *marks = own->replica.feed.tier;
@@ -329,7 +334,7 @@ bool kept_find(struct node *node, const char *origin, uint64_t epoch,
 
     if (txn == NULL)
         return false;
-    if (store_get_kept(txn, origin, epoch, hash, out) == OK)
+    if (store_get_retained(txn, origin, epoch, hash, out) == OK)
         return true;
     /* R21.22: a node that is locked out offers the state where it stands. */
     if (!node->signing->locked_out || strcmp(origin, node->self->code) != 0 ||

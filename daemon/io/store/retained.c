@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* kept.c - states of closed epochs, which a node keeps until their origin has looked at them;
+/* retained.c - states of closed epochs, which a node keeps until their origin has looked at them;
  * and at the origin, the ids that it was offered.
  *
  * kept: fr's state in epoch 1 at a head with hash 01..01, under number 7, tier federation, an
@@ -20,89 +20,92 @@
 
 #include <string.h>
 
-#define KEPT_KEY_SIZE (ORIGIN_KEY_SIZE + 8 + HASH_SIZE)
+#define RETAINED_KEY_SIZE (ORIGIN_KEY_SIZE + 8 + HASH_SIZE)
 #define OFFERED_SIZE 25
 
-static struct slice kept_key(uint8_t buffer[KEPT_KEY_SIZE], const char *origin, uint64_t epoch,
-                             const uint8_t hash[HASH_SIZE])
+static struct slice retained_key(uint8_t buffer[RETAINED_KEY_SIZE], const char *origin,
+                                 uint64_t epoch, const uint8_t hash[HASH_SIZE])
 {
     struct packer packer = { buffer };
 
     pack_origin(&packer, origin);
     pack_u64(&packer, epoch);
     pack_bytes(&packer, hash, HASH_SIZE);
-    return slice_of(buffer, KEPT_KEY_SIZE);
+    return slice_of(buffer, RETAINED_KEY_SIZE);
 }
 
-static enum status kept_decode(struct slice key, struct slice value, struct store_kept *out)
+static enum status retained_decode(struct slice key, struct slice value,
+                                   struct store_retained *out)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
-    struct store_kept kept;
+    struct store_retained retained;
     uint8_t tiers_and_flags;
 
-    memset(&kept, 0, sizeof kept);
-    if (!unpack_origin(&place, kept.origin))
+    memset(&retained, 0, sizeof retained);
+    if (!unpack_origin(&place, retained.origin))
         return STORE_DAMAGED;
-    kept.epoch = unpack_u64(&place);
-    unpack_bytes(&place, kept.hash, HASH_SIZE);
-    kept.number = unpack_u32(&unpacker);
+    retained.epoch = unpack_u64(&place);
+    unpack_bytes(&place, retained.hash, HASH_SIZE);
+    retained.number = unpack_u32(&unpacker);
     tiers_and_flags = unpack_u8(&unpacker);
-    kept.tiers = tiers_and_flags & TIERS_BOTH;
-    kept.flags = tiers_and_flags & ~TIERS_BOTH;
-    unpack_signed_head(&unpacker, &kept.head);
+    retained.tiers = tiers_and_flags & TIERS_BOTH;
+    retained.flags = tiers_and_flags & ~TIERS_BOTH;
+    unpack_signed_head(&unpacker, &retained.head);
     if (!unpacked_all(&place) || !unpacked_all(&unpacker))
         return STORE_DAMAGED;
-    *out = kept;
+    *out = retained;
     return OK;
 }
 
-enum status store_get_kept(struct store_txn *txn, const char *origin, uint64_t epoch,
-                           const uint8_t hash[HASH_SIZE], struct store_kept *out)
+enum status store_get_retained(struct store_txn *txn, const char *origin, uint64_t epoch,
+                               const uint8_t hash[HASH_SIZE], struct store_retained *out)
 {
-    uint8_t buffer[KEPT_KEY_SIZE];
-    const struct slice key = kept_key(buffer, origin, epoch, hash);
+    uint8_t buffer[RETAINED_KEY_SIZE];
+    const struct slice key = retained_key(buffer, origin, epoch, hash);
     struct slice value;
-    const enum status status = table_get(txn, TABLE_KEPT, key, &value);
+    const enum status status = table_get(txn, TABLE_RETAINED, key, &value);
 
-    return status == OK ? kept_decode(key, value, out) : status;
+    return status == OK ? retained_decode(key, value, out) : status;
 }
 
-enum status store_put_kept(struct store_txn *txn, const struct store_kept *kept)
+enum status store_put_retained(struct store_txn *txn, const struct store_retained *retained)
 {
-    uint8_t buffer[KEPT_KEY_SIZE];
+    uint8_t buffer[RETAINED_KEY_SIZE];
     uint8_t value[4 + 1 + 2 + SIGNED_HEAD_SIZE_MAX];
     struct packer packer = { value };
 
-    pack_u32(&packer, kept->number);
-    pack_u8(&packer, kept->tiers | kept->flags);
-    pack_signed_head(&packer, &kept->head);
-    return table_put(txn, TABLE_KEPT, kept_key(buffer, kept->origin, kept->epoch, kept->hash),
+    pack_u32(&packer, retained->number);
+    pack_u8(&packer, retained->tiers | retained->flags);
+    pack_signed_head(&packer, &retained->head);
+    return table_put(txn, TABLE_RETAINED,
+                     retained_key(buffer, retained->origin, retained->epoch, retained->hash),
                      slice_of(value, (size_t)(packer.at - value)));
 }
 
-enum status store_delete_kept(struct store_txn *txn, const struct store_kept *kept)
+enum status store_delete_retained(struct store_txn *txn, const struct store_retained *retained)
 {
-    uint8_t buffer[KEPT_KEY_SIZE];
+    uint8_t buffer[RETAINED_KEY_SIZE];
 
-    return table_delete(txn, TABLE_KEPT,
-                        kept_key(buffer, kept->origin, kept->epoch, kept->hash));
+    return table_delete(
+        txn, TABLE_RETAINED,
+        retained_key(buffer, retained->origin, retained->epoch, retained->hash));
 }
 
-enum status store_next_kept(struct store_txn *txn, const struct store_kept *after,
-                            struct store_kept *out)
+enum status store_next_retained(struct store_txn *txn, const struct store_retained *after,
+                                struct store_retained *out)
 {
-    uint8_t from[KEPT_KEY_SIZE + 1] = { 0 };
+    uint8_t from[RETAINED_KEY_SIZE + 1] = { 0 };
     struct slice key;
     struct slice value;
     enum status status;
 
     /* The first key after a key is the same with a NUL behind it. */
     if (after != NULL)
-        (void)kept_key(from, after->origin, after->epoch, after->hash);
-    status = table_seek(txn, TABLE_KEPT, slice_of(from, after == NULL ? 0 : sizeof from), &key,
-                        &value);
-    return status == OK ? kept_decode(key, value, out) : status;
+        (void)retained_key(from, after->origin, after->epoch, after->hash);
+    status = table_seek(txn, TABLE_RETAINED, slice_of(from, after == NULL ? 0 : sizeof from),
+                        &key, &value);
+    return status == OK ? retained_decode(key, value, out) : status;
 }
 
 /* --- at the origin ------------------------------------------------------------------------ */
