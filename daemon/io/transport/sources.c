@@ -7,8 +7,8 @@
  * of news once, and any use of its socket may take that away (ZMQ_FD in zmq_getsockopt(3)). */
 #include "daemon/io/transport/sources.h"
 
+#include "daemon/io/transport/accept_limit.h"
 #include "daemon/io/transport/listen.h"
-#include "daemon/io/transport/shed.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/status.h"
@@ -177,7 +177,7 @@ enum status sources_poll(struct transport *transport, int64_t deadline_ms)
     const int64_t now_ms = zclock_mono();
     const int64_t dialled_ms = dialled_timers(transport, now_ms);
     const int64_t listen_ms = listen_timer(transport, now_ms);
-    const int64_t shed_ms = shed_timer(transport, now_ms);
+    const int64_t accept_limit_ms = accept_limit_timer(transport, now_ms);
     int64_t until_ms = deadline_ms;
     enum status status;
 
@@ -185,8 +185,8 @@ enum status sources_poll(struct transport *transport, int64_t deadline_ms)
         until_ms = dialled_ms;
     if (listen_ms < until_ms)
         until_ms = listen_ms;
-    if (shed_ms < until_ms)
-        until_ms = shed_ms;
+    if (accept_limit_ms < until_ms)
+        until_ms = accept_limit_ms;
     if ((status = sources_list(transport)) != OK)
         return status;
     if (dialled_has_news(transport) || until_ms < now_ms)

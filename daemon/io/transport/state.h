@@ -29,8 +29,8 @@ struct transport {
     struct peers peers;
     struct peers clients;
     struct guard guard;
-    struct shed *shed; /* once there was need */
-    int64_t shed_at_ms;
+    struct accept_limit *accept_limit; /* once there was need */
+    int64_t accept_limit_at_ms;
     struct dialled *dialled[LINKS_MAX];
     size_t dialled_count;
     struct sources sources;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* shed.c - strangers may have half of this process's descriptors.  When they have more, the
+/* accept_limit.c - strangers may have half of this process's descriptors.  When they have more, the
  * oldest of their connections are ended: peers, local programs and files need room.
  *
  * A stranger was accepted at one of the two ports, and no message of theirs has come yet.
@@ -9,7 +9,7 @@
  * error: a local program may not find a descriptor, a network may go down, a firewall may
  * refuse.  To prevent that, its calls of accept4() are answered here: a definition in the
  * program goes before the C library's. */
-#include "daemon/io/transport/shed.h"
+#include "daemon/io/transport/accept_limit.h"
 
 #include "daemon/io/transport/state.h"
 
@@ -38,7 +38,7 @@ struct candidate {
     struct connection connection;
     int64_t since_ms;
 };
-struct shed {
+struct accept_limit {
     bool known[DESCRIPTORS_MAX];
     struct stranger stranger[DESCRIPTORS_MAX];
     struct candidate candidate[DESCRIPTORS_MAX];
@@ -109,24 +109,24 @@ static bool is_accepted(const struct transport *transport, int fd)
            port == htons((uint16_t)(transport->listen_port + 1));
 }
 
-static void note_known(struct shed *shed, const struct connection *connection)
+static void note_known(struct accept_limit *accept_limit, const struct connection *connection)
 {
     if (connection->port != 0 && connection->fd < DESCRIPTORS_MAX &&
         connection_port(connection->fd, getpeername) == connection->port)
-        shed->known[connection->fd] = true;
+        accept_limit->known[connection->fd] = true;
 }
 
 static void note_all_known(struct transport *transport)
 {
-    struct shed *shed = transport->shed;
+    struct accept_limit *accept_limit = transport->accept_limit;
 
-    memset(shed->known, 0, sizeof shed->known);
+    memset(accept_limit->known, 0, sizeof accept_limit->known);
     for (size_t i = 0; i < transport->peers.high; i++)
         if (transport->peers.peer[i].link != 0)
-            note_known(shed, &transport->peers.peer[i].connection);
+            note_known(accept_limit, &transport->peers.peer[i].connection);
     for (size_t i = 0; i < LINKS_MAX; i++)
         if (transport->guard.subscriber[i].since != 0)
-            note_known(shed, &transport->guard.subscriber[i].connection);
+            note_known(accept_limit, &transport->guard.subscriber[i].connection);
 }
 
 static int older(const void *a, const void *b)
@@ -139,19 +139,19 @@ static int older(const void *a, const void *b)
 
 static size_t list_strangers(const struct transport *transport, int most, int64_t now_ms)
 {
-    struct shed *shed = transport->shed;
+    struct accept_limit *accept_limit = transport->accept_limit;
     size_t count = 0;
 
     for (int fd = 0; fd < most; fd++) {
-        struct stranger *stranger = &shed->stranger[fd];
-        const uint16_t port = shed->known[fd] || !is_accepted(transport, fd)
+        struct stranger *stranger = &accept_limit->stranger[fd];
+        const uint16_t port = accept_limit->known[fd] || !is_accepted(transport, fd)
                                   ? 0
                                   : connection_port(fd, getpeername);
 
         if (port != stranger->port)
             *stranger = (struct stranger){ port, now_ms };
         if (port != 0)
-            shed->candidate[count++] =
+            accept_limit->candidate[count++] =
                 (struct candidate){ { .fd = fd, .port = port }, stranger->since_ms };
     }
     return count;
@@ -160,7 +160,7 @@ static size_t list_strangers(const struct transport *transport, int most, int64_
 /* A handshake takes time: connections younger than HANDSHAKE_MS stay. */
 static void end_oldest(struct transport *transport, size_t count, size_t kept, int64_t now_ms)
 {
-    struct candidate *candidate = transport->shed->candidate;
+    struct candidate *candidate = transport->accept_limit->candidate;
 
     qsort(candidate, count, sizeof *candidate, older);
     for (size_t i = 0; i + kept < count; i++)
@@ -168,22 +168,22 @@ static void end_oldest(struct transport *transport, size_t count, size_t kept, i
             connection_end(transport, &candidate[i].connection);
 }
 
-int64_t shed_timer(struct transport *transport, int64_t now_ms)
+int64_t accept_limit_timer(struct transport *transport, int64_t now_ms)
 {
     const int most = descriptors_max();
 
     if (transport->router == NULL)
         return INT64_MAX;
-    if (now_ms < transport->shed_at_ms)
-        return transport->shed_at_ms;
-    transport->shed_at_ms = now_ms + LOOK_IDLE_MS;
+    if (now_ms < transport->accept_limit_at_ms)
+        return transport->accept_limit_at_ms;
+    transport->accept_limit_at_ms = now_ms + LOOK_IDLE_MS;
     if (lowest_free(most) < most / 2)
-        return transport->shed_at_ms;
-    if (transport->shed == NULL &&
-        (transport->shed = calloc(1, sizeof *transport->shed)) == NULL)
-        return transport->shed_at_ms;
-    transport->shed_at_ms = now_ms + LOOK_BUSY_MS;
+        return transport->accept_limit_at_ms;
+    if (transport->accept_limit == NULL &&
+        (transport->accept_limit = calloc(1, sizeof *transport->accept_limit)) == NULL)
+        return transport->accept_limit_at_ms;
+    transport->accept_limit_at_ms = now_ms + LOOK_BUSY_MS;
     note_all_known(transport);
     end_oldest(transport, list_strangers(transport, most, now_ms), (size_t)most / 2, now_ms);
-    return transport->shed_at_ms;
+    return transport->accept_limit_at_ms;
 }
