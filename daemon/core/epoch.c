@@ -157,5 +157,5 @@ enum epoch_verdict epoch_surplus(const struct epoch_surplus *surplus)
         return SURPLUS_MANUAL; /* e */
     if (in_epoch && surplus->held_seq != offered->put_seq)
         return SURPLUS_NONE; /* f: its users changed it in this epoch */
-    return surplus->same ? SURPLUS_NOTED : SURPLUS_ISSUE; /* g, h */
+    return surplus->same ? SURPLUS_NOTED : SURPLUS_REISSUE; /* g, h */
 }

@@ -102,10 +102,10 @@ struct epoch_surplus {
     uint64_t horizon;    /* of the origin's feed */
 };
 enum epoch_verdict {
-    SURPLUS_NONE,  /* nothing is lacking */
-    SURPLUS_NOTED, /* nothing to write, but the offer is remembered */
-    SURPLUS_ISSUE, /* to be written again */
-    SURPLUS_MANUAL /* removals of this epoch are forgotten already: the operator decides */
+    SURPLUS_NONE,    /* nothing is lacking */
+    SURPLUS_NOTED,   /* nothing to write, but the offer is remembered */
+    SURPLUS_REISSUE, /* to be written again */
+    SURPLUS_MANUAL   /* removals of this epoch are forgotten already: the operator decides */
 };
 /* R21.24 */
 enum epoch_verdict epoch_surplus(const struct epoch_surplus *surplus);

@@ -6,7 +6,7 @@
 #include "daemon/recovery/offers.h"
 #include "daemon/core/judge.h"
 #include "daemon/records/retained.h"
-#include "daemon/recovery/issue.h"
+#include "daemon/recovery/reissue.h"
 #include "daemon/recovery/surplus.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -282,11 +282,12 @@ static enum status keep_for_origin(struct node *node)
     return store_delete_staging(&node->turn->txn, origin, fetch->tiers | STAGING_OF_OFFER);
 }
 
-static enum status issue(struct node *node)
+static enum status reissue(struct node *node)
 {
     const struct offer_fetch *fetch = &node->offers->fetch;
     bool manual = false;
-    enum status status = issue_state(node, fetch->number, fetch->tiers, &fetch->head, &manual);
+    enum status status =
+        reissue_state(node, fetch->number, fetch->tiers, &fetch->head, &manual);
 
     if (status != OK || !manual)
         return status == OK ? discard_staging(node, node->self->code, fetch->tiers) : status;
@@ -299,7 +300,7 @@ static void end_fetch(struct node *node)
     const bool own = node->feeds->list[fetch->feed]->replica.own;
     const struct link *link = links_find(node, fetch->link);
 
-    if (turn_check(node, own ? issue(node) : keep_for_origin(node)) != OK)
+    if (turn_check(node, own ? reissue(node) : keep_for_origin(node)) != OK)
         return;
     fetch->active = false;
     node->offers->offerer[fetch->peer].pause_ms = 0;
@@ -406,7 +407,7 @@ void offers_turn(struct node *node)
     if (!node->retained->any)
         return;
     if (node->signing->phase == EPOCH_SIGNING && node->signing->own_epoch.wanted == 0)
-        issue_own(node);
+        reissue_own(node);
     if (now < node->offers->offer_at_ms)
         return;
     node->offers->offer_at_ms = now + OFFER_INTERVAL_MS;

@@ -232,7 +232,7 @@ static void test_what_is_issued_again(void **state)
           { 0, 0, 0, false },
           0,
           false,
-          SURPLUS_ISSUE }, /* nobody else has it */
+          SURPLUS_REISSUE }, /* nobody else has it */
         { 12,
           true,
           8,
@@ -240,7 +240,7 @@ static void test_what_is_issued_again(void **state)
           { 0, 0, 0, false },
           0,
           false,
-          SURPLUS_ISSUE }, /* a later version of it */
+          SURPLUS_REISSUE }, /* a later version of it */
         { 12, true, 8, true, { 0, 0, 0, false }, 0, false, SURPLUS_NOTED },
         { 7,
           true,
@@ -265,7 +265,7 @@ static void test_what_is_issued_again(void **state)
           { 0, 0, 0, false },
           0,
           false,
-          SURPLUS_ISSUE }, /* beside where it closed */
+          SURPLUS_REISSUE }, /* beside where it closed */
         { 12,
           true,
           13,
@@ -275,7 +275,7 @@ static void test_what_is_issued_again(void **state)
           false,
           SURPLUS_NONE }, /* its users changed it since */
         /* of what was offered before, only what is higher counts */
-        { 12, true, 13, false, { 1, 11, 13, false }, 0, false, SURPLUS_ISSUE },
+        { 12, true, 13, false, { 1, 11, 13, false }, 0, false, SURPLUS_REISSUE },
         { 12, true, 13, false, { 1, 12, 13, false }, 0, false, SURPLUS_NONE },
         { 12, true, 13, false, { 1, 15, 13, false }, 0, false, SURPLUS_NONE },
         { 12,
@@ -285,7 +285,7 @@ static void test_what_is_issued_again(void **state)
           { 1, 12, 13, false },
           0,
           true,
-          SURPLUS_ISSUE }, /* with tier hq */
+          SURPLUS_REISSUE }, /* with tier hq */
         { 12, true, 13, false, { 1, 12, 13, true }, 0, true, SURPLUS_NONE },
         { 12,
           true,
@@ -295,9 +295,9 @@ static void test_what_is_issued_again(void **state)
           0,
           false,
           SURPLUS_NONE }, /* changed after that */
-        { 12, true, 8, false, { 1, 11, 0, false }, 0, false, SURPLUS_ISSUE },
+        { 12, true, 8, false, { 1, 11, 0, false }, 0, false, SURPLUS_REISSUE },
         /* put once more at 13 when the epoch began: still the closed state's of seq 8 */
-        { 12, true, 13, false, { 0, 8, 13, false }, 0, false, SURPLUS_ISSUE },
+        { 12, true, 13, false, { 0, 8, 13, false }, 0, false, SURPLUS_REISSUE },
         { 12, true, 13, true, { 0, 8, 13, false }, 0, false, SURPLUS_NOTED },
         { 7, true, 13, false, { 0, 8, 13, false }, 0, false, SURPLUS_NONE },
         { 12,

@@ -19,7 +19,7 @@
 #include "daemon/records/midnight.h"
 #include "daemon/records/removals.h"
 #include "daemon/recovery/epoch.h"
-#include "daemon/recovery/issue.h"
+#include "daemon/recovery/reissue.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -247,7 +247,7 @@ static void about_followed(const struct node *node, struct alarms *alarms)
 
 static void about_surplus(struct node *node, struct alarms *alarms)
 {
-    if (issue_waits(node))
+    if (reissue_waits(node))
         alarm_add(
             alarms, "chapterctl surplus list",
             "a state of this chapter from before a recovery has members that are not here,"

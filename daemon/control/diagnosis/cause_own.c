@@ -7,7 +7,7 @@
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/io/clock.h"
 #include "daemon/recovery/epoch.h"
-#include "daemon/recovery/issue.h"
+#include "daemon/recovery/reissue.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -317,7 +317,7 @@ static bool by_recovery(const struct subject *subject, struct finding *out)
 
 static bool by_own_surplus(const struct subject *subject, struct finding *out)
 {
-    if (!issue_waits(subject->node))
+    if (!reissue_waits(subject->node))
         return false;
     finding_remedy(out, "chapterctl surplus list   (then surplus adopt ID, or discard ID)");
     return finding_is(

@@ -5,7 +5,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
-#include "daemon/recovery/issue.h"
+#include "daemon/recovery/reissue.h"
 #include "daemon/turn/log.h"
 #include "proto/record.h"
 
@@ -70,7 +70,7 @@ enum status control_surplus_list(struct request *request, struct mp_writer *writ
     enum status status;
 
     mp_writer_init_heap(&listing.list, CONTROL_SIZE_MAX);
-    status = issue_list(request->node, list_one, &listing);
+    status = reissue_list(request->node, list_one, &listing);
     if (status != OK && status != AGAIN)
         return request_store_error(request, status);
     mp_write_map(writer, 2);
@@ -90,7 +90,7 @@ static enum status decide(struct request *request, struct mp_writer *writer, boo
 
     if ((status = server_may_write(request)) != OK)
         return status;
-    status = issue_decide(request->node, id->given ? id->id : NULL, adopt, &done, &left);
+    status = reissue_decide(request->node, id->given ? id->id : NULL, adopt, &done, &left);
     if (status != OK)
         return request_store_error(request, status);
     if (id->given && done == 0)

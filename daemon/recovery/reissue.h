@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* issue.h - what the own feed lacks of a kept state is written once more. */
-#ifndef CHAPTERD_RECOVERY_ISSUE_H
-#define CHAPTERD_RECOVERY_ISSUE_H
+/* reissue.h - what the own feed lacks of a kept state is written once more. */
+#ifndef CHAPTERD_RECOVERY_REISSUE_H
+#define CHAPTERD_RECOVERY_REISSUE_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -20,22 +20,22 @@ struct surplus_item {
     enum surplus_here here;
 };
 
-typedef enum status issue_visit(void *context, const struct surplus_item *item);
+typedef enum status reissue_visit(void *context, const struct surplus_item *item);
 
 /* Does anything wait for the operator's decision? */
-bool issue_waits(struct node *node);
+bool reissue_waits(struct node *node);
 /* Visits what waits for that.  Ends with what the visitor returns, unless that is OK. */
-enum status issue_list(struct node *node, issue_visit *visit, void *context) MUST_CHECK;
+enum status reissue_list(struct node *node, reissue_visit *visit, void *context) MUST_CHECK;
 /* Decides for one id, or with NULL for all.  adopt: the record is written again, as it was
  * then.  Else it stays as it is here, and what this node alone had of members that are gone is
  * deleted. */
-enum status issue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
-                         uint64_t *out_left) MUST_CHECK;
+enum status reissue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
+                           uint64_t *out_left) MUST_CHECK;
 /* Issues again what the rows of number, at that head of a closed epoch, have and the own feed
  * lacks.  It is what a replica offered.  *out_manual: the operator must decide. */
-enum status issue_state(struct node *node, uint32_t number, unsigned tiers,
-                        const struct head *head, bool *out_manual) MUST_CHECK;
+enum status reissue_state(struct node *node, uint32_t number, unsigned tiers,
+                          const struct head *head, bool *out_manual) MUST_CHECK;
 /* What this directory itself held beyond or beside the closed head, or before a recovery. */
-void issue_own(struct node *node);
+void reissue_own(struct node *node);
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* issue.c - the origin looks at a state of a closed epoch: its own former one, or one that a
+/* reissue.c - the origin looks at a state of a closed epoch: its own former one, or one that a
  * replica offered.  It writes once more what its feed lacks of that; where nobody can tell, the
  * operator decides. */
-#include "daemon/recovery/issue.h"
+#include "daemon/recovery/reissue.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"
@@ -41,7 +41,7 @@ static struct slice hq_value(const struct change *offered, unsigned tiers,
 
 /* R21.25: the record was written by other choices of tiers, and no field goes further than it
  * may now. */
-static enum status issue_narrowed(struct node *node, struct change *change, uint64_t *out_seq)
+static enum status reissue_narrowed(struct node *node, struct change *change, uint64_t *out_seq)
 {
     uint8_t values[TIERS_ALL][RECORD_SIZE_MAX];
     uint8_t own[RECORD_SIZE_MAX];
@@ -65,8 +65,8 @@ static enum status issue_narrowed(struct node *node, struct change *change, uint
     return write_again(node, change, out_seq);
 }
 
-static enum status issue(struct node *node, const struct change *offered, unsigned tiers,
-                         const struct store_row *held, uint64_t *out_seq)
+static enum status reissue(struct node *node, const struct change *offered, unsigned tiers,
+                           const struct store_row *held, uint64_t *out_seq)
 {
     uint8_t values[TIERS_PUBLISHED][RECORD_SIZE_MAX];
     const struct slice hq = hq_value(offered, tiers, held);
@@ -80,7 +80,7 @@ static enum status issue(struct node *node, const struct change *offered, unsign
     change.value[TIER_HQ] = slice_of(values[1], hq.size);
     if (node->chosen->count != 0 && change.type == RECORD_MEMBER &&
         !value_is_removal(change.value[TIER_FEDERATION]))
-        return issue_narrowed(node, &change, out_seq);
+        return reissue_narrowed(node, &change, out_seq);
     return write_again(node, &change, out_seq);
 }
 
@@ -207,7 +207,7 @@ static enum status judge_surplus(struct node *node, const struct change *row,
         return status;
     out->held = status == OK;
     if (row->type == RECORD_TALLY) /* never removed, and never replaced */
-        out->verdict = out->held ? SURPLUS_NONE : SURPLUS_ISSUE;
+        out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
     else if (!out->held && row->seq <= mine->horizon)
         judge_gone(row, state, out);
     else
@@ -228,13 +228,13 @@ static enum status remember(struct node *node, const struct change *row, uint64_
     return store_put_offered(&node->turn->txn, row->id, &offered);
 }
 
-static enum status issue_again(struct node *node, const struct change *row,
+static enum status reissue_row(struct node *node, const struct change *row,
                                const struct store_retained *state,
                                const struct outlook *outlook)
 {
     uint64_t put_seq = 0;
     enum status status =
-        issue(node, row, state->tiers, outlook->held ? &outlook->row : NULL, &put_seq);
+        reissue(node, row, state->tiers, outlook->held ? &outlook->row : NULL, &put_seq);
 
     if (status == OK && outlook->presumed && !value_is_removal(row->value[TIER_FEDERATION]))
         status = erased_not_presumed(node, row->id);
@@ -262,8 +262,8 @@ static enum status look_at(struct node *node, const struct change *row,
         return OK;
     case SURPLUS_NOTED:
         return remember(node, row, state->epoch, &outlook, outlook.former.put_seq);
-    case SURPLUS_ISSUE:
-        return issue_again(node, row, state, &outlook);
+    case SURPLUS_REISSUE:
+        return reissue_row(node, row, state, &outlook);
     }
     return INVALID;
 }
@@ -299,8 +299,8 @@ static enum status look_through(struct node *node, const struct store_retained *
     return status;
 }
 
-enum status issue_state(struct node *node, uint32_t number, unsigned tiers,
-                        const struct head *head, bool *out_manual)
+enum status reissue_state(struct node *node, uint32_t number, unsigned tiers,
+                          const struct head *head, bool *out_manual)
 {
     const struct store_retained state = { .epoch = head->epoch,
                                           .number = number,
@@ -310,7 +310,7 @@ enum status issue_state(struct node *node, uint32_t number, unsigned tiers,
 }
 
 /* What this directory itself held beyond or beside the closed head. */
-void issue_own(struct node *node)
+void reissue_own(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
     struct store_retained retained;
@@ -378,7 +378,7 @@ static bool waits(const struct node *node, const struct store_retained *retained
            (retained->flags & RETAINED_MANUAL);
 }
 
-bool issue_waits(struct node *node)
+bool reissue_waits(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
     struct store_retained retained;
@@ -393,7 +393,7 @@ bool issue_waits(struct node *node)
 }
 
 struct listing {
-    issue_visit *visit;
+    reissue_visit *visit;
     void *context;
 };
 
@@ -410,7 +410,7 @@ static enum status list_one(void *context, const struct change *row,
     return listing->visit(listing->context, &item);
 }
 
-enum status issue_list(struct node *node, issue_visit *visit, void *context)
+enum status reissue_list(struct node *node, reissue_visit *visit, void *context)
 {
     struct listing listing = { visit, context };
     struct store_txn *txn = turn_read(node);
@@ -449,7 +449,7 @@ static enum status decide_one(void *context, const struct change *row,
     }
     decision->done++;
     if (decision->adopt)
-        return issue_again(decision->node, row, retained, outlook);
+        return reissue_row(decision->node, row, retained, outlook);
     if (outlook->gone)
         status = erased_presume(decision->node, row);
     return status == OK ? remember(decision->node, row, retained->epoch, outlook, 0) : status;
@@ -465,8 +465,8 @@ static enum status decide_in(struct decision *decision, struct store_retained *r
                                                   : status;
 }
 
-enum status issue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
-                         uint64_t *out_left)
+enum status reissue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
+                           uint64_t *out_left)
 {
     struct decision decision = { .node = node, .id = id, .adopt = adopt };
     struct store_retained retained;
