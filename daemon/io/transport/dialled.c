@@ -344,7 +344,7 @@ void transport_subscribe(struct transport *transport, transport_link link,
     if (!topics_change(&dialled->topics, dialled->sub.socket, topics))
         sub_now(transport, dialled, zclock_mono());
     else if (dialled->sub.socket != NULL)
-        sources_stir(transport, dialled->sub.socket);
+        sources_mark_dirty(transport, dialled->sub.socket);
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

@@ -39,7 +39,7 @@ static void add_source(struct transport *transport, void *socket, struct source 
         return;
     (void)zmq_getsockopt(socket, ZMQ_FD, &fd, &size);
     source.socket = socket;
-    source.stirred = true;
+    source.dirty = true;
     add_descriptor(&transport->sources, fd, source);
 }
 
@@ -98,16 +98,16 @@ enum status sources_list(struct transport *transport)
     return OK;
 }
 
-void sources_stir(struct transport *transport, const void *socket)
+void sources_mark_dirty(struct transport *transport, const void *socket)
 {
     for (size_t i = 0; i < transport->sources.count; i++)
         if (transport->sources.source[i].socket == socket)
-            transport->sources.source[i].stirred = true;
+            transport->sources.source[i].dirty = true;
 }
 
 static void ask(struct source *source)
 {
-    source->stirred = false;
+    source->dirty = false;
     source->ready = source->socket != NULL && (socket_events(source->socket) & ZMQ_POLLIN) != 0;
 }
 
@@ -122,7 +122,7 @@ static enum status wait_for_any(struct sources *sources, int64_t now_ms, int64_t
         struct source *source = &sources->source[i];
 
         /* The socket of a connection that has ended is looked at by its timer. */
-        if (all || source->stirred || source->ready ||
+        if (all || source->dirty || source->ready ||
             (source->dial != NULL && source->dial->ended))
             ask(source);
         if (source->ready)

@@ -24,7 +24,7 @@ struct source {
     struct dial *dial;
     void *socket; /* NULL for a search */
     bool ready;   /* until a read finds the socket empty */
-    bool stirred; /* it was used since it was asked: its descriptor may not tell */
+    bool dirty;   /* it was used since it was asked: its descriptor may not tell */
 };
 /* item[i] is the descriptor of source[i]. */
 struct sources {
@@ -38,7 +38,7 @@ struct sources {
 /* Makes the list anew if sockets came or went.  Then none is known to be ready. */
 enum status sources_list(struct transport *transport) MUST_CHECK;
 /* Whoever sends on a socket says so. */
-void sources_stir(struct transport *transport, const void *socket);
+void sources_mark_dirty(struct transport *transport, const void *socket);
 /* One round: timers, poll until deadline_ms at most, answers.  AGAIN if a signal came. */
 enum status sources_poll(struct transport *transport, int64_t deadline_ms) MUST_CHECK;
 
