@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* messages.c - which message goes to whom, and by which way it may come. */
 #include "daemon/messages.h"
-#include "daemon/erasure/cleared.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -38,7 +38,7 @@ static void on_hello(struct node *node, struct link *link, struct slice message)
         return;
     surplus_offer(node, link);
     if (first)
-        cleared_greet(node, link);
+        purge_greet(node, link);
 }
 
 static void on_changes(struct node *node, struct link *link, struct slice message)
@@ -102,8 +102,8 @@ static const struct {
     { WIRE_EVIDENCE, evidence_on_message, PUBLISHED | RARE },
     { WIRE_KEY, keys_on_message, PUBLISHED | RARE },
     { WIRE_CLOSURE, closure_on_message, PUBLISHED | RARE },
-    { WIRE_CLEARED, cleared_on_message, RARE },
-    { WIRE_AWAITED, cleared_on_awaited, LINK_ONLY },
+    { WIRE_CLEARED, purge_on_message, RARE },
+    { WIRE_AWAITED, purge_on_awaited, LINK_ONLY },
     { WIRE_EPOCH_REQUEST, epochs_on_request, RARE },
     { WIRE_EPOCH_REPLY, epoch_on_reply, LINK_ONLY },
     { WIRE_OFFER, offers_on_message, RARE },

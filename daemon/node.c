@@ -5,8 +5,8 @@
 #include "daemon/control/server.h"
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
-#include "daemon/erasure/cleared.h"
 #include "daemon/erasure/erase.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
@@ -496,7 +496,7 @@ static enum status commit(struct node *node)
         node->pending_work->tick_due = true;
     }
     store_abort(&node->turn->txn);
-    if ((status = cleared_turn(node)) != OK)
+    if ((status = purge_turn(node)) != OK)
         return status;
     store_abort(&node->turn->txn);
     if ((status = commit_send(node)) != OK)
@@ -529,7 +529,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, keys_next_ms(node));
     due = earliest(due, address_next_ms(node));
     due = earliest(due, moves_next_ms(node));
-    due = earliest(due, cleared_next_ms(node));
+    due = earliest(due, purge_next_ms(node));
     due = earliest(due, serve_next_ms(node));
     due = earliest(due, reach_probe_next_ms(node));
     if (!node->self->boot_counted)
@@ -589,7 +589,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             sweep_turn(node);
             verify_turn(node);
             node->turn->more |= jobs_turn(node);
-            cleared_prepare(node);
+            purge_prepare(node);
         }
         /* What is served ends with a head: it covers what this turn has written. */
         if (turn_check(node, batch_seal(node)) == OK) {

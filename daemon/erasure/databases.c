@@ -90,7 +90,7 @@ bool databases_is_awaited(struct store_txn *txn, const char *code,
                           const struct database *database)
 {
     struct store_feed feed = { .origin = "" };
-    struct store_cleared cleared;
+    struct store_purged purged;
 
     /* Only of feeds that are held: of others there is no horizon that it could confirm. */
     while (store_next_feed(txn, feed.origin, &feed) == OK) {
@@ -98,7 +98,7 @@ bool databases_is_awaited(struct store_txn *txn, const char *code,
 
         if (feed.tier[TIER_FEDERATION].number != 0 &&
             horizon < feed.tier[TIER_FEDERATION].horizon &&
-            store_get_cleared(txn, code, feed.origin, &cleared) == OK && horizon < cleared.seq)
+            store_get_purged(txn, code, feed.origin, &purged) == OK && horizon < purged.seq)
             return true;
     }
     return false;

@@ -2,7 +2,7 @@
 /* erase.c - erasing a member: removal, history, and what must not come back unnoticed. */
 #include "daemon/erasure/erase.h"
 #include "daemon/days/rolls.h"
-#include "daemon/erasure/cleared.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
@@ -70,7 +70,7 @@ enum status erase_load(struct node *node, struct store_txn *txn)
     if ((status = store_get_meta_uint(txn, META_PURGE_FROM, &erased->purge_from)) != OK ||
         (status = store_scan_erased(txn, ERASED_ID, furthest, node)) != OK)
         return status;
-    return cleared_load(node, txn);
+    return purge_load(node, txn);
 }
 
 /* --- the history -------------------------------------------------------------------------- */
@@ -147,12 +147,12 @@ static enum status refuse(struct write_result *result, enum status status, const
  * When that is purged, this node says anew that its files hold nothing. */
 static enum status tell_anew(struct node *node)
 {
-    struct store_cleared cleared = { .epoch = 0 };
+    struct store_purged purged = { .epoch = 0 };
 
-    memcpy(cleared.node, node->self->code, CODE_SIZE);
-    memcpy(cleared.origin, node->self->code, CODE_SIZE);
+    memcpy(purged.node, node->self->code, CODE_SIZE);
+    memcpy(purged.origin, node->self->code, CODE_SIZE);
     pending_work_compact(node);
-    return store_put_cleared(&node->turn->txn, &cleared);
+    return store_put_purged(&node->turn->txn, &purged);
 }
 
 static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint64_t *out_seq)
@@ -298,12 +298,12 @@ static bool awaits_database(const struct erase_report *report, const char *code)
 static enum status sort_node(struct node *node, struct store_txn *txn,
                              const struct roster_entry *entry, struct erase_report *report)
 {
-    struct store_cleared cleared;
-    const enum status status = store_get_cleared(txn, entry->code, node->self->code, &cleared);
+    struct store_purged purged;
+    const enum status status = store_get_purged(txn, entry->code, node->self->code, &purged);
 
     if (status != OK && status != NOT_FOUND)
         return status;
-    if (status == OK && cleared.seq >= report->seq && !awaits_database(report, entry->code))
+    if (status == OK && purged.seq >= report->seq && !awaits_database(report, entry->code))
         memcpy(report->confirmed[report->confirmed_count++], entry->code, CODE_SIZE);
     else if (entry->state != CHAPTER_ENROLLED)
         memcpy(report->shut_out[report->shut_out_count++], entry->code, CODE_SIZE);

@@ -297,20 +297,20 @@ typedef enum status store_erased_visit(void *context, struct slice value);
 enum status store_scan_erased(struct store_txn *txn, enum erased_kind kind,
                               store_erased_visit *visit, void *context) MUST_CHECK;
 /* A node's files hold nothing of what was removed from an origin's feed up to (epoch, seq). */
-struct store_cleared {
+struct store_purged {
     char node[CODE_SIZE];
     char origin[CODE_SIZE];
     uint64_t epoch;
     uint64_t seq;
 };
 /* NOT_FOUND */
-enum status store_get_cleared(struct store_txn *txn, const char *node, const char *origin,
-                              struct store_cleared *out) MUST_CHECK;
-enum status store_put_cleared(struct store_txn *txn,
-                              const struct store_cleared *cleared) MUST_CHECK;
+enum status store_get_purged(struct store_txn *txn, const char *node, const char *origin,
+                             struct store_purged *out) MUST_CHECK;
+enum status store_put_purged(struct store_txn *txn,
+                             const struct store_purged *purged) MUST_CHECK;
 /* The first after `after` (NULL: of all), ascending by node, origin.  NOT_FOUND. */
-enum status store_next_cleared(struct store_txn *txn, const struct store_cleared *after,
-                               struct store_cleared *out) MUST_CHECK;
+enum status store_next_purged(struct store_txn *txn, const struct store_purged *after,
+                              struct store_purged *out) MUST_CHECK;
 /* Invitations at HQ: secret's hash -> MessagePack of the caller. */
 enum status store_get_invite(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                              struct slice *out) MUST_CHECK;

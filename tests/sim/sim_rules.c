@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "daemon/erasure/cleared.h"
 #include "daemon/erasure/erase.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/retained.h"
@@ -149,10 +149,10 @@ static bool file_tells(const uint8_t *bytes, size_t size, const struct sim_op *o
 static bool says_cleared(struct store_txn *txn, const struct sim_node *sim,
                          const struct sim_op *op)
 {
-    struct store_cleared cleared;
+    struct store_purged purged;
 
-    return store_get_cleared(txn, sim->code, world.nodes[op->origin].code, &cleared) == OK &&
-           cleared.seq >= op->erased_at;
+    return store_get_purged(txn, sim->code, world.nodes[op->origin].code, &purged) == OK &&
+           purged.seq >= op->erased_at;
 }
 
 /* A node says that its files hold nothing of somebody: so it is. */

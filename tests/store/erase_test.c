@@ -3,7 +3,7 @@
  * node believes of what others say that they forgot. */
 #include "tests/store/node_fixture.h"
 
-#include "daemon/erasure/cleared.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/retained.h"
@@ -279,16 +279,16 @@ static void test_a_dropped_turn_erases_nobody(void **state)
         length_of(ask_ok(hq, "members.erase", "id", ids[0], NULL, NULL), "missing"), 1);
 }
 
-static uint64_t cleared_of(struct hq *hq, const char *node, const char *origin)
+static uint64_t purged_of(struct hq *hq, const char *node, const char *origin)
 {
-    struct store_cleared cleared = { .seq = 0 };
+    struct store_purged purged = { .seq = 0 };
     struct store_txn txn;
     enum status status;
 
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
-    status = store_get_cleared(&txn, node, origin, &cleared);
+    status = store_get_purged(&txn, node, origin, &purged);
     store_abort(&txn);
-    return status == OK ? cleared.seq : 0;
+    return status == OK ? purged.seq : 0;
 }
 
 static void say(struct hq *hq, const char *sender, const char *node, const char *origin,
@@ -304,7 +304,7 @@ static void say(struct hq *hq, const char *sender, const char *node, const char 
     mp_writer_init(&writer, bytes, sizeof bytes);
     wire_write_cleared_begin(&writer, 1);
     wire_write_cleared_entry(&writer, &entry);
-    cleared_on_message(hq->node, &link, mp_writer_bytes(&writer));
+    purge_on_message(hq->node, &link, mp_writer_bytes(&writer));
     turns(hq, 1);
 }
 
@@ -315,13 +315,13 @@ static void test_what_others_may_say(void **state)
 
     assert_true(feeds_make(hq->node, "fr") != NO_PEER);
     say(hq, "lu", "lu", "fr", 5);
-    assert_int_equal(cleared_of(hq, "lu", "fr"), 5);
+    assert_int_equal(purged_of(hq, "lu", "fr"), 5);
     say(hq, "lu", "lu", "fr", 3);
-    assert_int_equal(cleared_of(hq, "lu", "fr"), 5);
+    assert_int_equal(purged_of(hq, "lu", "fr"), 5);
     say(hq, "lu", "qc", "fr", 5);
-    assert_int_equal(cleared_of(hq, "qc", "fr"), 0);
+    assert_int_equal(purged_of(hq, "qc", "fr"), 0);
     say(hq, "lu", "lu", "xx", 5); /* there is no such feed */
-    assert_int_equal(cleared_of(hq, "lu", "xx"), 0);
+    assert_int_equal(purged_of(hq, "lu", "xx"), 0);
     assert_int_equal(hq->node->turn->counters.peers_refused, 2);
 }
 
@@ -364,10 +364,10 @@ static void test_a_kept_state_holds_the_statement_back(void **state)
     assert_int_equal(hq->node->compaction->compactions, 1);
     assert_ok(hq->node->compaction->status);
     assert_true(own(hq)->horizon != 0);
-    assert_int_equal(cleared_of(hq, "hq", "hq"), 0);
+    assert_int_equal(purged_of(hq, "hq", "hq"), 0);
     (void)ask_ok(hq, "surplus.discard", NULL, NULL, NULL, NULL);
     erase_wholly(hq, ids[0]);
-    assert_int_equal(cleared_of(hq, "hq", "hq"), own(hq)->horizon);
+    assert_int_equal(purged_of(hq, "hq", "hq"), own(hq)->horizon);
 }
 
 int main(void)

@@ -4,7 +4,7 @@
 #include "daemon/turn/backup.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/erasure/cleared.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
@@ -101,7 +101,7 @@ enum status control_compact(struct request *request, struct mp_writer *writer)
     if (!request->job_asked) {
         request->job_asked = true;
         request->asked = compaction->compactions;
-        cleared_compact_now(node);
+        purge_compact_now(node);
     }
     if (compaction->compactions == request->asked) {
         request->due_ms = turn_now(node) + POLL_MS;

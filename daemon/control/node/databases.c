@@ -3,7 +3,7 @@
 #include "daemon/erasure/databases.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
-#include "daemon/erasure/cleared.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -89,7 +89,7 @@ enum status control_databases_confirm(struct request *request, struct mp_writer 
     if (!known.found)
         log_database(request, "database_follows", said.name);
     if (awaited) /* else it was faster than this node's compaction, which will tell */
-        cleared_tell_all(node);
+        purge_tell_all(node);
     return OK;
 }
 
@@ -112,7 +112,7 @@ enum status control_databases_leave(struct request *request, struct mp_writer *w
         OK)
         return status;
     log_database(request, "database_left", known.database.name);
-    cleared_tell_all(node);
+    purge_tell_all(node);
     mp_write_map(writer, 0);
     return OK;
 }

@@ -19,8 +19,8 @@
 #include <string.h>
 
 #define ERASED_KEY_SIZE (1 + ERASED_HASH_SIZE)
-#define CLEARED_KEY_SIZE (2 * ORIGIN_KEY_SIZE)
-#define CLEARED_SIZE 16
+#define PURGED_KEY_SIZE (2 * ORIGIN_KEY_SIZE)
+#define PURGED_SIZE 16
 
 /* --- erased ------------------------------------------------------------------------------ */
 
@@ -75,70 +75,69 @@ enum status store_scan_erased(struct store_txn *txn, enum erased_kind kind,
 
 /* --- cleared ----------------------------------------------------------------------------- */
 
-static struct slice cleared_key(uint8_t buffer[CLEARED_KEY_SIZE], const char *node,
-                                const char *origin)
+static struct slice purged_key(uint8_t buffer[PURGED_KEY_SIZE], const char *node,
+                               const char *origin)
 {
     struct packer packer = { buffer };
 
     pack_origin(&packer, node);
     pack_origin(&packer, origin);
-    return slice_of(buffer, CLEARED_KEY_SIZE);
+    return slice_of(buffer, PURGED_KEY_SIZE);
 }
 
-static enum status cleared_decode(struct slice key, struct slice value,
-                                  struct store_cleared *out)
+static enum status purged_decode(struct slice key, struct slice value, struct store_purged *out)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
-    struct store_cleared cleared;
+    struct store_purged purged;
     bool good;
 
-    memset(&cleared, 0, sizeof cleared);
-    good = unpack_origin(&place, cleared.node);
-    good = unpack_origin(&place, cleared.origin) && good;
-    cleared.epoch = unpack_u64(&unpacker);
-    cleared.seq = unpack_u64(&unpacker);
+    memset(&purged, 0, sizeof purged);
+    good = unpack_origin(&place, purged.node);
+    good = unpack_origin(&place, purged.origin) && good;
+    purged.epoch = unpack_u64(&unpacker);
+    purged.seq = unpack_u64(&unpacker);
     if (!good || !unpacked_all(&place) || !unpacked_all(&unpacker))
         return STORE_DAMAGED;
-    *out = cleared;
+    *out = purged;
     return OK;
 }
 
-enum status store_get_cleared(struct store_txn *txn, const char *node, const char *origin,
-                              struct store_cleared *out)
+enum status store_get_purged(struct store_txn *txn, const char *node, const char *origin,
+                             struct store_purged *out)
 {
-    uint8_t buffer[CLEARED_KEY_SIZE];
-    const struct slice key = cleared_key(buffer, node, origin);
+    uint8_t buffer[PURGED_KEY_SIZE];
+    const struct slice key = purged_key(buffer, node, origin);
     struct slice value;
-    const enum status status = table_get(txn, TABLE_CLEARED, key, &value);
+    const enum status status = table_get(txn, TABLE_PURGED, key, &value);
 
-    return status == OK ? cleared_decode(key, value, out) : status;
+    return status == OK ? purged_decode(key, value, out) : status;
 }
 
-enum status store_put_cleared(struct store_txn *txn, const struct store_cleared *cleared)
+enum status store_put_purged(struct store_txn *txn, const struct store_purged *purged)
 {
-    uint8_t key[CLEARED_KEY_SIZE];
-    uint8_t value[CLEARED_SIZE];
+    uint8_t key[PURGED_KEY_SIZE];
+    uint8_t value[PURGED_SIZE];
     struct packer packer = { value };
 
-    pack_u64(&packer, cleared->epoch);
-    pack_u64(&packer, cleared->seq);
-    return table_put(txn, TABLE_CLEARED, cleared_key(key, cleared->node, cleared->origin),
+    pack_u64(&packer, purged->epoch);
+    pack_u64(&packer, purged->seq);
+    return table_put(txn, TABLE_PURGED, purged_key(key, purged->node, purged->origin),
                      slice_of(value, sizeof value));
 }
 
-enum status store_next_cleared(struct store_txn *txn, const struct store_cleared *after,
-                               struct store_cleared *out)
+enum status store_next_purged(struct store_txn *txn, const struct store_purged *after,
+                              struct store_purged *out)
 {
-    uint8_t from[CLEARED_KEY_SIZE + 1] = { 0 };
+    uint8_t from[PURGED_KEY_SIZE + 1] = { 0 };
     struct slice key;
     struct slice value;
     enum status status;
 
     /* The first key after a key is the same with a NUL behind it. */
     if (after != NULL)
-        (void)cleared_key(from, after->node, after->origin);
-    status = table_seek(txn, TABLE_CLEARED, slice_of(from, after == NULL ? 0 : sizeof from),
+        (void)purged_key(from, after->node, after->origin);
+    status = table_seek(txn, TABLE_PURGED, slice_of(from, after == NULL ? 0 : sizeof from),
                         &key, &value);
-    return status == OK ? cleared_decode(key, value, out) : status;
+    return status == OK ? purged_decode(key, value, out) : status;
 }

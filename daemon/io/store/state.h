@@ -58,7 +58,7 @@
     X(RETAINED, "kept")                                                                        \
     X(OFFERED, "offered")                                                                      \
     X(ERASED, "erased")                                                                        \
-    X(CLEARED, "cleared")
+    X(PURGED, "cleared")
 
 #define STORE_TABLE_ENUM(name, text) TABLE_##name,
 enum table { STORE_TABLES(STORE_TABLE_ENUM) TABLE_COUNT };

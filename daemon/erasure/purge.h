@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cleared.h - the store is copied without its free pages, and this node says so. */
-#ifndef CHAPTERD_ERASURE_CLEARED_H
-#define CHAPTERD_ERASURE_CLEARED_H
+/* purge.h - the store is copied without its free pages, and this node says so. */
+#ifndef CHAPTERD_ERASURE_PURGE_H
+#define CHAPTERD_ERASURE_PURGE_H
 
 #include "proto/wire.h"
 
@@ -20,18 +20,18 @@ struct compaction {
 };
 
 /* Plans a compaction for this turn. */
-void cleared_compact_now(struct node *node);
-enum status cleared_load(struct node *node, struct store_txn *txn) MUST_CHECK;
+void purge_compact_now(struct node *node);
+enum status purge_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* Within the turn: clears what stands in the way of a compaction that is due. */
-void cleared_prepare(struct node *node);
+void purge_prepare(struct node *node);
 /* Compacts if that is due; no transaction may be open.  IO is fatal. */
-enum status cleared_turn(struct node *node) MUST_CHECK;
-int64_t cleared_next_ms(const struct node *node);
+enum status purge_turn(struct node *node) MUST_CHECK;
+int64_t purge_next_ms(const struct node *node);
 /* After a link's first hello: says what is known of cleared files. */
-void cleared_greet(struct node *node, struct link *link);
-void cleared_on_message(struct node *node, struct link *link, struct slice message);
-void cleared_on_awaited(struct node *node, struct link *link, struct slice message);
+void purge_greet(struct node *node, struct link *link);
+void purge_on_message(struct node *node, struct link *link, struct slice message);
+void purge_on_awaited(struct node *node, struct link *link, struct slice message);
 /* Says what is known of cleared files to all whom it concerns. */
-void cleared_tell_all(struct node *node);
+void purge_tell_all(struct node *node);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cleared.c - when an origin's horizon has passed removals, the store is copied without its
+/* purge.c - when an origin's horizon has passed removals, the store is copied without its
  * free pages.  This node says so to HQ, which tells the origin: R13.18, R13.19. */
-#include "daemon/erasure/cleared.h"
+#include "daemon/erasure/purge.h"
 #include "daemon/erasure/databases.h"
 #include "daemon/records/erased.h"
 #include "daemon/recovery/offers.h"
@@ -28,7 +28,7 @@
 
 /* What this node may say of a feed after a compaction: the lowest horizon of its tiers. */
 static bool state_of_feed(const struct node *node, const struct node_feed *feed,
-                          struct store_cleared *out)
+                          struct store_purged *out)
 {
     bool held = false;
 
@@ -50,26 +50,26 @@ static bool state_of_feed(const struct node *node, const struct node_feed *feed,
     return held && out->seq != 0;
 }
 
-static enum status is_news(struct store_txn *txn, const struct store_cleared *now,
+static enum status is_news(struct store_txn *txn, const struct store_purged *now,
                            bool *out_news)
 {
-    struct store_cleared before;
-    const enum status status = store_get_cleared(txn, now->node, now->origin, &before);
+    struct store_purged before;
+    const enum status status = store_get_purged(txn, now->node, now->origin, &before);
 
     *out_news = status == NOT_FOUND || (status == OK && before.seq < now->seq);
     return status == NOT_FOUND ? OK : status;
 }
 
-void cleared_compact_now(struct node *node)
+void purge_compact_now(struct node *node)
 {
     node->pending_work->compact_at_ms = turn_now(node);
     node->pending_work->compact_not_before_ms = 0;
 }
 
-enum status cleared_load(struct node *node, struct store_txn *txn)
+enum status purge_load(struct node *node, struct store_txn *txn)
 {
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        struct store_cleared now;
+        struct store_purged now;
         bool news = false;
         enum status status;
 
@@ -91,12 +91,12 @@ struct statement {
     struct wire_awaited awaited; /* what held the last entry of this node back */
 };
 
-static void state(struct statement *statement, const struct store_cleared *cleared)
+static void state(struct statement *statement, const struct store_purged *purged)
 {
-    struct wire_cleared_entry entry = { .epoch = cleared->epoch, .seq = cleared->seq };
+    struct wire_cleared_entry entry = { .epoch = purged->epoch, .seq = purged->seq };
 
-    memcpy(entry.node, cleared->node, CODE_SIZE);
-    memcpy(entry.origin, cleared->origin, CODE_SIZE);
+    memcpy(entry.node, purged->node, CODE_SIZE);
+    memcpy(entry.origin, purged->origin, CODE_SIZE);
     if (statement->count == CLEARED_ENTRIES_MAX)
         return;
     wire_write_cleared_entry(&statement->writer, &entry);
@@ -105,12 +105,12 @@ static void state(struct statement *statement, const struct store_cleared *clear
 
 /* R13.21: of itself a node says no more than its databases have confirmed. */
 static void state_own(struct statement *statement, struct store_txn *txn,
-                      struct store_cleared cleared)
+                      struct store_purged purged)
 {
-    if (databases_slowest(txn, cleared.origin, cleared.seq, &statement->awaited) != OK)
+    if (databases_slowest(txn, purged.origin, purged.seq, &statement->awaited) != OK)
         return;
-    cleared.seq = statement->awaited.seq;
-    state(statement, &cleared);
+    purged.seq = statement->awaited.seq;
+    state(statement, &purged);
 }
 
 static void statement_done(struct statement *statement)
@@ -120,27 +120,27 @@ static void statement_done(struct statement *statement)
 
 static void gather_of(const char *of, struct store_txn *txn, struct statement *statement)
 {
-    struct store_cleared cleared;
+    struct store_purged purged;
     enum status status;
 
-    for (status = store_next_cleared(txn, NULL, &cleared); status == OK;
-         status = store_next_cleared(txn, &cleared, &cleared))
-        if (strcmp(of, cleared.node) == 0)
-            state_own(statement, txn, cleared);
+    for (status = store_next_purged(txn, NULL, &purged); status == OK;
+         status = store_next_purged(txn, &purged, &purged))
+        if (strcmp(of, purged.node) == 0)
+            state_own(statement, txn, purged);
 }
 
 static void gather_about(const struct node *node, const char *about, struct store_txn *txn,
                          struct statement *statement)
 {
-    struct store_cleared cleared;
+    struct store_purged purged;
 
     for (size_t i = 0; i < node->roster->count; i++) { /* ascending, as entries must be */
-        if (store_get_cleared(txn, node->roster->list[i]->entry.code, about, &cleared) != OK)
+        if (store_get_purged(txn, node->roster->list[i]->entry.code, about, &purged) != OK)
             continue;
-        if (strcmp(cleared.node, node->self->code) == 0)
-            state_own(statement, txn, cleared);
+        if (strcmp(purged.node, node->self->code) == 0)
+            state_own(statement, txn, purged);
         else
-            state(statement, &cleared);
+            state(statement, &purged);
     }
 }
 
@@ -172,7 +172,7 @@ static void tell(struct node *node, const struct link *link, const char *of, con
 }
 
 /* R13.19: a chapter tells HQ of its own files, HQ tells a chapter what is known of its feed. */
-void cleared_greet(struct node *node, struct link *link)
+void purge_greet(struct node *node, struct link *link)
 {
     const char *code = link->peer == NO_PEER ? "" : node->feeds->peers[link->peer]->code;
 
@@ -201,7 +201,7 @@ static void tell_origin(struct node *node, const char *origin)
         tell(node, link, "", origin);
 }
 
-void cleared_tell_all(struct node *node)
+void purge_tell_all(struct node *node)
 {
     if (!node->self->is_hq)
         tell_hq(node);
@@ -209,17 +209,17 @@ void cleared_tell_all(struct node *node)
         tell_origin(node, node->feeds->list[i]->replica.feed.origin);
 }
 
-static enum status keep(struct node *node, const struct store_cleared *cleared, bool *out_news)
+static enum status keep(struct node *node, const struct store_purged *purged, bool *out_news)
 {
     struct store_txn *txn = turn_read(node);
     enum status status;
 
     if (txn == NULL)
         return node->turn->error;
-    if ((status = is_news(txn, cleared, out_news)) != OK || !*out_news)
+    if ((status = is_news(txn, purged, out_news)) != OK || !*out_news)
         return status;
     return turn_write(node) == NULL ? node->turn->error
-                                    : store_put_cleared(&node->turn->txn, cleared);
+                                    : store_put_purged(&node->turn->txn, purged);
 }
 
 /* R13.19: HQ takes what a node says of itself, a chapter what HQ says of that chapter's
@@ -233,7 +233,7 @@ static bool may_say(const struct node *node, const char *sender,
            roster_find(node, entry->node) != NULL && strcmp(entry->node, node->self->code) != 0;
 }
 
-void cleared_on_message(struct node *node, struct link *link, struct slice message)
+void purge_on_message(struct node *node, struct link *link, struct slice message)
 {
     const char *sender = node->feeds->peers[link->peer]->code;
     struct wire_cleared_entry entry;
@@ -246,16 +246,16 @@ void cleared_on_message(struct node *node, struct link *link, struct slice messa
     if (strcmp(sender, "hq") == 0)
         node->compaction->awaited.name[0] = '\0';
     while (wire_next_cleared(&said.entries, &entry)) {
-        struct store_cleared cleared = { .epoch = entry.epoch, .seq = entry.seq };
+        struct store_purged purged = { .epoch = entry.epoch, .seq = entry.seq };
         bool news = false;
 
         if (!may_say(node, sender, &entry)) {
             node->turn->counters.peers_refused++;
             continue;
         }
-        memcpy(cleared.node, entry.node, CODE_SIZE);
-        memcpy(cleared.origin, entry.origin, CODE_SIZE);
-        if (turn_check(node, keep(node, &cleared, &news)) != OK)
+        memcpy(purged.node, entry.node, CODE_SIZE);
+        memcpy(purged.origin, entry.origin, CODE_SIZE);
+        if (turn_check(node, keep(node, &purged, &news)) != OK)
             return;
         if (news && node->self->is_hq)
             tell_origin(node, entry.origin);
@@ -264,7 +264,7 @@ void cleared_on_message(struct node *node, struct link *link, struct slice messa
         tell(node, link, "", sender); /* the answer may have been lost before */
 }
 
-void cleared_on_awaited(struct node *node, struct link *link, struct slice message)
+void purge_on_awaited(struct node *node, struct link *link, struct slice message)
 {
     if (strcmp(node->feeds->peers[link->peer]->code, "hq") != 0)
         node->turn->counters.peers_refused++;
@@ -318,7 +318,7 @@ static bool awaits_answer(struct node *node)
 
     for (size_t i = 0; txn != NULL && i < node->feeds->replica.feed_count; i++) {
         const struct node_feed *feed = node->feeds->list[i];
-        struct store_cleared now;
+        struct store_purged now;
         bool news = false;
 
         if ((feed->replica.pull[0].active || feed->replica.pull[1].active) &&
@@ -336,7 +336,7 @@ static bool holds_snapshot(const struct node *node)
     return false;
 }
 
-void cleared_prepare(struct node *node)
+void purge_prepare(struct node *node)
 {
     struct compaction *compaction = node->compaction;
     struct pending_work *pending_work = node->pending_work;
@@ -374,7 +374,7 @@ static enum status state_all(struct node *node)
     enum status status = store_begin_write(node->turn->store, &txn);
 
     for (size_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
-        struct store_cleared now;
+        struct store_purged now;
         bool news = false;
         bool retained = false;
 
@@ -382,7 +382,7 @@ static enum status state_all(struct node *node)
             continue;
         if ((status = is_retained(&txn, now.origin, &retained)) == OK && !retained &&
             (status = is_news(&txn, &now, &news)) == OK && news)
-            status = store_put_cleared(&txn, &now);
+            status = store_put_purged(&txn, &now);
     }
     return status == OK ? store_commit_turn(&txn) : status;
 }
@@ -412,7 +412,7 @@ static void compacted(struct node *node, enum status status, int64_t begun_ms)
               status_name(status), node->self->dir);
 }
 
-enum status cleared_turn(struct node *node)
+enum status purge_turn(struct node *node)
 {
     const int64_t begun_ms = turn_now(node);
     enum status status;
@@ -429,11 +429,11 @@ enum status cleared_turn(struct node *node)
     compacted(node, status, begun_ms);
     if (status != OK)
         return status == IO ? IO : OK;
-    cleared_tell_all(node);
+    purge_tell_all(node);
     return OK;
 }
 
-int64_t cleared_next_ms(const struct node *node)
+int64_t purge_next_ms(const struct node *node)
 {
     const struct compaction *compaction = node->compaction;
     const struct pending_work *pending_work = node->pending_work;
