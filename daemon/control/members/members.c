@@ -4,7 +4,7 @@
 #include "daemon/control/members/members.h"
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
-#include "daemon/control/members/like.h"
+#include "daemon/control/members/import_candidates.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
@@ -143,10 +143,10 @@ static enum status read_filter(struct request *request, struct filter *filter)
     return OK;
 }
 
-static enum status read_like(struct request *request, struct like **out_like)
+static enum status read_like(struct request *request, struct import_candidates **out_like)
 {
     const struct argument *like = ARGUMENT(request, like);
-    const enum status status = like->given ? like_new(like->text, out_like) : OK;
+    const enum status status = like->given ? import_candidates_new(like->text, out_like) : OK;
 
     if (status == INVALID)
         return request_error(request, USAGE, "leave it out for all",
@@ -182,7 +182,7 @@ static bool passes(const struct filter *filter, const struct change *change)
 struct page {
     struct request *request;
     struct filter filter;
-    struct like *like; /* NULL: anybody */
+    struct import_candidates *like; /* NULL: anybody */
     struct store_txn *txn;
     struct mp_writer *rows;
     uint64_t limit;
@@ -213,7 +213,7 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
         return status;
     if (page->filter.needle_size != 0 && !found_in(&page->filter, &page->view))
         return OK;
-    if (page->like != NULL && !like_takes(page->like, &page->view))
+    if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;
     record_view_write_member(&page->view, page->rows);
     page->count++;
@@ -325,7 +325,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
     mp_write_array(writer, page->count);
     mp_write_raw(writer, mp_writer_bytes(page->rows));
     if (page->like != NULL) {
-        mp_write_key_uint(writer, "others_active", like_others_active(page->like));
+        mp_write_key_uint(writer, "others_active", import_candidates_others_active(page->like));
         mp_write_key_uint(writer, "reached", page->reached);
     }
 }
@@ -333,7 +333,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
 enum status control_members_list(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
-    CLEANUP(like_free) struct like *like = NULL;
+    CLEANUP(import_candidates_free) struct import_candidates *like = NULL;
     const struct argument *limit = ARGUMENT(request, limit);
     const struct argument *cursor = ARGUMENT(request, cursor);
     struct page page = { .request = request, .rows = &rows, .limit = CONTROL_PAGE_ROWS_MAX };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* like.c - the wanted keys in a hash table, and one walk over each member's fields. */
-#include "daemon/control/members/like.h"
+/* import_candidates.c - the wanted keys in a hash table, and one walk over each member's fields. */
+#include "daemon/control/members/import_candidates.h"
 #include "chapterd/control.h"
 #include "proto/text_key.h"
 
@@ -12,7 +12,7 @@ enum sort { SORT_EMAIL, SORT_EXTERNAL_ID, SORT_ID, SORT_NAME, SORT_COUNT };
 #define SLOTS 16384
 _Static_assert(SLOTS > 2 * (SORT_COUNT * CONTROL_LIKE_MAX + FIELD_NAMES_MAX), "SLOTS");
 
-struct like {
+struct import_candidates {
     bool asked[SORT_COUNT];
     size_t field_name_count;
     uint64_t others_active;
@@ -20,13 +20,13 @@ struct like {
 };
 
 /* Where the key is, or belongs. */
-static uint64_t *slot_of(struct like *like, uint64_t key)
+static uint64_t *slot_of(struct import_candidates *candidates, uint64_t key)
 {
     size_t at = (size_t)(key % SLOTS);
 
-    while (like->slots[at] != 0 && like->slots[at] != key)
+    while (candidates->slots[at] != 0 && candidates->slots[at] != key)
         at = (at + 1) % SLOTS;
-    return &like->slots[at];
+    return &candidates->slots[at];
 }
 
 /* SORT_COUNT if nobody is found by that field. */
@@ -54,11 +54,12 @@ static bool key_of(enum sort sort, struct slice value, uint64_t *out_key)
 
 /* --- what is asked for -------------------------------------------------------------------- */
 
-static enum status read_keys(struct like *like, enum sort sort, struct mp_reader *reader)
+static enum status read_keys(struct import_candidates *candidates, enum sort sort,
+                             struct mp_reader *reader)
 {
     const size_t count = mp_read_array(reader, CONTROL_LIKE_MAX);
 
-    like->asked[sort] = count > 0;
+    candidates->asked[sort] = count > 0;
     for (size_t i = 0; i < count; i++) {
         const struct slice text = mp_read_str(reader, CONTROL_LIKE_SIZE_MAX);
         uint8_t id[ID_SIZE];
@@ -68,15 +69,16 @@ static enum status read_keys(struct like *like, enum sort sort, struct mp_reader
             return INVALID;
         if (!key_of(sort, sort == SORT_ID ? slice_of(id, ID_SIZE) : text, &key))
             return NO_MEMORY;
-        *slot_of(like, key) = key;
+        *slot_of(candidates, key) = key;
     }
     return OK;
 }
 
-enum status like_new(struct slice argument, struct like **out_like)
+enum status import_candidates_new(struct slice argument,
+                                  struct import_candidates **out_candidates)
 {
-    struct like *like = calloc(1, sizeof *like);
-    enum status status = like == NULL ? NO_MEMORY : OK;
+    struct import_candidates *candidates = calloc(1, sizeof *candidates);
+    enum status status = candidates == NULL ? NO_MEMORY : OK;
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
     size_t count;
@@ -86,48 +88,50 @@ enum status like_new(struct slice argument, struct like **out_like)
     for (size_t i = 0; i < count && status == OK; i++) {
         const enum sort sort = sort_of(mp_read_key(&reader, &last));
 
-        status = sort == SORT_COUNT ? INVALID : read_keys(like, sort, &reader);
+        status = sort == SORT_COUNT ? INVALID : read_keys(candidates, sort, &reader);
     }
     if (status == OK && mp_reader_finish(&reader) != OK)
         status = INVALID;
     if (status == OK)
-        *out_like = like;
+        *out_candidates = candidates;
     else
-        free(like);
+        free(candidates);
     return status;
 }
 
-void like_free(struct like **like)
+void import_candidates_free(struct import_candidates **candidates)
 {
-    free(*like);
-    *like = NULL;
+    free(*candidates);
+    *candidates = NULL;
 }
 
 /* --- members ------------------------------------------------------------------------------ */
 
-static bool is_asked(struct like *like, enum sort sort, struct slice value)
+static bool is_asked(struct import_candidates *candidates, enum sort sort, struct slice value)
 {
     uint64_t key;
 
-    return like->asked[sort] && (!key_of(sort, value, &key) || *slot_of(like, key) != 0);
+    return candidates->asked[sort] &&
+           (!key_of(sort, value, &key) || *slot_of(candidates, key) != 0);
 }
 
 /* An import spells its columns as members have them, so it must see each spelling once. */
-static bool is_new_field(struct like *like, struct slice name)
+static bool is_new_field(struct import_candidates *candidates, struct slice name)
 {
     const uint64_t key = text_key_of(name).low | 1;
-    uint64_t *slot = slot_of(like, key);
+    uint64_t *slot = slot_of(candidates, key);
 
     if (*slot != 0)
         return false;
-    if (like->field_name_count < FIELD_NAMES_MAX) {
-        like->field_name_count++;
+    if (candidates->field_name_count < FIELD_NAMES_MAX) {
+        candidates->field_name_count++;
         *slot = key;
     }
     return true;
 }
 
-static bool takes_value(struct like *like, struct slice value, struct slice *status)
+static bool takes_value(struct import_candidates *candidates, struct slice value,
+                        struct slice *status)
 {
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
@@ -149,28 +153,29 @@ static bool takes_value(struct like *like, struct slice value, struct slice *sta
         }
         text = mp_read_str(&reader, RECORD_SIZE_MAX);
         if (sort != SORT_COUNT)
-            taken |= is_asked(like, sort, text);
+            taken |= is_asked(candidates, sort, text);
         else if (status->size == 0 && slice_is_text(name, "status"))
             *status = text;
         else if (field_rule_of(name) == NULL)
-            taken |= is_new_field(like, name);
+            taken |= is_new_field(candidates, name);
     }
     return taken;
 }
 
-bool like_takes(struct like *like, const struct record_view *view)
+bool import_candidates_match(struct import_candidates *candidates,
+                             const struct record_view *view)
 {
-    bool taken = is_asked(like, SORT_ID, slice_of(view->change->id, ID_SIZE));
+    bool taken = is_asked(candidates, SORT_ID, slice_of(view->change->id, ID_SIZE));
     struct slice status = SLICE_NONE;
 
-    taken |= takes_value(like, view->change->value[TIER_FEDERATION], &status);
-    taken |= takes_value(like, view->hq, &status);
-    taken |= takes_value(like, view->chapter, &status);
-    like->others_active += !taken && member_status_of(status) == MEMBER_ACTIVE;
+    taken |= takes_value(candidates, view->change->value[TIER_FEDERATION], &status);
+    taken |= takes_value(candidates, view->hq, &status);
+    taken |= takes_value(candidates, view->chapter, &status);
+    candidates->others_active += !taken && member_status_of(status) == MEMBER_ACTIVE;
     return taken;
 }
 
-uint64_t like_others_active(const struct like *like)
+uint64_t import_candidates_others_active(const struct import_candidates *candidates)
 {
-    return like->others_active;
+    return candidates->others_active;
 }
