@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* move.c - the two records of a move, and its box. */
 #include "proto/move.h"
-#include "proto/shelf.h"
+#include "proto/typed_records.h"
 
 #include <sodium.h>
 
@@ -30,7 +30,7 @@ void move_mark_id(struct move *move)
 {
     const uint64_t pair = code_pair_hash(move->from, move->to);
 
-    shelf_mark_id(RECORD_MOVE, move->id);
+    typed_records_mark_id(RECORD_MOVE, move->id);
     for (int i = 0; i < PAIR_SIZE; i++)
         move->id[ID_SIZE - PAIR_SIZE + i] = (uint8_t)(pair >> (56 - 8 * i));
 }

@@ -3,7 +3,7 @@
 #include "daemon/control/form.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "proto/words.h"
@@ -111,7 +111,7 @@ enum status form_written(struct request *request, enum status status)
                          "remove old ones, or at HQ: chapterctl chapters edit CHAPTER "
                          "--records-max N --bytes-max SIZE",
                          "this feed is as large as HQ allows, or has %d records of this kind",
-                         SHELF_RECORDS_MAX);
+                         TYPED_RECORDS_MAX);
 }
 
 enum status form_remove(struct request *request, enum record_type type, const char *lister,
@@ -121,11 +121,11 @@ enum status form_remove(struct request *request, enum record_type type, const ch
     struct node *node = request->node;
     struct change record;
 
-    if (!shelf_get(node, node->feeds->own, type, id, &record))
+    if (!typed_records_get(node, node->feeds->own, type, id, &record))
         return request_error(request, NOT_FOUND, lister, "no %s of %s has that id",
                              record_type_name(type), node->self->code);
     mp_write_map(writer, 1);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);
-    return shelf_remove(node, type, id);
+    return typed_records_remove(node, type, id);
 }

@@ -20,7 +20,7 @@ enum status form_wrong(struct request *request, const char *name, const char *ob
 /* As server_may_write.  hq_alone: what only HQ does, for the error; NULL: chapters do it,
  * too. */
 enum status form_may_write(struct request *request, const char *hq_alone) MUST_CHECK;
-/* Explains TOO_LARGE of own/shelf.h; returns status. */
+/* Explains TOO_LARGE of own/typed_records.h; returns status. */
 enum status form_written(struct request *request, enum status status);
 /* Removes the own record of the argument "id", and answers.  lister: the command that shows
  * ids. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* offices.c - seats with terms. */
 #include "daemon/governance/offices.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 
@@ -25,13 +25,13 @@ static int compare_offices(const void *a, const void *b)
 
 enum status offices_load(struct node *node, uint32_t feed, struct offices *out)
 {
-    struct shelf shelf = shelf_of(node, feed, RECORD_OFFICE);
+    struct typed_records records = typed_records_of(node, feed, RECORD_OFFICE);
     struct offices offices = { NULL, 0 };
     struct change record;
 
-    while (shelf_next(&shelf, &record)) {
+    while (typed_records_next(&records, &record)) {
         if (offices.list == NULL &&
-            (offices.list = malloc(SHELF_RECORDS_MAX * sizeof *offices.list)) == NULL)
+            (offices.list = malloc(TYPED_RECORDS_MAX * sizeof *offices.list)) == NULL)
             return NO_MEMORY;
         offices.count += office_read(&record, &offices.list[offices.count]);
     }
@@ -57,8 +57,9 @@ enum status offices_put(struct node *node, const struct office *office)
                      node->self->is_hq ? TIER_FEDERATION : TIER_HQ);
         ASSERT(values[tier].status == OK);
     }
-    return shelf_put(node, RECORD_OFFICE, office->id, mp_writer_bytes(&values[TIER_FEDERATION]),
-                     mp_writer_bytes(&values[TIER_HQ]));
+    return typed_records_put(node, RECORD_OFFICE, office->id,
+                             mp_writer_bytes(&values[TIER_FEDERATION]),
+                             mp_writer_bytes(&values[TIER_HQ]));
 }
 
 bool offices_same_name(struct slice a, struct slice b)

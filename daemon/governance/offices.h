@@ -17,7 +17,7 @@ struct offices {
 
 enum status offices_load(struct node *node, uint32_t feed, struct offices *out) MUST_CHECK;
 void offices_done(struct offices *offices);
-/* Into the own feed.  TOO_LARGE as for shelf_put. */
+/* Into the own feed.  TOO_LARGE as for typed_records_put. */
 enum status offices_put(struct node *node, const struct office *office) MUST_CHECK;
 
 /* Names of seats and bodies are typed by many people: capitals make no difference. */

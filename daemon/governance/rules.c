@@ -4,7 +4,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/governance/offices.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
@@ -14,8 +14,8 @@ void rules_get(struct node *node, struct rules *out_rules)
     struct change record = { .seq = 0 };
     uint8_t id[ID_SIZE] = { 0 };
 
-    shelf_mark_id(RECORD_RULES, id);
-    (void)shelf_get(node, feeds_find(node, "hq"), RECORD_RULES, id, &record);
+    typed_records_mark_id(RECORD_RULES, id);
+    (void)typed_records_get(node, feeds_find(node, "hq"), RECORD_RULES, id, &record);
     rules_read(record.value[TIER_FEDERATION], out_rules);
 }
 
@@ -25,10 +25,10 @@ enum status rules_put(struct node *node, const struct rules *rules)
     uint8_t id[ID_SIZE] = { 0 };
     struct mp_writer writer;
 
-    shelf_mark_id(RECORD_RULES, id);
+    typed_records_mark_id(RECORD_RULES, id);
     mp_writer_init(&writer, bytes, sizeof bytes);
     rules_write(&writer, rules);
-    return shelf_put(node, RECORD_RULES, id, mp_writer_bytes(&writer), SLICE_NONE);
+    return typed_records_put(node, RECORD_RULES, id, mp_writer_bytes(&writer), SLICE_NONE);
 }
 
 static struct health_seat look_at_seat(const struct offices *offices, const char *name,

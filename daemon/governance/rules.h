@@ -8,7 +8,7 @@
 struct node;
 
 void rules_get(struct node *node, struct rules *out_rules);
-/* HQ.  TOO_LARGE as for shelf_put. */
+/* HQ.  TOO_LARGE as for typed_records_put. */
 enum status rules_put(struct node *node, const struct rules *rules) MUST_CHECK;
 enum status rules_facts(struct node *node, const struct rules *rules, const char *code,
                         struct health_facts *out_facts) MUST_CHECK;

@@ -55,7 +55,8 @@ static enum status put(struct node *node, struct move move, enum move_state stat
     mp_writer_init(&writer, bytes, sizeof bytes);
     move_write(&writer, &move, node->self->code);
     ASSERT(writer.status == OK);
-    status = shelf_put(node, RECORD_MOVE, move.id, mp_writer_bytes(&writer), SLICE_NONE);
+    status =
+        typed_records_put(node, RECORD_MOVE, move.id, mp_writer_bytes(&writer), SLICE_NONE);
     if (status == OK && is_news)
         log_event(LOG_NOTICE, "event=transfer from=%s to=%s state=%s", move.from, move.to,
                   move_state_name(state));
@@ -117,13 +118,13 @@ static enum status put_sealed(struct node *node, const struct move_sight *sight,
 static enum status put_unsealed(struct node *node, const struct move *move,
                                 enum move_state state)
 {
-    enum status status = state == MOVE_NONE ? shelf_remove(node, RECORD_MOVE, move->id)
+    enum status status = state == MOVE_NONE ? typed_records_remove(node, RECORD_MOVE, move->id)
                                             : put(node, *move, state);
 
     if (status != OK || move->sealed.size == 0)
         return status;
     status = turn_check(node, store_put_private(&node->turn->txn, move->id, SLICE_NONE));
-    return status == OK ? shelf_wipe(node) : status;
+    return status == OK ? typed_records_wipe(node) : status;
 }
 
 static enum status release(struct node *node, const struct move_sight *sight,
@@ -172,7 +173,7 @@ enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const 
     memcpy(sight.old.from, node->self->code, CODE_SIZE);
     (void)slice_copy_text(slice_of_text(to), sight.old.to, CODE_SIZE);
     memcpy(sight.old.member, member, ID_SIZE);
-    if ((status = shelf_new_id(node, RECORD_MOVE, sight.old.id)) != OK)
+    if ((status = typed_records_new_id(node, RECORD_MOVE, sight.old.id)) != OK)
         return status;
     move_mark_id(&sight.old);
     memcpy(result->id, sight.old.id, ID_SIZE);
@@ -288,7 +289,7 @@ enum status moves_accept(struct node *node, const struct move_sight *sight, bool
                                   : "it is sealed for this chapter's former key, and is sealed "
                                     "anew when the old chapter is heard");
     if (sight->new.state == MOVE_NONE &&
-        (status = shelf_new_id(node, RECORD_MOVE, member)) != OK)
+        (status = typed_records_new_id(node, RECORD_MOVE, member)) != OK)
         return status; /* asked only to know that there is a place */
     move_new_member(&sight->old, member);
     status = write_member(node, op, member, result);
@@ -351,11 +352,11 @@ static enum status make_room(struct node *node)
 
 static void look(struct node *node)
 {
-    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
     struct move_sight sight;
     size_t steps = 0;
 
-    while (steps < STEPS_PER_TURN && make_room(node) == OK && sight_next(&shelf, &sight)) {
+    while (steps < STEPS_PER_TURN && make_room(node) == OK && sight_next(&records, &sight)) {
         const enum move_step step = sight_is_incoming(node, &sight) ? move_next_at_new(&sight)
                                                                     : move_next_at_old(&sight);
 
@@ -374,7 +375,7 @@ int64_t moves_next_ms(const struct node *node)
 
 void moves_turn(struct node *node)
 {
-    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
     struct moves *moves = node->moves;
     struct change record;
     const char *error;
@@ -385,7 +386,7 @@ void moves_turn(struct node *node)
         return;
     node->pending_work->moves_known = true;
     moves->looked_ms = turn_now(node);
-    moves->any = shelf_next(&shelf, &record);
+    moves->any = typed_records_next(&records, &record);
     if (moves->any && signing_ready(node, &error, &remedy) == OK)
         look(node);
 }

@@ -18,7 +18,8 @@ bool sight_is_incoming(const struct node *node, const struct move_sight *sight)
 static bool has(struct node *node, const char *origin, enum record_type type,
                 const uint8_t id[ID_SIZE], struct move_sight *sight, struct change *out_record)
 {
-    const enum status status = shelf_read(node, feeds_find(node, origin), type, id, out_record);
+    const enum status status =
+        typed_records_read(node, feeds_find(node, origin), type, id, out_record);
 
     sight->damaged |= status != OK && status != NOT_FOUND;
     return status == OK;
@@ -104,12 +105,12 @@ static bool take_if_mine(struct node *node, uint32_t feed, const struct change *
     return true;
 }
 
-bool sight_next(struct shelf *shelf, struct move_sight *out_sight)
+bool sight_next(struct typed_records *records, struct move_sight *out_sight)
 {
     struct change record;
 
-    while (shelf_next(shelf, &record))
-        if (take_if_mine(shelf->node, shelf->feed, &record, out_sight))
+    while (typed_records_next(records, &record))
+        if (take_if_mine(records->node, records->feed, &record, out_sight))
             return true;
     return false;
 }
@@ -119,7 +120,7 @@ bool sight_find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight 
     struct change record;
 
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
-        if (shelf_get(node, feed, RECORD_MOVE, id, &record) &&
+        if (typed_records_get(node, feed, RECORD_MOVE, id, &record) &&
             take_if_mine(node, feed, &record, out_sight) && out_sight->old.state != MOVE_NONE)
             return true;
     return false;
@@ -128,10 +129,10 @@ bool sight_find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight 
 void sight_each(struct node *node, sight_visit *visit, void *context)
 {
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
-        struct shelf shelf = shelf_of(node, feed, RECORD_MOVE);
+        struct typed_records records = typed_records_of(node, feed, RECORD_MOVE);
         struct move_sight sight;
 
-        while (sight_next(&shelf, &sight))
+        while (sight_next(&records, &sight))
             if (feed != node->feeds->own || !sight_is_incoming(node, &sight))
                 visit(context, &sight);
     }
@@ -140,9 +141,9 @@ void sight_each(struct node *node, sight_visit *visit, void *context)
 bool sight_of_member(struct node *node, const uint8_t member[ID_SIZE],
                      struct move_sight *out_sight)
 {
-    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
 
-    while (sight_next(&shelf, out_sight))
+    while (sight_next(&records, out_sight))
         if (!sight_is_incoming(node, out_sight) &&
             memcmp(out_sight->old.member, member, ID_SIZE) == 0)
             return true;
@@ -170,7 +171,7 @@ bool sight_fields(struct node *node, const struct move_sight *sight,
     if (sight_is_incoming(node, sight))
         return move_open(move, node->self->federation, node->self->identity.curve_secret,
                          buffer, out_fields);
-    here = shelf_get(node, node->feeds->own, RECORD_MEMBER, move->member, &member);
+    here = typed_records_get(node, node->feeds->own, RECORD_MEMBER, move->member, &member);
     values[TIER_FEDERATION] = member.value[TIER_FEDERATION];
     values[TIER_HQ] = member.value[TIER_HQ];
     values[TIER_CHAPTER] = SLICE_NONE;

@@ -5,7 +5,7 @@
 #define CHAPTERD_TRANSFERS_SIGHT_H
 
 #include "daemon/core/move.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 
 /* One move, by either of its records. */
 void sight_take(struct node *node, const struct move *move, struct move_sight *out_sight);
@@ -13,7 +13,7 @@ bool sight_find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight 
 bool sight_is_incoming(const struct node *node, const struct move_sight *sight);
 
 /* The next move on a shelf of moves, if this chapter is one of its two. */
-bool sight_next(struct shelf *shelf, struct move_sight *out_sight);
+bool sight_next(struct typed_records *records, struct move_sight *out_sight);
 /* Each move from or to this chapter of which the old chapter has a record. */
 typedef void sight_visit(void *context, const struct move_sight *sight);
 void sight_each(struct node *node, sight_visit *visit, void *context);

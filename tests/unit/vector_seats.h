@@ -5,7 +5,7 @@
 
 #include "proto/move.h"
 #include "proto/seats.h"
-#include "proto/shelf.h"
+#include "proto/typed_records.h"
 #include "tests/unit/vector_forms.h"
 
 #define SAMPLE_DAY 20454 /* 2026-01-01 */
@@ -30,7 +30,7 @@ static inline void begin_shelved(struct shelved *record, enum record_type type)
     record->change = (struct change){ .type = type, .seq = 6, .tiers = TIERS_BOTH };
     if (type != RECORD_RULES)
         count_up(0x10, record->change.id, ID_SIZE);
-    shelf_mark_id(type, record->change.id);
+    typed_records_mark_id(type, record->change.id);
     count_up(0xa0, record->change.salt, SALT_SIZE);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         mp_writer_init(&record->value[tier], record->bytes[tier], sizeof record->bytes[tier]);

@@ -127,11 +127,11 @@ static bool is_nowhere(const struct move_sight *sight)
 
 size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
 {
-    struct shelf shelf = shelf_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
     struct move_sight sight;
     size_t count = 0;
 
-    while (count < TOLD_MAX && sight_next(&shelf, &sight)) {
+    while (count < TOLD_MAX && sight_next(&records, &sight)) {
         const bool twice = move_is_twice(&sight);
         char id[UUID_TEXT_SIZE];
         char text[TEXT_SIZE];

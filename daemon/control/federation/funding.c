@@ -4,7 +4,7 @@
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "proto/seats.h"
 
@@ -53,12 +53,13 @@ static int by_both(const void *a, const void *b)
 
 static enum status load(struct node *node, income_order *order, struct incomes *incomes)
 {
-    struct shelf shelf = shelf_of(node, feeds_find(node, "hq"), RECORD_INCOME);
+    struct typed_records records =
+        typed_records_of(node, feeds_find(node, "hq"), RECORD_INCOME);
     struct change record;
 
-    if ((incomes->list = calloc(SHELF_RECORDS_MAX, sizeof *incomes->list)) == NULL)
+    if ((incomes->list = calloc(TYPED_RECORDS_MAX, sizeof *incomes->list)) == NULL)
         return NO_MEMORY;
-    while (shelf_next(&shelf, &record))
+    while (typed_records_next(&records, &record))
         incomes->count += income_read(&record, &incomes->list[incomes->count]);
     qsort(incomes->list, incomes->count, sizeof *incomes->list, order);
     return OK;
@@ -166,7 +167,7 @@ enum status control_funding_add(struct request *request, struct mp_writer *write
     if ((status = form_may_write(request, HQ_ALONE)) != OK ||
         (status = read_fields(request, &income)) != OK)
         return status;
-    if ((status = shelf_new_id(request->node, RECORD_INCOME, income.id)) != OK)
+    if ((status = typed_records_new_id(request->node, RECORD_INCOME, income.id)) != OK)
         return form_written(request, status);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         mp_writer_init(&values[tier], bytes[tier], sizeof bytes[tier]);
@@ -175,9 +176,9 @@ enum status control_funding_add(struct request *request, struct mp_writer *write
     mp_write_map(writer, 1);
     mp_write_text(writer, "income");
     write_income(writer, &income);
-    status =
-        shelf_put(request->node, RECORD_INCOME, income.id,
-                  mp_writer_bytes(&values[TIER_FEDERATION]), mp_writer_bytes(&values[TIER_HQ]));
+    status = typed_records_put(request->node, RECORD_INCOME, income.id,
+                               mp_writer_bytes(&values[TIER_FEDERATION]),
+                               mp_writer_bytes(&values[TIER_HQ]));
     return form_written(request, status);
 }
 

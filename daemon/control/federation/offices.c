@@ -6,7 +6,7 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 
@@ -134,7 +134,7 @@ enum status control_offices_add(struct request *request, struct mp_writer *write
         return form_wrong(request, "ends", "is before \"begins\", which is today unless told");
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
-    if ((status = shelf_new_id(request->node, RECORD_OFFICE, office.id)) != OK)
+    if ((status = typed_records_new_id(request->node, RECORD_OFFICE, office.id)) != OK)
         return form_written(request, status);
     return put(request, &office, writer);
 }
@@ -153,7 +153,8 @@ enum status control_offices_end(struct request *request, struct mp_writer *write
                              "the last day is not a real date written YYYY-MM-DD");
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
-    if (!shelf_get(node, node->feeds->own, RECORD_OFFICE, ARGUMENT(request, id)->id, &record) ||
+    if (!typed_records_get(node, node->feeds->own, RECORD_OFFICE, ARGUMENT(request, id)->id,
+                           &record) ||
         !office_read(&record, &office))
         return request_error(request, NOT_FOUND, LISTER, "no office of %s has that id",
                              node->self->code);
@@ -175,5 +176,5 @@ enum status control_offices_remove(struct request *request, struct mp_writer *wr
     if ((status = form_may_write(request, NULL)) != OK ||
         (status = form_remove(request, RECORD_OFFICE, LISTER, writer)) != OK)
         return status;
-    return shelf_wipe(request->node); /* it had a person's name */
+    return typed_records_wipe(request->node); /* it had a person's name */
 }

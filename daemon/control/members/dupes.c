@@ -4,7 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
-#include "daemon/own/shelf.h"
+#include "daemon/own/typed_records.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
@@ -48,8 +48,8 @@ static enum status list_one(struct node *node, struct store_txn *txn,
 
     name_note(membership, note);
     if ((status = store_get_meta_uint(txn, note, &kept)) != OK ||
-        !shelf_get(node, feeds_find(node, membership->origin), RECORD_MEMBER, membership->id,
-                   &member))
+        !typed_records_get(node, feeds_find(node, membership->origin), RECORD_MEMBER,
+                           membership->id, &member))
         return status;
     writer = listing_add(listing);
     mp_write_map(writer, 7);
@@ -129,8 +129,8 @@ enum status control_members_dupes_keep(struct request *request, struct mp_writer
     if (!node->self->is_hq)
         return only_hq(request);
     memcpy(membership.id, ARGUMENT(request, id)->id, ID_SIZE);
-    if (!shelf_get(node, feeds_find(node, ARGUMENT(request, chapter)->code), RECORD_MEMBER,
-                   membership.id, &member) ||
+    if (!typed_records_get(node, feeds_find(node, ARGUMENT(request, chapter)->code),
+                           RECORD_MEMBER, membership.id, &member) ||
         !persons_email_hash(text_of(&member, "email"), membership.hash))
         return request_error(request, NOT_FOUND, "chapterctl members dupes",
                              "no member of that chapter has that id and an e-mail");

@@ -166,7 +166,7 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
         return status;
     if (place == NULL)
         return request_unknown_chapter(request, to);
-    if (!shelf_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
         return request_error(
             request, NOT_FOUND, "chapterctl members list --search TEXT",
             "no member of this chapter has that id; a transfer begins at the old chapter");
