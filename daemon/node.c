@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* node.c - open, load, the turn, close.  Read node_turn first. */
 #include "daemon/node.h"
-#include "daemon/control/members/finder.h"
+#include "daemon/control/members/search_index.h"
 #include "daemon/control/server.h"
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
@@ -268,7 +268,7 @@ static void set_limits(struct node_config *config)
     X(recovery) X(offers)                                                                      \
     X(moves)                                                                                   \
     X(compaction) X(daily)                                                                     \
-    X(server) X(finder)
+    X(server) X(search_index)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -333,7 +333,7 @@ void node_close(struct node **node_pointer)
     free(node->turn->out);
     backup_end(node);
     server_drop_all(node);
-    finder_drop_all(node);
+    search_index_drop_all(node);
     jobs_drop_all(node);
     serve_drop_all(node);
     batch_forget(node);
@@ -595,7 +595,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         if (turn_check(node, batch_seal(node)) == OK) {
             node->turn->more |= server_turn_signed(node);
             node->turn->more |= serve_turn(node);
-            node->turn->more |= finder_turn(node);
+            node->turn->more |= search_index_turn(node);
         }
     }
     return commit(node);

@@ -17,7 +17,7 @@ struct chosen;
 struct enrolment;
 struct erased;
 struct feeds;
-struct finder;
+struct search_index;
 struct grants;
 struct hints;
 struct horizon;
@@ -89,7 +89,7 @@ struct node {
     struct compaction *compaction;
     struct daily *daily;
     struct server *server;
-    struct finder *finder;
+    struct search_index *search_index;
 };
 
 #endif

@@ -2,9 +2,9 @@
 /* find.c - members.find: members as people look for them.  Neither capitals, accents nor the
  * order of words matter, and the answer is in the order of names. */
 #include "daemon/control/commands.h"
-#include "daemon/control/members/finder.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/members/search_index.h"
 #include "daemon/io/clock.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
@@ -14,7 +14,7 @@
 
 #define WORDS_MAX 8
 #define LIMIT_DEFAULT 50
-#define CARDS_AHEAD 16 /* fetched early: a search mostly waits for memory */
+#define ENTRIES_AHEAD 16 /* fetched early: a search mostly waits for memory */
 #define DAY_SECONDS 86400
 
 struct search {
@@ -28,7 +28,7 @@ struct search {
     uint64_t active; /* of those */
     size_t count;    /* of the first ones, in order */
     struct hit {
-        const struct card *card;
+        const struct search_entry *item;
         uint32_t feed;
     } hits[CONTROL_PAGE_ROWS_MAX + 1];
 };
@@ -59,22 +59,23 @@ static enum status read_search(struct request *request, struct search *search)
     return members_read_status(request, &search->status);
 }
 
-static bool is_meant(const struct search *search, const struct card *card)
+static bool is_meant(const struct search *search, const struct search_entry *item)
 {
-    if (search->status != MEMBER_NONE && card->status != search->status)
+    if (search->status != MEMBER_NONE && item->status != search->status)
         return false;
-    if (search->days != 0 && (card->status != MEMBER_ACTIVE || card->expires == CARD_NO_DATE ||
-                              card->expires < search->today ||
-                              (uint64_t)(card->expires - search->today) > search->days))
+    if (search->days != 0 &&
+        (item->status != MEMBER_ACTIVE || item->expires == SEARCH_NO_DATE ||
+         item->expires < search->today ||
+         (uint64_t)(item->expires - search->today) > search->days))
         return false;
     for (size_t i = 0; i < search->word_count; i++)
-        if (strstr(card->text, search->words[i]) == NULL)
+        if (strstr(item->text, search->words[i]) == NULL)
             return false;
     return true;
 }
 
-static bool comes_before(const struct search *search, const struct card *a,
-                         const struct card *b)
+static bool comes_before(const struct search *search, const struct search_entry *a,
+                         const struct search_entry *b)
 {
     if (search->days != 0 && a->expires != b->expires)
         return a->expires < b->expires;
@@ -88,12 +89,12 @@ static void rank(struct search *search, struct hit hit)
     size_t to = search->count;
 
     if (to == search->limit &&
-        (to == 0 || !comes_before(search, hit.card, search->hits[to - 1].card)))
+        (to == 0 || !comes_before(search, hit.item, search->hits[to - 1].item)))
         return;
     while (from < to) {
         const size_t middle = (from + to) / 2;
 
-        if (comes_before(search, hit.card, search->hits[middle].card))
+        if (comes_before(search, hit.item, search->hits[middle].item))
             to = middle;
         else
             from = middle + 1;
@@ -103,18 +104,18 @@ static void rank(struct search *search, struct hit hit)
     search->count += search->count < search->limit;
 }
 
-static void look_through(struct search *search, const struct cards *cards, uint32_t feed)
+static void look_through(struct search *search, const struct search_table *table, uint32_t feed)
 {
-    for (size_t i = 0; i < cards->count; i++) {
-        const struct card *card = cards->list[i];
+    for (size_t i = 0; i < table->count; i++) {
+        const struct search_entry *item = table->list[i];
 
-        if (i + CARDS_AHEAD < cards->count)
-            __builtin_prefetch(cards->list[i + CARDS_AHEAD]->text);
-        if (!is_meant(search, card))
+        if (i + ENTRIES_AHEAD < table->count)
+            __builtin_prefetch(table->list[i + ENTRIES_AHEAD]->text);
+        if (!is_meant(search, item))
             continue;
         search->found++;
-        search->active += card->status == MEMBER_ACTIVE;
-        rank(search, (struct hit){ card, feed });
+        search->active += item->status == MEMBER_ACTIVE;
+        rank(search, (struct hit){ item, feed });
     }
 }
 
@@ -127,7 +128,7 @@ static enum status write_hit(struct node *node, struct store_txn *txn, struct hi
     struct store_row row;
     struct change change;
     enum status status =
-        store_get_row(txn, feed->stored.tier[TIER_FEDERATION].number, hit.card->id, &row);
+        store_get_row(txn, feed->stored.tier[TIER_FEDERATION].number, hit.item->id, &row);
 
     if (status != OK)
         return status;
@@ -177,7 +178,7 @@ enum status control_members_find(struct request *request, struct mp_writer *writ
     if ((status = read_search(request, &search)) != OK ||
         (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
         return status;
-    if ((status = finder_update(node, only)) != OK && status != AGAIN)
+    if ((status = search_index_update(node, only)) != OK && status != AGAIN)
         return request_store_error(request, status);
     request->due_ms = turn_now(node);
     if (status == AGAIN &&
@@ -185,6 +186,6 @@ enum status control_members_find(struct request *request, struct mp_writer *writ
         return AGAIN;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
         if (only == NO_PEER || only == i)
-            look_through(&search, &node->finder->drawers[i]->cards, i);
+            look_through(&search, &node->search_index->feed_indexes[i]->table, i);
     return write_answer(request, &search, status == OK, writer);
 }

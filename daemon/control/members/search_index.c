@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* finder.c - rows stand in the order of their seq, so what is new stands at the end. */
-#include "daemon/control/members/finder.h"
+/* search_index.c - rows stand in the order of their seq, so what is new stands at the end. */
+#include "daemon/control/members/search_index.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/own/history.h"
@@ -20,7 +20,7 @@ struct reading {
     struct node *node;
     struct store_txn *txn;
     const struct node_feed *feed;
-    struct drawer *drawer;
+    struct feed_index *feed_index;
     size_t rows_left;
 };
 
@@ -32,12 +32,12 @@ static enum status take_change(struct reading *reading, const struct change *cha
     char folded[sizeof fields / sizeof fields[0] * FIELD_FOLDED_SIZE];
     struct record_view view;
     struct slice text;
-    struct card *card;
+    struct search_entry *item;
     size_t size = 0;
     enum status status;
 
     if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION])) {
-        cards_remove(&reading->drawer->cards, change->id);
+        search_table_remove(&reading->feed_index->table, change->id);
         return OK;
     }
     status = record_view_init(&view, reading->node, reading->feed, reading->txn, change, true);
@@ -48,12 +48,13 @@ static enum status take_change(struct reading *reading, const struct change *cha
             size += fold_for_search(text, folded + size, FIELD_FOLDED_SIZE);
         folded[size++] = ' ';
     }
-    if ((card = cards_put(&reading->drawer->cards, change->id, slice_of(folded, size))) == NULL)
+    if ((item = search_table_put(&reading->feed_index->table, change->id,
+                                 slice_of(folded, size))) == NULL)
         return NO_MEMORY;
     if (record_view_text(&view, "status", &text))
-        card->status = (uint8_t)member_status_of(text);
-    if (!record_view_text(&view, "expires", &text) || !date_parse(text, &card->expires))
-        card->expires = CARD_NO_DATE;
+        item->status = (uint8_t)member_status_of(text);
+    if (!record_view_text(&view, "expires", &text) || !date_parse(text, &item->expires))
+        item->expires = SEARCH_NO_DATE;
     return OK;
 }
 
@@ -61,8 +62,8 @@ static enum status take_id(struct reading *reading, const uint8_t id[ID_SIZE])
 {
     struct store_row row;
     struct change change;
-    const enum status status =
-        store_get_row(reading->txn, reading->drawer->tier[TIER_FEDERATION].number, id, &row);
+    const enum status status = store_get_row(
+        reading->txn, reading->feed_index->tier[TIER_FEDERATION].number, id, &row);
 
     if (status != OK || !(row.tiers & TIERS_FEDERATION))
         return status == NOT_FOUND ? OK : status;
@@ -75,7 +76,7 @@ static enum status take_id(struct reading *reading, const uint8_t id[ID_SIZE])
 static enum status read_rows(struct reading *reading, enum tier tier)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    struct drawer_tier *held = &reading->drawer->tier[tier];
+    struct indexed_tier *held = &reading->feed_index->tier[tier];
     const uint64_t last = reading->feed->replica.feed.tier[tier].seq;
     struct change change;
     enum status status;
@@ -104,7 +105,7 @@ static enum status take_entry(void *context, uint64_t number, uint64_t time_s,
     struct history_entry entry;
 
     (void)time_s;
-    if (number <= reading->drawer->history)
+    if (number <= reading->feed_index->history)
         return AGAIN;
     return history_read(value, &entry) && slice_is_text(entry.op, "edit")
                ? take_id(reading, entry.id)
@@ -114,92 +115,93 @@ static enum status take_entry(void *context, uint64_t number, uint64_t time_s,
 /* A change of a field that never leaves the chapter makes no row: only the history tells. */
 static enum status read_history(struct reading *reading)
 {
-    const uint64_t to = reading->drawer->history + reading->rows_left;
+    const uint64_t to = reading->feed_index->history + reading->rows_left;
     uint64_t last = 0;
     enum status status;
 
     if ((status = store_last_history(reading->txn, &last)) != OK ||
         (status = store_scan_history(reading->txn, to + 1, take_entry, reading)) != OK)
         return status;
-    reading->drawer->history = to < last ? to : last;
+    reading->feed_index->history = to < last ? to : last;
     return to < last ? AGAIN : OK;
 }
 
 /* --- drawers ------------------------------------------------------------------------------ */
 
-static void drop(struct finder *finder, uint32_t index)
+static void drop(struct search_index *search_index, uint32_t index)
 {
-    if (finder->drawers[index] != NULL)
-        cards_done(&finder->drawers[index]->cards);
-    free(finder->drawers[index]);
-    finder->drawers[index] = NULL;
+    if (search_index->feed_indexes[index] != NULL)
+        search_table_done(&search_index->feed_indexes[index]->table);
+    free(search_index->feed_indexes[index]);
+    search_index->feed_indexes[index] = NULL;
 }
 
 /* Can the cards be kept up by reading on?  Not after a dropped turn, a snapshot or a new epoch,
  * and not if removals were forgotten before they were read, as those of an erasure are. */
 static bool still_holds(const struct node *node, uint32_t index)
 {
-    const struct drawer *drawer = node->finder->drawers[index];
+    const struct feed_index *feed_index = node->search_index->feed_indexes[index];
 
     FOR_TIERS (tier, TIERS_BOTH) {
         const struct feed_mark *mark = feeds_mark(node, index, (enum tier)tier);
-        const struct drawer_tier *held = &drawer->tier[tier];
+        const struct indexed_tier *held = &feed_index->tier[tier];
 
         if (held->number != node->feeds->list[index]->stored.tier[tier].number ||
             held->epoch != mark->epoch ||
             (mark->horizon != held->horizon && mark->horizon > held->reached))
             return false;
     }
-    return drawer->commits_failed == node->turn->counters.commits_failed;
+    return feed_index->commits_failed == node->turn->counters.commits_failed;
 }
 
 static enum status open_drawer(struct reading *reading, uint32_t index)
 {
     struct node *node = reading->node;
-    struct drawer *drawer = node->finder->drawers[index];
+    struct feed_index *feed_index = node->search_index->feed_indexes[index];
 
-    if (drawer != NULL && still_holds(node, index))
+    if (feed_index != NULL && still_holds(node, index))
         return OK;
-    drop(node->finder, index);
-    if ((drawer = node->finder->drawers[index] = calloc(1, sizeof *drawer)) == NULL)
+    drop(node->search_index, index);
+    if ((feed_index = node->search_index->feed_indexes[index] =
+             calloc(1, sizeof *feed_index)) == NULL)
         return NO_MEMORY;
     FOR_TIERS (tier, TIERS_BOTH) {
-        drawer->tier[tier].number = node->feeds->list[index]->stored.tier[tier].number;
-        drawer->tier[tier].epoch = feeds_mark(node, index, (enum tier)tier)->epoch;
-        drawer->tier[tier].horizon = feeds_mark(node, index, (enum tier)tier)->horizon;
+        feed_index->tier[tier].number = node->feeds->list[index]->stored.tier[tier].number;
+        feed_index->tier[tier].epoch = feeds_mark(node, index, (enum tier)tier)->epoch;
+        feed_index->tier[tier].horizon = feeds_mark(node, index, (enum tier)tier)->horizon;
     }
     /* What the other tiers hold by now is read with the rows of the first. */
-    drawer->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
-    drawer->commits_failed = node->turn->counters.commits_failed;
-    return store_last_history(reading->txn, &drawer->history);
+    feed_index->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
+    feed_index->commits_failed = node->turn->counters.commits_failed;
+    return store_last_history(reading->txn, &feed_index->history);
 }
 
 static enum status update(struct reading *reading, uint32_t index)
 {
-    struct finder *finder = reading->node->finder;
+    struct search_index *search_index = reading->node->search_index;
     enum status status;
 
     if ((reading->txn = turn_read(reading->node)) == NULL)
         return reading->node->turn->error;
     status = open_drawer(reading, index);
     reading->feed = reading->node->feeds->list[index];
-    reading->drawer = finder->drawers[index];
+    reading->feed_index = search_index->feed_indexes[index];
     if (status == OK && (status = read_rows(reading, TIER_FEDERATION)) == OK &&
         (status = read_rows(reading, TIER_HQ)) == OK && reading->feed->replica.own)
         status = read_history(reading);
     if (status == OK || status == AGAIN)
-        reading->drawer->wanted = status == AGAIN;
+        reading->feed_index->wanted = status == AGAIN;
     else
-        drop(finder, index);
+        drop(search_index, index);
     return status;
 }
 
-enum status finder_update(struct node *node, uint32_t only)
+enum status search_index_update(struct node *node, uint32_t only)
 {
     struct reading reading = { .node = node, .rows_left = ROWS_PER_SLICE };
     bool behind = false;
 
-    node->finder->asked_ms = turn_now(node);
+    node->search_index->asked_ms = turn_now(node);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const enum status status = only == NO_PEER || only == i ? update(&reading, i) : OK;
 
@@ -210,30 +212,31 @@ enum status finder_update(struct node *node, uint32_t only)
     return behind ? AGAIN : OK;
 }
 
-bool finder_turn(struct node *node)
+bool search_index_turn(struct node *node)
 {
     struct reading reading = { .node = node, .rows_left = ROWS_PER_SLICE };
-    struct finder *finder = node->finder;
+    struct search_index *search_index = node->search_index;
     bool more = false;
 
-    if (finder->asked_ms != 0 && turn_now(node) - finder->asked_ms > FINDER_IDLE_MS) {
-        finder_drop_all(node);
-        finder->asked_ms = 0;
+    if (search_index->asked_ms != 0 &&
+        turn_now(node) - search_index->asked_ms > SEARCH_INDEX_IDLE_MS) {
+        search_index_drop_all(node);
+        search_index->asked_ms = 0;
         (void)malloc_trim(0);
     }
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && !node->turn->failed; i++) {
-        if (finder->drawers[i] == NULL)
+        if (search_index->feed_indexes[i] == NULL)
             continue;
         if (!still_holds(node, i))
-            drop(finder, i);
-        else if (finder->drawers[i]->wanted)
+            drop(search_index, i);
+        else if (search_index->feed_indexes[i]->wanted)
             more |= update(&reading, i) == AGAIN; /* the next search tells of a failure */
     }
     return more;
 }
 
-void finder_drop_all(struct node *node)
+void search_index_drop_all(struct node *node)
 {
     for (uint32_t i = 0; i < ORIGINS_MAX; i++)
-        drop(node->finder, i);
+        drop(node->search_index, i);
 }

@@ -1,16 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* finder_test.c - the index of names: made in slices, and of nothing that the store lacks; and
+/* search_index_test.c - the index of names: made in slices, and of nothing that the store lacks; and
  * the names in the log. */
 #include "tests/store/node_fixture.h"
 
-#include "daemon/control/members/finder.h"
+#include "daemon/control/members/search_index.h"
 #include "daemon/turn/feeds.h"
 
-static size_t cards_held(const struct hq *hq)
+static size_t entries_held(const struct hq *hq)
 {
-    const struct drawer *drawer = hq->node->finder->drawers[hq->node->feeds->own];
+    const struct feed_index *feed_index =
+        hq->node->search_index->feed_indexes[hq->node->feeds->own];
 
-    return drawer == NULL ? 0 : drawer->cards.count;
+    return feed_index == NULL ? 0 : feed_index->table.count;
 }
 
 static struct slice find(struct hq *hq, const char *text)
@@ -44,15 +45,15 @@ static void test_made_in_the_background(void **state)
 
     for (int i = 0; i < 13; i++)
         put_many(hq, 1000, NULL);
-    assert_int_equal(cards_held(hq), 0); /* an import pays nothing */
+    assert_int_equal(entries_held(hq), 0); /* an import pays nothing */
     assert_in_range(uint_of(find_by(hq, "wait_ms", 0), "found"), 1, ROWS_PER_SLICE);
     turns(hq, 10);
-    assert_int_equal(cards_held(hq), 13000);
+    assert_int_equal(entries_held(hq), 13000);
     assert_int_equal(length_of(find_by(hq, "limit", 0), "members"), 0);
     assert_text(element_of(find_by(hq, "limit", 5000), "members", 999), "name", "N 000076");
-    monotonic_ms += FINDER_IDLE_MS + 1;
+    monotonic_ms += SEARCH_INDEX_IDLE_MS + 1;
     turns(hq, 1);
-    assert_int_equal(cards_held(hq), 0);
+    assert_int_equal(entries_held(hq), 0);
     assert_int_equal(uint_of(find(hq, "000999"), "found"), 13);
 }
 
@@ -75,13 +76,13 @@ static void test_erased_though_nobody_searches(void **state)
     char id[UUID_TEXT_SIZE];
 
     put_canary(hq, id);
-    assert_int_equal(cards_held(hq), 1);
+    assert_int_equal(entries_held(hq), 1);
     (void)ask_ok(hq, "members.erase", "id", id, NULL, NULL);
     for (int i = 0; i < 100 && feeds_own_mark(hq->node)->horizon == 0; i++) {
         monotonic_ms += 250;
         turns(hq, 1);
     }
-    assert_int_equal(cards_held(hq), 0);
+    assert_int_equal(entries_held(hq), 0);
 }
 
 static void test_turn_dropped(void **state)

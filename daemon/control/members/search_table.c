@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* search_table.c - a list to read through, and a hash table to find the card that is to go. */
+#include "daemon/control/members/search_table.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CAPACITY_MIN 64
+
+static struct search_entry **bucket_of(const struct search_table *table,
+                                       const uint8_t id[ID_SIZE])
+{
+    uint64_t hash;
+
+    (void)crypto_shorthash((uint8_t *)&hash, id, ID_SIZE, table->key);
+    return &table->buckets[hash & (table->capacity - 1)];
+}
+
+static void link_entry(struct search_table *table, struct search_entry *item)
+{
+    struct search_entry **bucket = bucket_of(table, item->id);
+
+    item->next = *bucket;
+    *bucket = item;
+}
+
+static void free_entry(struct search_entry *item)
+{
+    sodium_memzero(item, offsetof(struct search_entry, text) + strlen(item->text));
+    free(item);
+}
+
+static bool grow(struct search_table *table)
+{
+    const size_t capacity = table->capacity == 0 ? CAPACITY_MIN : 2 * table->capacity;
+    struct search_entry **list =
+        reallocarray(table->list, capacity, sizeof(struct search_entry *));
+    struct search_entry **buckets;
+
+    if (list == NULL)
+        return false;
+    table->list = list;
+    if ((buckets = calloc(capacity, sizeof(struct search_entry *))) == NULL)
+        return false;
+    free(table->buckets);
+    table->buckets = buckets;
+    table->capacity = capacity;
+    crypto_shorthash_keygen(table->key);
+    for (size_t i = 0; i < table->count; i++)
+        link_entry(table, list[i]);
+    return true;
+}
+
+struct search_entry *search_table_put(struct search_table *table, const uint8_t id[ID_SIZE],
+                                      struct slice text)
+{
+    struct search_entry *item;
+
+    search_table_remove(table, id);
+    if ((table->count == table->capacity && !grow(table)) ||
+        (item = calloc(1, sizeof *item + text.size + 1)) == NULL)
+        return NULL;
+    memcpy(item->id, id, ID_SIZE);
+    memcpy(item->text, text.data, text.size);
+    item->place = (uint32_t)table->count;
+    table->list[table->count++] = item;
+    link_entry(table, item);
+    return item;
+}
+
+void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE])
+{
+    struct search_entry **at;
+    struct search_entry *item;
+
+    if (table->count == 0)
+        return;
+    at = bucket_of(table, id);
+    while (*at != NULL && memcmp((*at)->id, id, ID_SIZE) != 0)
+        at = &(*at)->next;
+    if ((item = *at) == NULL)
+        return;
+    *at = item->next;
+    table->list[item->place] = table->list[--table->count];
+    table->list[item->place]->place = item->place;
+    free_entry(item);
+}
+
+void search_table_done(struct search_table *table)
+{
+    for (size_t i = 0; i < table->count; i++)
+        free_entry(table->list[i]);
+    free(table->list);
+    free(table->buckets);
+    memset(table, 0, sizeof *table);
+}
