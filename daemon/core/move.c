@@ -3,91 +3,90 @@
 #include "daemon/core/move.h"
 #include "proto/bug.h"
 
-bool move_is_twice(const struct move_sight *sight)
+bool move_is_twice(const struct transfer_view *view)
 {
-    return sight->old.state == MOVE_WITHDRAWN && sight->is_at_old && sight->is_at_new;
+    return view->old.state == MOVE_WITHDRAWN && view->is_at_old && view->is_at_new;
 }
 
-bool move_waits(const struct move_sight *sight)
+bool move_waits(const struct transfer_view *view)
 {
-    return sight->new.state == MOVE_NONE && !sight->is_at_new && !sight->other_revoked &&
-           (sight->old.state == MOVE_OFFERED || sight->old.state == MOVE_RELEASED);
+    return view->new.state == MOVE_NONE && !view->is_at_new && !view->other_revoked &&
+           (view->old.state == MOVE_OFFERED || view->old.state == MOVE_RELEASED);
 }
 
 /* A feed is still current 90 s after its node went; an answer to a question is not. */
-static bool is_answer_fresh(const struct move_sight *sight)
+static bool is_answer_fresh(const struct transfer_view *view)
 {
-    const uint64_t asked_ms = sight->old.asked_ms;
+    const uint64_t asked_ms = view->old.asked_ms;
 
-    return asked_ms != 0 && sight->now_ms >= asked_ms &&
-           sight->now_ms - asked_ms <= MOVE_HEARD_MS;
+    return asked_ms != 0 && view->now_ms >= asked_ms &&
+           view->now_ms - asked_ms <= MOVE_HEARD_MS;
 }
 
-static enum move_step after_offer(const struct move_sight *sight)
+static enum move_step after_offer(const struct transfer_view *view)
 {
-    if (!sight->is_at_old)
+    if (!view->is_at_old)
         return STEP_END;
-    if (sight->new.state == MOVE_ARRIVED) /* a restored chapter forgot that it had let go */
+    if (view->new.state == MOVE_ARRIVED) /* a restored chapter forgot that it had let go */
         return STEP_RELEASE;
-    if (sight->new.state == MOVE_REFUSED || sight->other_revoked)
+    if (view->new.state == MOVE_REFUSED || view->other_revoked)
         return STEP_NOTE_REFUSAL;
-    if (!sight->key_fits)
+    if (!view->key_fits)
         return STEP_SEAL_ANEW;
-    if (sight->new.state == MOVE_TAKEN && BUG(MOVER_LET_GO_UNHEARD))
+    if (view->new.state == MOVE_TAKEN && BUG(MOVER_LET_GO_UNHEARD))
         return STEP_RELEASE;
-    if (sight->new.state != MOVE_TAKEN || sight->new.answers != sight->old.seq ||
-        !sight->other_current || sight->day_is_near)
+    if (view->new.state != MOVE_TAKEN || view->new.answers != view->old.seq ||
+        !view->other_current || view->day_is_near)
         return STEP_WAIT;
-    return is_answer_fresh(sight) ? STEP_RELEASE : STEP_ASK;
+    return is_answer_fresh(view) ? STEP_RELEASE : STEP_ASK;
 }
 
-static enum move_step after_release(const struct move_sight *sight)
+static enum move_step after_release(const struct transfer_view *view)
 {
-    if (sight->is_at_old)
+    if (view->is_at_old)
         return STEP_NOTE_RETURN;
-    if (sight->new.state == MOVE_ARRIVED || sight->is_at_new || BUG(MOVER_FORGOTTEN))
+    if (view->new.state == MOVE_ARRIVED || view->is_at_new || BUG(MOVER_FORGOTTEN))
         return STEP_END;
-    if (sight->new.state == MOVE_REFUSED || sight->other_revoked)
+    if (view->new.state == MOVE_REFUSED || view->other_revoked)
         return STEP_NOTE_REFUSAL;
-    return sight->key_fits ? STEP_WAIT : STEP_SEAL_ANEW;
+    return view->key_fits ? STEP_WAIT : STEP_SEAL_ANEW;
 }
 
-enum move_step move_next_at_old(const struct move_sight *sight)
+enum move_step move_next_at_old(const struct transfer_view *view)
 {
-    if (sight->damaged)
+    if (view->damaged)
         return STEP_WAIT;
-    switch (sight->old.state) {
+    switch (view->old.state) {
     case MOVE_OFFERED:
-        return after_offer(sight);
+        return after_offer(view);
     case MOVE_RELEASED:
-        return after_release(sight);
+        return after_release(view);
     case MOVE_WITHDRAWN: /* stays until it is known whether the member arrived all the same */
-        return (sight->new.state == MOVE_TAKEN || move_is_twice(sight)) && !sight->other_revoked
+        return (view->new.state == MOVE_TAKEN || move_is_twice(view)) && !view->other_revoked
                    ? STEP_WAIT
                    : STEP_END;
     default:
-        return sight->is_at_old &&
-                       sight->now_ms / 1000 < sight->old.since + MOVE_REFUSAL_SHOWN_S
+        return view->is_at_old && view->now_ms / 1000 < view->old.since + MOVE_REFUSAL_SHOWN_S
                    ? STEP_WAIT
                    : STEP_END;
     }
 }
 
-enum move_step move_next_at_new(const struct move_sight *sight)
+enum move_step move_next_at_new(const struct transfer_view *view)
 {
-    const enum move_state old = sight->old.state;
-    const bool taken = sight->new.state == MOVE_TAKEN;
+    const enum move_state old = view->old.state;
+    const bool taken = view->new.state == MOVE_TAKEN;
 
-    if (sight->damaged)
+    if (view->damaged)
         return STEP_WAIT;
-    if (taken && sight->key_fits &&
+    if (taken && view->key_fits &&
         (old == MOVE_RELEASED || (old == MOVE_OFFERED && BUG(MOVER_ACTIVE_EARLY))))
         return STEP_TAKE_IN;
-    if (sight->other_revoked)
+    if (view->other_revoked)
         return STEP_END;
-    if (sight->other_seq < sight->new.answers) /* a restored node has not caught up yet */
+    if (view->other_seq < view->new.answers) /* a restored node has not caught up yet */
         return STEP_WAIT;
     if (old == MOVE_OFFERED)
-        return taken && sight->new.answers != sight->old.seq ? STEP_ANSWER : STEP_WAIT;
-    return old == MOVE_RELEASED || move_is_twice(sight) ? STEP_WAIT : STEP_END;
+        return taken && view->new.answers != view->old.seq ? STEP_ANSWER : STEP_WAIT;
+    return old == MOVE_RELEASED || move_is_twice(view) ? STEP_WAIT : STEP_END;
 }

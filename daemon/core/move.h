@@ -34,7 +34,7 @@ enum move_step {
 };
 
 /* What a node sees of one move. */
-struct move_sight {
+struct transfer_view {
     struct move old, new;      /* the two records; state MOVE_NONE: there is none */
     bool is_at_old, is_at_new; /* the member, in any status */
     bool key_fits;             /* the box is for the new chapter's key of today */
@@ -46,11 +46,11 @@ struct move_sight {
     uint64_t now_ms;           /* since 1970 */
 };
 
-enum move_step move_next_at_old(const struct move_sight *sight);
-enum move_step move_next_at_new(const struct move_sight *sight);
+enum move_step move_next_at_old(const struct transfer_view *view);
+enum move_step move_next_at_new(const struct transfer_view *view);
 /* Taken back by hand at the one chapter, and taken in at the other. */
-bool move_is_twice(const struct move_sight *sight);
+bool move_is_twice(const struct transfer_view *view);
 /* The new chapter's operator has not answered. */
-bool move_waits(const struct move_sight *sight);
+bool move_waits(const struct transfer_view *view);
 
 #endif

@@ -10,7 +10,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
-#include "daemon/transfers/sight.h"
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -88,11 +88,11 @@ static void write_without_number(struct mp_writer *writer, struct slice fields)
 }
 
 /* Puts the record with the fields as they are now, for the key as it is now. */
-static enum status put_sealed(struct node *node, const struct move_sight *sight,
+static enum status put_sealed(struct node *node, const struct transfer_view *view,
                               enum move_state state, struct write_result *result)
 {
-    const struct roster_node *place = roster_find(node, sight->old.to);
-    struct move move = sight->old;
+    const struct roster_node *place = roster_find(node, view->old.to);
+    struct move move = view->old;
     uint8_t all[MOVE_PLAIN_MAX];
     uint8_t sent[MOVE_PLAIN_MAX];
     uint8_t box[MOVE_SEALED_MAX];
@@ -100,7 +100,7 @@ static enum status put_sealed(struct node *node, const struct move_sight *sight,
     struct slice fields;
     enum status status;
 
-    if (!sight_fields(node, sight, all, &fields))
+    if (!transfer_view_fields(node, view, all, &fields))
         return refuse(result, "the member's fields take more than 15 KiB together");
     if (place == NULL)
         return refuse(result, "that chapter is not in the roster");
@@ -127,29 +127,29 @@ static enum status put_unsealed(struct node *node, const struct move *move,
     return status == OK ? typed_records_wipe(node) : status;
 }
 
-static enum status release(struct node *node, const struct move_sight *sight,
+static enum status release(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
-    const enum status status = put_sealed(node, sight, MOVE_RELEASED, result);
+    const enum status status = put_sealed(node, view, MOVE_RELEASED, result);
 
     if (status != OK)
         return status;
     return turn_check(node, write_member(node, (struct write_op){ .remove = true },
-                                         sight->old.member, result));
+                                         view->old.member, result));
 }
 
-static enum status take_back(struct node *node, const struct move_sight *sight,
+static enum status take_back(struct node *node, const struct transfer_view *view,
                              enum move_state state, enum move_why why,
                              struct write_result *result)
 {
     struct write_op op = { .again = true };
-    struct move move = sight->old;
+    struct move move = view->old;
     uint8_t buffer[MOVE_PLAIN_MAX];
     enum status status = OK;
 
-    if (!sight->is_at_old)
+    if (!view->is_at_old)
         status =
-            sight_fields(node, sight, buffer, &op.fields)
+            transfer_view_fields(node, view, buffer, &op.fields)
                 ? write_member(node, op, move.member, result)
                 : refuse(result, "this node was restored since, and has the member's fields no "
                                  "more: the new chapter must take them in, or refuse");
@@ -160,67 +160,67 @@ static enum status take_back(struct node *node, const struct move_sight *sight,
 enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
                         struct write_result *result)
 {
-    struct move_sight sight;
+    struct transfer_view view;
     enum status status;
 
-    if (sight_of_member(node, member, &sight)) {
-        if (sight.old.state != MOVE_REFUSED)
+    if (transfer_view_of_member(node, member, &view)) {
+        if (view.old.state != MOVE_REFUSED)
             return refuse(result, "that member's last transfer is not over");
-        if ((status = put_unsealed(node, &sight.old, MOVE_NONE)) != OK)
+        if ((status = put_unsealed(node, &view.old, MOVE_NONE)) != OK)
             return status;
     }
-    memset(&sight, 0, sizeof sight);
-    memcpy(sight.old.from, node->self->code, CODE_SIZE);
-    (void)slice_copy_text(slice_of_text(to), sight.old.to, CODE_SIZE);
-    memcpy(sight.old.member, member, ID_SIZE);
-    if ((status = typed_records_new_id(node, RECORD_MOVE, sight.old.id)) != OK)
+    memset(&view, 0, sizeof view);
+    memcpy(view.old.from, node->self->code, CODE_SIZE);
+    (void)slice_copy_text(slice_of_text(to), view.old.to, CODE_SIZE);
+    memcpy(view.old.member, member, ID_SIZE);
+    if ((status = typed_records_new_id(node, RECORD_MOVE, view.old.id)) != OK)
         return status;
-    move_mark_id(&sight.old);
-    memcpy(result->id, sight.old.id, ID_SIZE);
-    return put_sealed(node, &sight, MOVE_OFFERED, result);
+    move_mark_id(&view.old);
+    memcpy(result->id, view.old.id, ID_SIZE);
+    return put_sealed(node, &view, MOVE_OFFERED, result);
 }
 
-bool moves_is_lost(struct node *node, const struct move_sight *sight)
+bool moves_is_lost(struct node *node, const struct transfer_view *view)
 {
     uint8_t buffer[MOVE_PLAIN_MAX];
     struct slice fields;
 
-    return sight->old.state == MOVE_RELEASED && !sight->is_at_old &&
-           move_next_at_old(sight) == STEP_NOTE_REFUSAL &&
-           !sight_fields(node, sight, buffer, &fields);
+    return view->old.state == MOVE_RELEASED && !view->is_at_old &&
+           move_next_at_old(view) == STEP_NOTE_REFUSAL &&
+           !transfer_view_fields(node, view, buffer, &fields);
 }
 
-enum status moves_withdraw(struct node *node, const struct move_sight *sight,
+enum status moves_withdraw(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
-    return sight->old.state == MOVE_RELEASED && !moves_is_lost(node, sight)
-               ? take_back(node, sight, MOVE_WITHDRAWN, WHY_NONE, result)
-               : put_unsealed(node, &sight->old, MOVE_NONE);
+    return view->old.state == MOVE_RELEASED && !moves_is_lost(node, view)
+               ? take_back(node, view, MOVE_WITHDRAWN, WHY_NONE, result)
+               : put_unsealed(node, &view->old, MOVE_NONE);
 }
 
 enum status moves_forget(struct node *node, const uint8_t member[ID_SIZE])
 {
-    struct move_sight sight;
+    struct transfer_view view;
     enum status status = OK;
 
-    while (status == OK && sight_of_member(node, member, &sight))
-        status = put_unsealed(node, &sight.old, MOVE_NONE);
+    while (status == OK && transfer_view_of_member(node, member, &view))
+        status = put_unsealed(node, &view.old, MOVE_NONE);
     return status;
 }
 
 /* --- the new chapter ---------------------------------------------------------------------- */
 
-static enum status answer(struct node *node, const struct move_sight *sight,
+static enum status answer(struct node *node, const struct transfer_view *view,
                           enum move_state state, enum move_why why)
 {
-    struct move move = sight->new;
+    struct move move = view->new;
 
-    move.answers = sight->old.seq;
+    move.answers = view->old.seq;
     move.why = why;
     return put(node, move, state);
 }
 
-static enum status take_in(struct node *node, const struct move_sight *sight,
+static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
     struct write_op op = { .again = true }; /* the operator was asked before accepting */
@@ -228,12 +228,12 @@ static enum status take_in(struct node *node, const struct move_sight *sight,
     uint8_t member[ID_SIZE];
     enum status status = OK;
 
-    if (!sight_fields(node, sight, buffer, &op.fields))
-        return answer(node, sight, MOVE_REFUSED, WHY_UNREADABLE);
-    move_new_member(&sight->old, member);
-    if (!sight->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
-        return answer(node, sight, MOVE_REFUSED, WHY_UNFIT);
-    return status == OK ? answer(node, sight, MOVE_ARRIVED, WHY_NONE) : status;
+    if (!transfer_view_fields(node, view, buffer, &op.fields))
+        return answer(node, view, MOVE_REFUSED, WHY_UNREADABLE);
+    move_new_member(&view->old, member);
+    if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
+        return answer(node, view, MOVE_REFUSED, WHY_UNFIT);
+    return status == OK ? answer(node, view, MOVE_ARRIVED, WHY_NONE) : status;
 }
 
 static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
@@ -275,7 +275,7 @@ static enum status check_email(struct node *node, struct slice fields, uint8_t o
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status moves_accept(struct node *node, const struct move_sight *sight, bool again,
+enum status moves_accept(struct node *node, const struct transfer_view *view, bool again,
                          struct write_result *result)
 {
     struct write_op op = { .again = again, .trial = true };
@@ -283,29 +283,29 @@ enum status moves_accept(struct node *node, const struct move_sight *sight, bool
     uint8_t member[ID_SIZE];
     enum status status;
 
-    if (!sight_fields(node, sight, buffer, &op.fields))
-        return refuse(result, sight->key_fits
+    if (!transfer_view_fields(node, view, buffer, &op.fields))
+        return refuse(result, view->key_fits
                                   ? "what was sealed cannot be opened"
                                   : "it is sealed for this chapter's former key, and is sealed "
                                     "anew when the old chapter is heard");
-    if (sight->new.state == MOVE_NONE &&
+    if (view->new.state == MOVE_NONE &&
         (status = typed_records_new_id(node, RECORD_MOVE, member)) != OK)
         return status; /* asked only to know that there is a place */
-    move_new_member(&sight->old, member);
+    move_new_member(&view->old, member);
     status = write_member(node, op, member, result);
     if (status == OK && !again && (status = check_email(node, op.fields, result->id)) != EXISTS)
         status = turn_check(node, status);
-    return status == OK ? answer(node, sight, MOVE_TAKEN, WHY_NONE) : status;
+    return status == OK ? answer(node, view, MOVE_TAKEN, WHY_NONE) : status;
 }
 
-enum status moves_refuse(struct node *node, const struct move_sight *sight)
+enum status moves_refuse(struct node *node, const struct transfer_view *view)
 {
-    return answer(node, sight, MOVE_REFUSED, WHY_DECLINED);
+    return answer(node, view, MOVE_REFUSED, WHY_DECLINED);
 }
 
 /* --- by itself ---------------------------------------------------------------------------- */
 
-static enum status take_step(struct node *node, struct move_sight *sight, enum move_step step)
+static enum status take_step(struct node *node, struct transfer_view *view, enum move_step step)
 {
     struct write_result result;
     enum status status = OK;
@@ -314,28 +314,28 @@ static enum status take_step(struct node *node, struct move_sight *sight, enum m
     case STEP_WAIT:
         break;
     case STEP_END:
-        return put_unsealed(node, sight_is_incoming(node, sight) ? &sight->new : &sight->old,
-                            MOVE_NONE);
+        return put_unsealed(
+            node, transfer_view_is_incoming(node, view) ? &view->new : &view->old, MOVE_NONE);
     case STEP_NOTE_REFUSAL:
-        return take_back(node, sight, MOVE_REFUSED, sight->new.why, &result);
+        return take_back(node, view, MOVE_REFUSED, view->new.why, &result);
     case STEP_NOTE_RETURN:
-        return put_unsealed(node, &sight->old, MOVE_WITHDRAWN);
+        return put_unsealed(node, &view->old, MOVE_WITHDRAWN);
     case STEP_ANSWER:
-        return answer(node, sight, MOVE_TAKEN, WHY_NONE);
+        return answer(node, view, MOVE_TAKEN, WHY_NONE);
     case STEP_TAKE_IN:
-        return take_in(node, sight, &result);
+        return take_in(node, view, &result);
     case STEP_ASK:
     case STEP_SEAL_ANEW:
-        sight->old.asked_ms = step == STEP_ASK ? sight->now_ms : 0;
-        status = put_sealed(node, sight, sight->old.state, &result);
+        view->old.asked_ms = step == STEP_ASK ? view->now_ms : 0;
+        status = put_sealed(node, view, view->old.state, &result);
         break;
     case STEP_RELEASE:
-        status = release(node, sight, &result);
+        status = release(node, view, &result);
         break;
     }
     /* The member has outgrown the box since the offer. */
-    if (status != OK && !node->turn->failed && sight->is_at_old)
-        return take_back(node, sight, MOVE_REFUSED, WHY_UNFIT, &result);
+    if (status != OK && !node->turn->failed && view->is_at_old)
+        return take_back(node, view, MOVE_REFUSED, WHY_UNFIT, &result);
     return status;
 }
 
@@ -353,15 +353,17 @@ static enum status make_room(struct node *node)
 static void look(struct node *node)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
-    struct move_sight sight;
+    struct transfer_view view;
     size_t steps = 0;
 
-    while (steps < STEPS_PER_TURN && make_room(node) == OK && sight_next(&records, &sight)) {
-        const enum move_step step = sight_is_incoming(node, &sight) ? move_next_at_new(&sight)
-                                                                    : move_next_at_old(&sight);
+    while (steps < STEPS_PER_TURN && make_room(node) == OK &&
+           transfer_view_next(&records, &view)) {
+        const enum move_step step = transfer_view_is_incoming(node, &view)
+                                        ? move_next_at_new(&view)
+                                        : move_next_at_old(&view);
 
         steps +=
-            step != STEP_WAIT && !midnight_holds(node) && take_step(node, &sight, step) == OK;
+            step != STEP_WAIT && !midnight_holds(node) && take_step(node, &view, step) == OK;
     }
 }
 

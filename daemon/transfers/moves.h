@@ -25,13 +25,13 @@ enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const 
                         struct write_result *result) MUST_CHECK;
 /* again: even if it is somebody who was erased here, or has the e-mail of a member (else
  * EXISTS, and result->id is that member's). */
-enum status moves_accept(struct node *node, const struct move_sight *sight, bool again,
+enum status moves_accept(struct node *node, const struct transfer_view *view, bool again,
                          struct write_result *result) MUST_CHECK;
-enum status moves_refuse(struct node *node, const struct move_sight *sight) MUST_CHECK;
+enum status moves_refuse(struct node *node, const struct transfer_view *view) MUST_CHECK;
 /* The member was let go and will never arrive, and a restore has cost their fields here. */
-bool moves_is_lost(struct node *node, const struct move_sight *sight);
+bool moves_is_lost(struct node *node, const struct transfer_view *view);
 /* A member who was let go is put back, unless lost. */
-enum status moves_withdraw(struct node *node, const struct move_sight *sight,
+enum status moves_withdraw(struct node *node, const struct transfer_view *view,
                            struct write_result *result) MUST_CHECK;
 /* The member is being erased: their move ends, wherever it stands. */
 enum status moves_forget(struct node *node, const uint8_t member[ID_SIZE]) MUST_CHECK;

@@ -115,9 +115,10 @@ enum {
     DAMAGED = 1024
 };
 
-static struct move_sight sight_of(enum move_state old, enum move_state new, unsigned how)
+static struct transfer_view transfer_view_of(enum move_state old, enum move_state new,
+                                             unsigned how)
 {
-    return (struct move_sight){
+    return (struct transfer_view){
         .old = { .state = old, .seq = 9, .asked_ms = 1000 },
         .new = { .state = new, .answers = how &UNANSWERED ? 8 : 9 },
         .is_at_old = how &AT_OLD,
@@ -145,7 +146,7 @@ static struct move_sight sight_of(enum move_state old, enum move_state new, unsi
 static void test_steps(void **state)
 {
     static const struct {
-        enum move_step (*next)(const struct move_sight *sight);
+        enum move_step (*next)(const struct transfer_view *view);
         enum move_state old, new;
         unsigned how;
         enum move_step step;
@@ -190,11 +191,12 @@ static void test_steps(void **state)
 
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
-        const struct move_sight sight = sight_of(rows[i].old, rows[i].new, rows[i].how);
+        const struct transfer_view view =
+            transfer_view_of(rows[i].old, rows[i].new, rows[i].how);
 
-        if (rows[i].next(&sight) != rows[i].step)
-            fail_msg("row %zu: step %d", i, (int)rows[i].next(&sight));
-        assert_int_equal(move_waits(&sight),
+        if (rows[i].next(&view) != rows[i].step)
+            fail_msg("row %zu: step %d", i, (int)rows[i].next(&view));
+        assert_int_equal(move_waits(&view),
                          rows[i].new == MOVE_NONE &&rows[i].old != MOVE_REFUSED);
     }
 }

@@ -5,7 +5,7 @@
 #include "daemon/governance/offices.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
-#include "daemon/transfers/sight.h"
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
 
 #include <stdio.h>
@@ -60,17 +60,17 @@ struct move_counts {
     size_t waiting, refused, unanswered;
 };
 
-static void count_move(void *context, const struct move_sight *sight)
+static void count_move(void *context, const struct transfer_view *view)
 {
     struct move_counts *counts = context;
 
-    if (sight_is_incoming(counts->node, sight)) {
-        counts->waiting += move_waits(sight);
+    if (transfer_view_is_incoming(counts->node, view)) {
+        counts->waiting += move_waits(view);
         return;
     }
-    counts->refused += sight->old.state == MOVE_REFUSED;
+    counts->refused += view->old.state == MOVE_REFUSED;
     counts->unanswered +=
-        move_waits(sight) && sight->now_ms / 1000 >= sight->old.since + UNANSWERED_TOLD_S;
+        move_waits(view) && view->now_ms / 1000 >= view->old.since + UNANSWERED_TOLD_S;
 }
 
 static void about_moves(const char *what, size_t count, struct listing *notices)
@@ -105,7 +105,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     enum status status;
 
     listing_init(&notices);
-    sight_each(node, count_move, &counts);
+    transfer_view_each(node, count_move, &counts);
     about_moves("members who would move here, and wait for your answer", counts.waiting,
                 &notices);
     about_moves("members who stay here, since their transfer was refused", counts.refused,
@@ -119,29 +119,29 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     return status;
 }
 
-static bool is_nowhere(const struct move_sight *sight)
+static bool is_nowhere(const struct transfer_view *view)
 {
-    return sight->old.state == MOVE_RELEASED && sight->new.state != MOVE_ARRIVED &&
-           !sight->is_at_new && sight->now_ms / 1000 >= sight->old.since + NOWHERE_TOLD_S;
+    return view->old.state == MOVE_RELEASED && view->new.state != MOVE_ARRIVED &&
+           !view->is_at_new && view->now_ms / 1000 >= view->old.since + NOWHERE_TOLD_S;
 }
 
 size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
-    struct move_sight sight;
+    struct transfer_view view;
     size_t count = 0;
 
-    while (count < TOLD_MAX && sight_next(&records, &sight)) {
-        const bool twice = move_is_twice(&sight);
+    while (count < TOLD_MAX && transfer_view_next(&records, &view)) {
+        const bool twice = move_is_twice(&view);
         char id[UUID_TEXT_SIZE];
         char text[TEXT_SIZE];
 
-        if (!twice && !is_nowhere(&sight))
+        if (!twice && !is_nowhere(&view))
             continue;
-        uuid_format(sight.old.id, id);
+        uuid_format(view.old.id, id);
         (void)snprintf(text, sizeof text,
                        "the member of transfer %s from %s to %s is counted %s", id,
-                       sight.old.from, sight.old.to,
+                       view.old.from, view.old.to,
                        twice ? "in both: one of the two must remove them"
                              : "in neither, until the new chapter is heard again or the old "
                                "one withdraws it");

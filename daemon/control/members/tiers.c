@@ -7,7 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/own/retier.h"
-#include "daemon/transfers/sight.h"
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -220,9 +220,9 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     const struct node *node = request->node;
     const char *origin = feed->replica.feed.origin;
     char text[UUID_TEXT_SIZE];
-    struct move_sight sight;
-    const bool moves =
-        sight_of_member(request->node, view->change->id, &sight) && sight.old.sealed.size != 0;
+    struct transfer_view transfer;
+    const bool moves = transfer_view_of_member(request->node, view->change->id, &transfer) &&
+                       transfer.old.sealed.size != 0;
     size_t count = 1;
 
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
@@ -240,7 +240,7 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     mp_write_raw(writer, mp_writer_bytes(&list));
     mp_write_key_text(writer, "id", text);
     if (moves)
-        mp_write_key_text(writer, "sealed_for", sight.old.to);
+        mp_write_key_text(writer, "sealed_for", transfer.old.to);
 }
 
 enum status control_members_who_sees(struct request *request, struct mp_writer *writer)

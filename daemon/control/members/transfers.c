@@ -6,7 +6,7 @@
 #include "daemon/control/values.h"
 #include "daemon/own/fields.h"
 #include "daemon/transfers/moves.h"
-#include "daemon/transfers/sight.h"
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -14,12 +14,12 @@
 #define LISTER "chapterctl members transfers"
 
 /* Of the two records, the one that is further on. */
-static const struct move *leading(const struct move_sight *sight)
+static const struct move *leading(const struct transfer_view *view)
 {
-    if (sight->new.state == MOVE_NONE || sight->old.state == MOVE_WITHDRAWN ||
-        (sight->new.state == MOVE_TAKEN && sight->old.state != MOVE_OFFERED))
-        return &sight->old;
-    return &sight->new;
+    if (view->new.state == MOVE_NONE || view->old.state == MOVE_WITHDRAWN ||
+        (view->new.state == MOVE_TAKEN && view->old.state != MOVE_OFFERED))
+        return &view->old;
+    return &view->new;
 }
 
 /* Another chapter wrote them: only texts are passed on. */
@@ -44,10 +44,10 @@ static void write_fields(struct mp_writer *writer, struct slice fields)
 }
 
 static void write_transfer(struct mp_writer *writer, struct node *node,
-                           const struct move_sight *sight)
+                           const struct transfer_view *view)
 {
-    const bool incoming = sight_is_incoming(node, sight);
-    const struct move *move = leading(sight);
+    const bool incoming = transfer_view_is_incoming(node, view);
+    const struct move *move = leading(view);
     uint8_t buffer[MOVE_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     struct slice fields;
@@ -56,7 +56,7 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
     /* Who has arrived is shown as a member, and may have been erased as one.  Who was
      * refused must not fill the answer, and hide those who wait. */
     if ((incoming && (move->state == MOVE_ARRIVED || move->state == MOVE_REFUSED)) ||
-        !sight_fields(node, sight, buffer, &fields))
+        !transfer_view_fields(node, view, buffer, &fields))
         fields = SLICE_NONE;
     (void)mp_map_get_text(fields, "name", &name);
     move_new_member(move, member);
@@ -68,14 +68,14 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
     value_write_uuid(writer, move->id);
     mp_write_key_bool(writer, "incoming", incoming);
     mp_write_text(writer, "member");
-    value_write_uuid(writer, incoming ? member : sight->old.member);
+    value_write_uuid(writer, incoming ? member : view->old.member);
     value_write_key_text(writer, "name", name);
     mp_write_text(writer, "since");
     value_write_time(writer, move->since);
     mp_write_key_text(writer, "state",
-                      move_is_twice(sight) ? "twice" : move_state_name(move->state));
+                      move_is_twice(view) ? "twice" : move_state_name(move->state));
     mp_write_key_text(writer, "to", move->to);
-    mp_write_key_bool(writer, "waits", incoming && move_waits(sight));
+    mp_write_key_bool(writer, "waits", incoming && move_waits(view));
     value_write_key_text(writer, "why", slice_of_text(move_why_name(move->why)));
 }
 
@@ -86,17 +86,17 @@ struct transfers {
 };
 
 /* What the new chapter has nothing more to do with is the old one's matter. */
-static void list_one(void *context, const struct move_sight *sight)
+static void list_one(void *context, const struct transfer_view *view)
 {
     struct transfers *transfers = context;
 
-    if (sight_is_incoming(transfers->node, sight) && sight->new.state == MOVE_NONE &&
-        !move_waits(sight))
+    if (transfer_view_is_incoming(transfers->node, view) && view->new.state == MOVE_NONE &&
+        !move_waits(view))
         return;
     if (transfers->listing->items.size >= CONTROL_PAGE_SIZE)
         transfers->more = true;
     else
-        write_transfer(listing_add(transfers->listing), transfers->node, sight);
+        write_transfer(listing_add(transfers->listing), transfers->node, view);
 }
 
 enum status control_transfers_list(struct request *request, struct mp_writer *writer)
@@ -105,7 +105,7 @@ enum status control_transfers_list(struct request *request, struct mp_writer *wr
     struct transfers transfers = { request->node, &listing, false };
 
     listing_init(&listing);
-    sight_each(request->node, list_one, &transfers);
+    transfer_view_each(request->node, list_one, &transfers);
     mp_write_map(writer, 2);
     mp_write_key_bool(writer, "more", transfers.more);
     listing_write(writer, "transfers", &listing);
@@ -133,18 +133,18 @@ static enum status explain(struct request *request, enum status status,
 }
 
 /* sight: as it was before the command. */
-static void write_answer(struct mp_writer *writer, struct node *node, struct move_sight *sight,
-                         bool lost)
+static void write_answer(struct mp_writer *writer, struct node *node,
+                         struct transfer_view *view, bool lost)
 {
-    struct move_sight now;
+    struct transfer_view now;
 
-    if (sight_find(node, sight->old.id, &now))
-        *sight = now;
+    if (transfer_view_find(node, view->old.id, &now))
+        *view = now;
     else
-        sight->old.state = MOVE_WITHDRAWN;
+        view->old.state = MOVE_WITHDRAWN;
     mp_write_map(writer, lost ? 2 : 1);
     mp_write_text(writer, "transfer");
-    write_transfer(writer, node, sight);
+    write_transfer(writer, node, view);
     if (lost)
         mp_write_key_text(writer, "warning",
                           "this node was restored, and has the member's fields no more: enter "
@@ -158,7 +158,7 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
     struct node *node = request->node;
     const struct roster_node *place = roster_find(node, to);
     struct write_result result = { .status = OK };
-    struct move_sight sight = { .now_ms = 0 };
+    struct transfer_view view = { .now_ms = 0 };
     struct change member;
     enum status status;
 
@@ -178,51 +178,52 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
                              "HQ has suspended or revoked %s", to);
     if ((status = moves_offer(node, id, to, &result)) != OK)
         return explain(request, status, &result);
-    memcpy(sight.old.id, result.id, ID_SIZE);
-    write_answer(writer, node, &sight, false);
+    memcpy(view.old.id, result.id, ID_SIZE);
+    write_answer(writer, node, &view, false);
     return OK;
 }
 
-static enum status withdraw(struct request *request, const struct move_sight *sight)
+static enum status withdraw(struct request *request, const struct transfer_view *view)
 {
     struct write_result result = { .status = OK };
-    const bool released = sight->old.state == MOVE_RELEASED;
+    const bool released = view->old.state == MOVE_RELEASED;
 
-    if (sight_is_incoming(request->node, sight))
+    if (transfer_view_is_incoming(request->node, view))
         return request_error(request, REFUSED, LISTER " refuse ID",
-                             "only %s can withdraw its offer", sight->old.from);
-    if (sight->old.state == MOVE_WITHDRAWN)
+                             "only %s can withdraw its offer", view->old.from);
+    if (view->old.state == MOVE_WITHDRAWN)
         return request_error(
             request, REFUSED, LISTER,
             "it is withdrawn already, and listed for as long as the member may be at %s, too",
-            sight->old.to);
-    if (released && (sight->is_at_new || sight->new.state == MOVE_ARRIVED))
+            view->old.to);
+    if (released && (view->is_at_new || view->new.state == MOVE_ARRIVED))
         return request_error(request, REFUSED, "ask that chapter for a transfer back",
-                             "the member has arrived at %s", sight->old.to);
+                             "the member has arrived at %s", view->old.to);
     if (released && !ARGUMENT(request, confirm)->flag)
         return request_error(request, REFUSED, LISTER " withdraw ID --confirm",
                              "the member was let go, and %s may have taken them in unheard: "
                              "then they would be counted twice",
-                             sight->old.to);
-    return explain(request, moves_withdraw(request->node, sight, &result), &result);
+                             view->old.to);
+    return explain(request, moves_withdraw(request->node, view, &result), &result);
 }
 
 /* Who has accepted may still refuse, but not the other way round: the old chapter may have
  * taken the member back already. */
-static enum status decide(struct request *request, const struct move_sight *sight, bool accepts)
+static enum status decide(struct request *request, const struct transfer_view *view,
+                          bool accepts)
 {
     struct write_result result = { .status = OK };
     struct node *node = request->node;
     enum status status;
 
-    if (!sight_is_incoming(node, sight))
+    if (!transfer_view_is_incoming(node, view))
         return request_error(request, REFUSED, LISTER " withdraw ID", "it is for %s to answer",
-                             sight->old.to);
-    if (!move_waits(sight) && (sight->new.state != MOVE_TAKEN || sight->is_at_new))
+                             view->old.to);
+    if (!move_waits(view) && (view->new.state != MOVE_TAKEN || view->is_at_new))
         return request_error(request, REFUSED, LISTER,
                              "that transfer waits for no answer any more");
-    status = accepts ? moves_accept(node, sight, ARGUMENT(request, confirm)->flag, &result)
-                     : moves_refuse(node, sight);
+    status = accepts ? moves_accept(node, view, ARGUMENT(request, confirm)->flag, &result)
+                     : moves_refuse(node, view);
     return explain(request, status, &result);
 }
 
@@ -232,23 +233,23 @@ struct search {
 };
 
 /* The two operators may speak of a transfer by the member's id at the old chapter. */
-static void find_by_member(void *context, const struct move_sight *sight)
+static void find_by_member(void *context, const struct transfer_view *view)
 {
     struct search *search = context;
 
-    if (memcmp(sight->old.member, search->member, ID_SIZE) == 0 &&
-        (sight->is_at_old || sight->old.state == MOVE_RELEASED))
-        memcpy(search->id, sight->old.id, ID_SIZE);
+    if (memcmp(view->old.member, search->member, ID_SIZE) == 0 &&
+        (view->is_at_old || view->old.state == MOVE_RELEASED))
+        memcpy(search->id, view->old.id, ID_SIZE);
 }
 
-static bool find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight *out_sight)
+static bool find(struct node *node, const uint8_t id[ID_SIZE], struct transfer_view *out_view)
 {
     struct search search = { .member = id };
 
-    if (sight_find(node, id, out_sight))
+    if (transfer_view_find(node, id, out_view))
         return true;
-    sight_each(node, find_by_member, &search);
-    return sight_find(node, search.id, out_sight);
+    transfer_view_each(node, find_by_member, &search);
+    return transfer_view_find(node, search.id, out_view);
 }
 
 enum status control_transfers_answer(struct request *request, struct mp_writer *writer)
@@ -256,7 +257,7 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     const struct slice answer = ARGUMENT(request, answer)->text;
     const bool accepts = slice_is_text(answer, "accept");
     const bool withdraws = slice_is_text(answer, "withdraw");
-    struct move_sight sight;
+    struct transfer_view view;
     enum status status;
     bool lost;
 
@@ -265,12 +266,12 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
                              "the answer is accept, refuse or withdraw");
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
-    if (!find(request->node, ARGUMENT(request, id)->id, &sight))
+    if (!find(request->node, ARGUMENT(request, id)->id, &view))
         return request_error(request, NOT_FOUND, LISTER,
                              "no transfer from or to this chapter has that id");
-    lost = withdraws && moves_is_lost(request->node, &sight);
-    status = withdraws ? withdraw(request, &sight) : decide(request, &sight, accepts);
+    lost = withdraws && moves_is_lost(request->node, &view);
+    status = withdraws ? withdraw(request, &view) : decide(request, &view, accepts);
     if (status == OK)
-        write_answer(writer, request->node, &sight, lost);
+        write_answer(writer, request->node, &view, lost);
     return status;
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sight.c - the moves that concern this chapter, as the feeds here have them. */
-#include "daemon/transfers/sight.h"
+/* transfer_view.c - the moves that concern this chapter, as the feeds here have them. */
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
@@ -10,29 +10,30 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 
-bool sight_is_incoming(const struct node *node, const struct move_sight *sight)
+bool transfer_view_is_incoming(const struct node *node, const struct transfer_view *view)
 {
-    return strcmp(sight->old.to, node->self->code) == 0;
+    return strcmp(view->old.to, node->self->code) == 0;
 }
 
 static bool has(struct node *node, const char *origin, enum record_type type,
-                const uint8_t id[ID_SIZE], struct move_sight *sight, struct change *out_record)
+                const uint8_t id[ID_SIZE], struct transfer_view *view,
+                struct change *out_record)
 {
     const enum status status =
         typed_records_read(node, feeds_find(node, origin), type, id, out_record);
 
-    sight->damaged |= status != OK && status != NOT_FOUND;
+    view->damaged |= status != OK && status != NOT_FOUND;
     return status == OK;
 }
 
 /* Where there is none, the sight has its id and the two codes all the same. */
 static void get_record(struct node *node, const struct move *move, const char *origin,
-                       struct move_sight *sight)
+                       struct transfer_view *view)
 {
-    struct move *out = strcmp(origin, move->from) == 0 ? &sight->old : &sight->new;
+    struct move *out = strcmp(origin, move->from) == 0 ? &view->old : &view->new;
     struct change record;
 
-    if (has(node, origin, RECORD_MOVE, move->id, sight, &record) &&
+    if (has(node, origin, RECORD_MOVE, move->id, view, &record) &&
         move_read(&record, origin, out) && strcmp(out->from, move->from) == 0 &&
         strcmp(out->to, move->to) == 0)
         return;
@@ -42,7 +43,7 @@ static void get_record(struct node *node, const struct move *move, const char *o
     memcpy(out->to, move->to, CODE_SIZE);
 }
 
-static void look_at_other(struct node *node, const char *code, struct move_sight *sight)
+static void look_at_other(struct node *node, const char *code, struct transfer_view *view)
 {
     const uint32_t index = feeds_find(node, code);
     const struct replica_feed *feed;
@@ -53,9 +54,9 @@ static void look_at_other(struct node *node, const char *code, struct move_sight
     beats_take_waiting(node, index);
     feed = &node->feeds->list[index]->replica;
     state = freshness_state(feed, &node->feeds->hq_beats, node->self->is_hq, turn_now(node));
-    sight->other_current = state == STATE_CURRENT;
-    sight->other_revoked = state == STATE_REVOKED && feed->revoked;
-    sight->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
+    view->other_current = state == STATE_CURRENT;
+    view->other_revoked = state == STATE_REVOKED && feed->revoked;
+    view->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
 }
 
 /* R24.10: else one chapter might count the day before the move, and the other after it. */
@@ -74,78 +75,80 @@ static bool is_day_near(struct node *node, const char *to)
              calendar_get_row(node, RECORD_TALLY, to, to, date, &tally) == OK);
 }
 
-void sight_take(struct node *node, const struct move *move, struct move_sight *out_sight)
+void transfer_view_take(struct node *node, const struct move *move,
+                        struct transfer_view *out_view)
 {
     const struct roster_node *place = roster_find(node, move->to);
-    struct move_sight sight = { .now_ms = (uint64_t)clock_wall_ms() };
+    struct transfer_view view = { .now_ms = (uint64_t)clock_wall_ms() };
     uint8_t member[ID_SIZE];
     struct change record;
 
-    get_record(node, move, move->from, &sight);
-    get_record(node, move, move->to, &sight);
+    get_record(node, move, move->from, &view);
+    get_record(node, move, move->to, &view);
     move_new_member(move, member);
-    sight.is_at_old = has(node, move->from, RECORD_MEMBER, sight.old.member, &sight, &record);
-    sight.is_at_new = has(node, move->to, RECORD_MEMBER, member, &sight, &record);
-    sight.key_fits =
-        place != NULL && memcmp(place->entry.curve_key, sight.old.key, KEY_SIZE) == 0;
-    sight.day_is_near = is_day_near(node, move->to);
-    look_at_other(node, sight_is_incoming(node, &sight) ? move->from : move->to, &sight);
-    *out_sight = sight;
+    view.is_at_old = has(node, move->from, RECORD_MEMBER, view.old.member, &view, &record);
+    view.is_at_new = has(node, move->to, RECORD_MEMBER, member, &view, &record);
+    view.key_fits =
+        place != NULL && memcmp(place->entry.curve_key, view.old.key, KEY_SIZE) == 0;
+    view.day_is_near = is_day_near(node, move->to);
+    look_at_other(node, transfer_view_is_incoming(node, &view) ? move->from : move->to, &view);
+    *out_view = view;
 }
 
 static bool take_if_mine(struct node *node, uint32_t feed, const struct change *record,
-                         struct move_sight *out_sight)
+                         struct transfer_view *out_view)
 {
     struct move move;
 
     if (!move_read(record, node->feeds->list[feed]->replica.feed.origin, &move) ||
         (feed != node->feeds->own && strcmp(move.to, node->self->code) != 0))
         return false;
-    sight_take(node, &move, out_sight);
+    transfer_view_take(node, &move, out_view);
     return true;
 }
 
-bool sight_next(struct typed_records *records, struct move_sight *out_sight)
+bool transfer_view_next(struct typed_records *records, struct transfer_view *out_view)
 {
     struct change record;
 
     while (typed_records_next(records, &record))
-        if (take_if_mine(records->node, records->feed, &record, out_sight))
+        if (take_if_mine(records->node, records->feed, &record, out_view))
             return true;
     return false;
 }
 
-bool sight_find(struct node *node, const uint8_t id[ID_SIZE], struct move_sight *out_sight)
+bool transfer_view_find(struct node *node, const uint8_t id[ID_SIZE],
+                        struct transfer_view *out_view)
 {
     struct change record;
 
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
         if (typed_records_get(node, feed, RECORD_MOVE, id, &record) &&
-            take_if_mine(node, feed, &record, out_sight) && out_sight->old.state != MOVE_NONE)
+            take_if_mine(node, feed, &record, out_view) && out_view->old.state != MOVE_NONE)
             return true;
     return false;
 }
 
-void sight_each(struct node *node, sight_visit *visit, void *context)
+void transfer_view_each(struct node *node, transfer_view_visit *visit, void *context)
 {
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
         struct typed_records records = typed_records_of(node, feed, RECORD_MOVE);
-        struct move_sight sight;
+        struct transfer_view view;
 
-        while (sight_next(&records, &sight))
-            if (feed != node->feeds->own || !sight_is_incoming(node, &sight))
-                visit(context, &sight);
+        while (transfer_view_next(&records, &view))
+            if (feed != node->feeds->own || !transfer_view_is_incoming(node, &view))
+                visit(context, &view);
     }
 }
 
-bool sight_of_member(struct node *node, const uint8_t member[ID_SIZE],
-                     struct move_sight *out_sight)
+bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
+                             struct transfer_view *out_view)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
 
-    while (sight_next(&records, out_sight))
-        if (!sight_is_incoming(node, out_sight) &&
-            memcmp(out_sight->old.member, member, ID_SIZE) == 0)
+    while (transfer_view_next(&records, out_view))
+        if (!transfer_view_is_incoming(node, out_view) &&
+            memcmp(out_view->old.member, member, ID_SIZE) == 0)
             return true;
     return false;
 }
@@ -159,16 +162,16 @@ static bool get_private(struct node *node, const uint8_t id[ID_SIZE], struct sli
     return status == OK || status == NOT_FOUND;
 }
 
-bool sight_fields(struct node *node, const struct move_sight *sight,
-                  uint8_t buffer[MOVE_PLAIN_MAX], struct slice *out_fields)
+bool transfer_view_fields(struct node *node, const struct transfer_view *view,
+                          uint8_t buffer[MOVE_PLAIN_MAX], struct slice *out_fields)
 {
-    const struct move *move = &sight->old;
+    const struct move *move = &view->old;
     struct change member = { .seq = 0 };
     struct slice values[TIERS_ALL];
     struct mp_writer writer;
     bool here;
 
-    if (sight_is_incoming(node, sight))
+    if (transfer_view_is_incoming(node, view))
         return move_open(move, node->self->federation, node->self->identity.curve_secret,
                          buffer, out_fields);
     here = typed_records_get(node, node->feeds->own, RECORD_MEMBER, move->member, &member);
