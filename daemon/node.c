@@ -45,7 +45,7 @@
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/staging.h"
-#include "daemon/transfers/moves.h"
+#include "daemon/transfers/transfers.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
@@ -266,7 +266,7 @@ static void set_limits(struct node_config *config)
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
     X(recovery) X(offers)                                                                      \
-    X(moves)                                                                                   \
+    X(transfers)                                                                                   \
     X(compaction) X(daily)                                                                     \
     X(server) X(search_index)
 /* clang-format on */
@@ -416,7 +416,7 @@ static void forget_derived(struct node *node)
     const int64_t now = turn_now(node);
 
     node->pending_work->vector_known = false;
-    node->pending_work->moves_known = false;
+    node->pending_work->transfers_known = false;
     node->pending_work->tick_due = true;
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
@@ -528,7 +528,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, horizon_next_ms(node));
     due = earliest(due, keys_next_ms(node));
     due = earliest(due, address_next_ms(node));
-    due = earliest(due, moves_next_ms(node));
+    due = earliest(due, transfers_next_ms(node));
     due = earliest(due, purge_next_ms(node));
     due = earliest(due, serve_next_ms(node));
     due = earliest(due, reach_probe_next_ms(node));
@@ -579,7 +579,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             node->turn->more |= persons_slice(node);
             keys_turn(node);
             address_turn(node);
-            moves_turn(node);
+            transfers_turn(node);
             erase_plan(node);
             retier_plan(node);
             node->turn->more |= days_turn(node);

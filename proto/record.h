@@ -17,7 +17,7 @@ enum record_type {
     RECORD_CHAPTER = 4,
     RECORD_TALLY = 5,
     RECORD_DAY = 6,
-    RECORD_MOVE = 7,
+    RECORD_TRANSFER = 7,
     RECORD_RULES = 8
 };
 

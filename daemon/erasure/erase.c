@@ -10,7 +10,7 @@
 #include "daemon/own/horizon.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
-#include "daemon/transfers/moves.h"
+#include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -188,7 +188,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = erased_note_traits(node, node->batch->scratch.old, "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
-        (status = moves_forget(node, id)) != OK)
+        (status = transfers_forget(node, id)) != OK)
         return status;
     /* The box of a move goes later than its member. */
     if (horizon->withdrawn > *out_seq)

@@ -26,9 +26,10 @@ static bool begins_with(struct slice name, const char *text)
 
 bool authors_name_reserved(struct slice name)
 {
-    return slice_is_text(name, HISTORY_BY_MOVE) || slice_is_text(name, ERASED_BY_RECOVERY) ||
-           slice_is_text(name, "daily job") || slice_is_text(name, "tiers") ||
-           begins_with(name, "count of ") || begins_with(name, "uid ");
+    return slice_is_text(name, HISTORY_BY_TRANSFER) ||
+           slice_is_text(name, ERASED_BY_RECOVERY) || slice_is_text(name, "daily job") ||
+           slice_is_text(name, "tiers") || begins_with(name, "count of ") ||
+           begins_with(name, "uid ");
 }
 
 bool authors_name_valid(struct slice name)

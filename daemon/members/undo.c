@@ -289,7 +289,7 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
     if (!history_read(slice_of(removal->entry, removal->size), &entry) ||
         history_fields(entry.before, &writer) != OK)
         return STORE_DAMAGED;
-    if (slice_is_text(entry.who, HISTORY_BY_MOVE)) {
+    if (slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
         out_result->status = REFUSED;
         out_result->error = "that member has moved to another chapter, and would be counted "
                             "twice: ask it for a transfer back";

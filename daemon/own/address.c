@@ -116,8 +116,8 @@ void address_turn(struct node *node)
     const char *error;
     const char *remedy;
 
-    if (BUG(MOVE_NOT_TOLD) || entry == NULL || turn_now(node) < node->announcement->due_ms ||
-        node->turn->failed)
+    if (BUG(TRANSFER_NOT_TOLD) || entry == NULL ||
+        turn_now(node) < node->announcement->due_ms || node->turn->failed)
         return;
     node->announcement->due_ms = turn_now(node) + LOOK_MS;
     if (signing_ready(node, &error, &remedy) != OK)

@@ -5,7 +5,7 @@
 
 #include "daemon/own/fields.h"
 
-#define HISTORY_BY_MOVE "transfer" /* in place of who wrote */
+#define HISTORY_BY_TRANSFER "transfer" /* in place of who wrote */
 
 /* [who, op, id, seq, value of each tier before]; the slices are the entry's. */
 struct history_entry {

@@ -278,7 +278,7 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     struct change change = { .type = op->type };
     /* Who was let go must find a place: the reserve is for them, too. */
     const bool may_use_reserve =
-        (scratch->exists && !scratch->removed) || (op->moves && !op->trial);
+        (scratch->exists && !scratch->removed) || (op->transfers && !op->trial);
     bool published = false;
     bool any = false;
     enum status status;
@@ -354,7 +354,7 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
             out_result, op->remove ? NOT_FOUND : REFUSED,
             "that id was erased and is not used again; a person who joined again"
             " gets a new one");
-    if (op->has_id && !op->moves && !node->batch->scratch.exists &&
+    if (op->has_id && !op->transfers && !node->batch->scratch.exists &&
         write_belongs_elsewhere(node, op->id))
         return result_error(out_result, REFUSED, "that id belongs to another chapter's member");
     status = op->remove ? apply_removal(node, op, who, out_result)

@@ -10,9 +10,9 @@ struct write_result;
 
 struct write_op {
     bool remove;
-    bool again; /* a put is meant, even if it is of somebody who was erased */
-    bool trial; /* a put is judged, and not made */
-    bool moves; /* from or to another chapter: the id is not a matter of choice */
+    bool again;     /* a put is meant, even if it is of somebody who was erased */
+    bool trial;     /* a put is judged, and not made */
+    bool transfers; /* from or to another chapter: the id is not a matter of choice */
     bool has_id;
     uint8_t id[ID_SIZE];
     enum record_type type;

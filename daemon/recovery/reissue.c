@@ -107,7 +107,7 @@ static enum status drop_private(struct node *node, const struct change *row)
         return status;
     /* A move that is over, and forgotten, had the member's fields there. */
     if (erased != ERASED_HERE &&
-        !(status == NOT_FOUND && row->type == RECORD_MOVE &&
+        !(status == NOT_FOUND && row->type == RECORD_TRANSFER &&
           row->seq <= own->stored.tier[TIER_FEDERATION].horizon) &&
         (status == NOT_FOUND || !value_is_removal(held.value[TIER_FEDERATION])))
         return OK;

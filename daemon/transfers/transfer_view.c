@@ -27,20 +27,20 @@ static bool has(struct node *node, const char *origin, enum record_type type,
 }
 
 /* Where there is none, the sight has its id and the two codes all the same. */
-static void get_record(struct node *node, const struct move *move, const char *origin,
+static void get_record(struct node *node, const struct transfer *transfer, const char *origin,
                        struct transfer_view *view)
 {
-    struct move *out = strcmp(origin, move->from) == 0 ? &view->old : &view->new;
+    struct transfer *out = strcmp(origin, transfer->from) == 0 ? &view->old : &view->new;
     struct change record;
 
-    if (has(node, origin, RECORD_MOVE, move->id, view, &record) &&
-        move_read(&record, origin, out) && strcmp(out->from, move->from) == 0 &&
-        strcmp(out->to, move->to) == 0)
+    if (has(node, origin, RECORD_TRANSFER, transfer->id, view, &record) &&
+        transfer_read(&record, origin, out) && strcmp(out->from, transfer->from) == 0 &&
+        strcmp(out->to, transfer->to) == 0)
         return;
     memset(out, 0, sizeof *out);
-    memcpy(out->id, move->id, ID_SIZE);
-    memcpy(out->from, move->from, CODE_SIZE);
-    memcpy(out->to, move->to, CODE_SIZE);
+    memcpy(out->id, transfer->id, ID_SIZE);
+    memcpy(out->from, transfer->from, CODE_SIZE);
+    memcpy(out->to, transfer->to, CODE_SIZE);
 }
 
 static void look_at_other(struct node *node, const char *code, struct transfer_view *view)
@@ -75,35 +75,36 @@ static bool is_day_near(struct node *node, const char *to)
              calendar_get_row(node, RECORD_TALLY, to, to, date, &tally) == OK);
 }
 
-void transfer_view_take(struct node *node, const struct move *move,
+void transfer_view_take(struct node *node, const struct transfer *transfer,
                         struct transfer_view *out_view)
 {
-    const struct roster_node *place = roster_find(node, move->to);
+    const struct roster_node *place = roster_find(node, transfer->to);
     struct transfer_view view = { .now_ms = (uint64_t)clock_wall_ms() };
     uint8_t member[ID_SIZE];
     struct change record;
 
-    get_record(node, move, move->from, &view);
-    get_record(node, move, move->to, &view);
-    move_new_member(move, member);
-    view.is_at_old = has(node, move->from, RECORD_MEMBER, view.old.member, &view, &record);
-    view.is_at_new = has(node, move->to, RECORD_MEMBER, member, &view, &record);
+    get_record(node, transfer, transfer->from, &view);
+    get_record(node, transfer, transfer->to, &view);
+    transfer_new_member(transfer, member);
+    view.is_at_old = has(node, transfer->from, RECORD_MEMBER, view.old.member, &view, &record);
+    view.is_at_new = has(node, transfer->to, RECORD_MEMBER, member, &view, &record);
     view.key_fits =
         place != NULL && memcmp(place->entry.curve_key, view.old.key, KEY_SIZE) == 0;
-    view.day_is_near = is_day_near(node, move->to);
-    look_at_other(node, transfer_view_is_incoming(node, &view) ? move->from : move->to, &view);
+    view.day_is_near = is_day_near(node, transfer->to);
+    look_at_other(node, transfer_view_is_incoming(node, &view) ? transfer->from : transfer->to,
+                  &view);
     *out_view = view;
 }
 
 static bool take_if_mine(struct node *node, uint32_t feed, const struct change *record,
                          struct transfer_view *out_view)
 {
-    struct move move;
+    struct transfer transfer;
 
-    if (!move_read(record, node->feeds->list[feed]->replica.feed.origin, &move) ||
-        (feed != node->feeds->own && strcmp(move.to, node->self->code) != 0))
+    if (!transfer_read(record, node->feeds->list[feed]->replica.feed.origin, &transfer) ||
+        (feed != node->feeds->own && strcmp(transfer.to, node->self->code) != 0))
         return false;
-    transfer_view_take(node, &move, out_view);
+    transfer_view_take(node, &transfer, out_view);
     return true;
 }
 
@@ -123,8 +124,8 @@ bool transfer_view_find(struct node *node, const uint8_t id[ID_SIZE],
     struct change record;
 
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
-        if (typed_records_get(node, feed, RECORD_MOVE, id, &record) &&
-            take_if_mine(node, feed, &record, out_view) && out_view->old.state != MOVE_NONE)
+        if (typed_records_get(node, feed, RECORD_TRANSFER, id, &record) &&
+            take_if_mine(node, feed, &record, out_view) && out_view->old.state != TRANSFER_NONE)
             return true;
     return false;
 }
@@ -132,7 +133,7 @@ bool transfer_view_find(struct node *node, const uint8_t id[ID_SIZE],
 void transfer_view_each(struct node *node, transfer_view_visit *visit, void *context)
 {
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
-        struct typed_records records = typed_records_of(node, feed, RECORD_MOVE);
+        struct typed_records records = typed_records_of(node, feed, RECORD_TRANSFER);
         struct transfer_view view;
 
         while (transfer_view_next(&records, &view))
@@ -144,7 +145,7 @@ void transfer_view_each(struct node *node, transfer_view_visit *visit, void *con
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view)
 {
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
 
     while (transfer_view_next(&records, out_view))
         if (!transfer_view_is_incoming(node, out_view) &&
@@ -163,23 +164,23 @@ static bool get_private(struct node *node, const uint8_t id[ID_SIZE], struct sli
 }
 
 bool transfer_view_fields(struct node *node, const struct transfer_view *view,
-                          uint8_t buffer[MOVE_PLAIN_MAX], struct slice *out_fields)
+                          uint8_t buffer[TRANSFER_PLAIN_MAX], struct slice *out_fields)
 {
-    const struct move *move = &view->old;
+    const struct transfer *transfer = &view->old;
     struct change member = { .seq = 0 };
     struct slice values[TIERS_ALL];
     struct mp_writer writer;
     bool here;
 
     if (transfer_view_is_incoming(node, view))
-        return move_open(move, node->self->federation, node->self->identity.curve_secret,
-                         buffer, out_fields);
-    here = typed_records_get(node, node->feeds->own, RECORD_MEMBER, move->member, &member);
+        return transfer_open(transfer, node->self->federation,
+                             node->self->identity.curve_secret, buffer, out_fields);
+    here = typed_records_get(node, node->feeds->own, RECORD_MEMBER, transfer->member, &member);
     values[TIER_FEDERATION] = member.value[TIER_FEDERATION];
     values[TIER_HQ] = member.value[TIER_HQ];
     values[TIER_CHAPTER] = SLICE_NONE;
-    mp_writer_init(&writer, buffer, MOVE_FIELDS_MAX);
-    if (!get_private(node, here ? move->member : move->id, &values[TIER_CHAPTER]) ||
+    mp_writer_init(&writer, buffer, TRANSFER_FIELDS_MAX);
+    if (!get_private(node, here ? transfer->member : transfer->id, &values[TIER_CHAPTER]) ||
         (!here && values[TIER_CHAPTER].size == 0) || history_fields(values, &writer) != OK)
         return false;
     *out_fields = mp_writer_bytes(&writer);

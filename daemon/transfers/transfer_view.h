@@ -4,11 +4,11 @@
 #ifndef CHAPTERD_TRANSFERS_TRANSFER_VIEW_H
 #define CHAPTERD_TRANSFERS_TRANSFER_VIEW_H
 
-#include "daemon/core/move.h"
+#include "daemon/core/transfer.h"
 #include "daemon/own/typed_records.h"
 
 /* One move, by either of its records. */
-void transfer_view_take(struct node *node, const struct move *move,
+void transfer_view_take(struct node *node, const struct transfer *transfer,
                         struct transfer_view *out_view);
 bool transfer_view_find(struct node *node, const uint8_t id[ID_SIZE],
                         struct transfer_view *out_view);
@@ -26,6 +26,6 @@ bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
 /* The fields that travel, a map in buffer.  At the old chapter they are the member's, or were
  * when it let go; at the new one those of the box.  False: they are too large, or not known. */
 bool transfer_view_fields(struct node *node, const struct transfer_view *view,
-                          uint8_t buffer[MOVE_PLAIN_MAX], struct slice *out_fields);
+                          uint8_t buffer[TRANSFER_PLAIN_MAX], struct slice *out_fields);
 
 #endif

@@ -24,7 +24,7 @@ struct pending_work {
     bool calendar_changed;     /* a tally or a day was put in HQ's feed */
     bool tallies[ORIGINS_MAX]; /* by feed: it may have some that the ledger lacks */
     bool tallies_due;          /* some feed may */
-    bool moves_known;          /* no feed has advanced since the moves were looked at */
+    bool transfers_known;      /* no feed has advanced since the moves were looked at */
     bool sweep_more;
     int64_t compact_at_ms; /* due then; 0: not */
     int64_t compact_not_before_ms;

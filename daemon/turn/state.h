@@ -28,7 +28,7 @@ struct retained;
 struct lapse;
 struct links;
 struct midnight;
-struct moves;
+struct transfers;
 struct offers;
 struct own_batch;
 struct broadcast_tree;
@@ -85,7 +85,7 @@ struct node {
     struct grants *grants;
     struct recovery *recovery;
     struct offers *offers;
-    struct moves *moves;
+    struct transfers *transfers;
     struct compaction *compaction;
     struct daily *daily;
     struct server *server;

@@ -3,8 +3,8 @@
  * box holds. */
 #include <sodium.h>
 
-#include "proto/move.h"
 #include "proto/seats.h"
+#include "proto/transfer.h"
 #include "tests/fuzz/fuzz.h"
 
 static struct mp_writer *fresh(void)
@@ -23,18 +23,18 @@ static struct change with_value(struct change change, const struct mp_writer *wr
     return change;
 }
 
-static void as_move(const struct change *change, const char *origin)
+static void as_transfer(const struct change *change, const char *origin)
 {
     struct mp_writer *writer = fresh();
     struct change written;
-    struct move move, again;
+    struct transfer transfer, again;
 
-    if (!move_read(change, origin, &move))
+    if (!transfer_read(change, origin, &transfer))
         return;
-    move_write(writer, &move, origin);
+    transfer_write(writer, &transfer, origin);
     written = with_value(*change, writer);
-    ASSERT(move_read(&written, origin, &again) && again.state == move.state &&
-           slice_equal(again.sealed, move.sealed));
+    ASSERT(transfer_read(&written, origin, &again) && again.state == transfer.state &&
+           slice_equal(again.sealed, transfer.sealed));
 }
 
 static void as_office(const struct change *change)
@@ -66,13 +66,13 @@ static void as_rules(const struct change *change)
 static void as_fields(struct slice bytes)
 {
     static const uint8_t secret[KEY_SIZE] = { 1 };
-    static uint8_t box[MOVE_SEALED_MAX], plain[MOVE_PLAIN_MAX];
-    struct move move = { .from = "fr", .to = "lu" };
+    static uint8_t box[TRANSFER_SEALED_MAX], plain[TRANSFER_PLAIN_MAX];
+    struct transfer transfer = { .from = "fr", .to = "lu" };
     struct slice fields;
 
-    crypto_scalarmult_base(move.key, secret);
-    if (move_seal(&move, secret, bytes, box) == OK &&
-        move_open(&move, secret, secret, plain, &fields))
+    crypto_scalarmult_base(transfer.key, secret);
+    if (transfer_seal(&transfer, secret, bytes, box) == OK &&
+        transfer_open(&transfer, secret, secret, plain, &fields))
         ASSERT(slice_equal(fields, bytes) && mp_valid(fields));
 }
 
@@ -88,8 +88,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     change_read(&reader, TIERS_BOTH, &change);
     if (mp_reader_finish(&reader) != OK)
         return 0;
-    as_move(&change, "fr");
-    as_move(&change, "lu");
+    as_transfer(&change, "fr");
+    as_transfer(&change, "lu");
     as_office(&change);
     as_rules(&change);
     ASSERT(!income_read(&change, &income) || income.amount <= INCOME_AMOUNT_MAX);

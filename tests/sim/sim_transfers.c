@@ -3,7 +3,7 @@
  * stores say; the operators go by that, too, and ask again until it is done. */
 #include "tests/sim/sim_transfers.h"
 
-#include "daemon/core/move.h"
+#include "daemon/core/transfer.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim.h"
 
@@ -26,10 +26,10 @@ static struct mover {
     enum course course;
     char name[16];
     uint8_t id[ID_SIZE]; /* at the old chapter */
-    uint8_t move[ID_SIZE];
+    uint8_t transfer[ID_SIZE];
     bool born, offered, by_hand;
     int here[SIDES];
-    enum move_state state[SIDES];
+    enum transfer_state state[SIDES];
     uint64_t starts; /* of the old chapter, when it was last looked at */
     const struct sim_request *request;
     transport_link link;
@@ -61,7 +61,7 @@ static void draw_one(struct sim_plan *plan, uint64_t *dice)
     if (course ==
         ACCEPTS_UNHEARD) { /* the old one learns of it from others, when the new one has gone */
         add(plan,
-            (struct sim_action){ at_ms + 1000, ACTION_STOP, old, 0, MOVE_HEARD_MS + 2000 });
+            (struct sim_action){ at_ms + 1000, ACTION_STOP, old, 0, TRANSFER_HEARD_MS + 2000 });
         add(plan, (struct sim_action){ at_ms + 2500, ACTION_STOP, new, 0, AWAY_MS_MAX });
         return;
     }
@@ -168,8 +168,8 @@ static void ask(struct mover *mover, enum side side, const char *what)
 
 static void operate(struct mover *mover)
 {
-    const enum move_state old = mover->state[OLD];
-    const enum move_state new = mover->state[NEW];
+    const enum transfer_state old = mover->state[OLD];
+    const enum transfer_state new = mover->state[NEW];
 
     if (mover->course == ACCEPTS_UNHEARD && mover->offered && !world.healing &&
         world.nodes[mover->node[OLD]].node != NULL)
@@ -178,14 +178,16 @@ static void operate(struct mover *mover)
         ask(mover, OLD, "put");
     else if (!mover->offered)
         ask(mover, OLD, "offer");
-    else if (old == MOVE_OFFERED && new == MOVE_NONE)
+    else if (old == TRANSFER_OFFERED && new == TRANSFER_NONE)
         ask(mover, NEW, mover->course == REFUSES ? "refuse" : "accept");
-    else if (old == MOVE_RELEASED && new == MOVE_TAKEN && mover->course == THINKS_AGAIN)
+    else if (old == TRANSFER_RELEASED && new == TRANSFER_TAKEN && mover->course == THINKS_AGAIN)
         ask(mover, NEW, "refuse");
-    else if (old == MOVE_REFUSED || (old == MOVE_OFFERED && mover->course == WITHDRAWS) ||
-             (old == MOVE_RELEASED && mover->course == TAKES_BACK))
+    else if (old == TRANSFER_REFUSED ||
+             (old == TRANSFER_OFFERED && mover->course == WITHDRAWS) ||
+             (old == TRANSFER_RELEASED && mover->course == TAKES_BACK))
         ask(mover, OLD, "withdraw");
-    else if (old == MOVE_WITHDRAWN && new == MOVE_ARRIVED && mover->here[OLD] && world.healing)
+    else if (old == TRANSFER_WITHDRAWN && new == TRANSFER_ARRIVED && mover->here[OLD] &&
+             world.healing)
         ask(mover, OLD, "remove");
 }
 
@@ -208,7 +210,7 @@ static void look_at_row(struct mover *mover, enum side side, struct store_txn *t
                         const struct change *row)
 {
     struct slice own;
-    struct move move;
+    struct transfer transfer;
 
     if (row->type == RECORD_MEMBER && has_text(row->value[TIER_HQ], "name", mover->name)) {
         mover->born = true;
@@ -218,14 +220,15 @@ static void look_at_row(struct mover *mover, enum side side, struct store_txn *t
             store_get_private(txn, row->id, &own) != OK || !has_text(own, "notes", mover->name))
             sim_fail("%s has lost fields on the way", mover->name);
     }
-    if (row->type != RECORD_MOVE || !move_read(row, world.nodes[mover->node[side]].code, &move))
+    if (row->type != RECORD_TRANSFER ||
+        !transfer_read(row, world.nodes[mover->node[side]].code, &transfer))
         return;
-    if (side == OLD && memcmp(move.member, mover->id, ID_SIZE) == 0) {
+    if (side == OLD && memcmp(transfer.member, mover->id, ID_SIZE) == 0) {
         mover->offered = true;
-        memcpy(mover->move, move.id, ID_SIZE);
+        memcpy(mover->transfer, transfer.id, ID_SIZE);
     }
-    if (memcmp(move.id, mover->move, ID_SIZE) == 0)
-        mover->state[side] = move.state;
+    if (memcmp(transfer.id, mover->transfer, ID_SIZE) == 0)
+        mover->state[side] = transfer.state;
 }
 
 static void look(struct mover *mover, enum side side)
@@ -241,7 +244,7 @@ static void look(struct mover *mover, enum side side)
         store_cursor_open(&txn, feed.tier[0].number, TIERS_BOTH, 0, &cursor) != OK)
         return;
     mover->here[side] = 0;
-    mover->state[side] = MOVE_NONE;
+    mover->state[side] = TRANSFER_NONE;
     while (store_cursor_next(&cursor, &row) == OK)
         look_at_row(mover, side, &txn, &row);
 }
@@ -257,13 +260,13 @@ static void check(struct mover *mover, enum side side)
     world.hits[FAULT_TRANSFER] += mover->here[NEW] > before.here[NEW];
     if (side == OLD)
         mover->starts = world.nodes[mover->node[OLD]].starts;
-    if (count > 1 && !(mover->by_hand && mover->state[OLD] == MOVE_WITHDRAWN))
+    if (count > 1 && !(mover->by_hand && mover->state[OLD] == TRANSFER_WITHDRAWN))
         sim_fail("%s is counted twice", mover->name);
-    if (count == 0 && mover->born && mover->state[OLD] != MOVE_RELEASED)
+    if (count == 0 && mover->born && mover->state[OLD] != TRANSFER_RELEASED)
         sim_fail("%s is lost", mover->name);
     /* What a start finds was done before it. */
-    if (before.state[OLD] == MOVE_OFFERED && mover->state[OLD] == MOVE_RELEASED &&
-        before.starts == mover->starts && silent_ms > MOVE_HEARD_MS)
+    if (before.state[OLD] == TRANSFER_OFFERED && mover->state[OLD] == TRANSFER_RELEASED &&
+        before.starts == mover->starts && silent_ms > TRANSFER_HEARD_MS)
         sim_fail("%s is let go to a chapter that has not run for %lld ms", mover->name,
                  (long long)silent_ms);
 }
@@ -284,8 +287,9 @@ int64_t sim_transfers_patience_ms(void)
 bool sim_transfers_settled(void)
 {
     for (const struct mover *mover = movers; mover < movers + mover_count; mover++)
-        if (!mover->offered || mover->state[OLD] != MOVE_NONE ||
-            mover->state[NEW] != MOVE_NONE || (mover->course >= ACCEPTS && !mover->here[NEW]) ||
+        if (!mover->offered || mover->state[OLD] != TRANSFER_NONE ||
+            mover->state[NEW] != TRANSFER_NONE ||
+            (mover->course >= ACCEPTS && !mover->here[NEW]) ||
             (mover->course == REFUSES && !mover->here[OLD]))
             return false;
     return true;

@@ -3,8 +3,8 @@
 #ifndef CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
 #define CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
 
-#include "proto/move.h"
 #include "proto/seats.h"
+#include "proto/transfer.h"
 #include "proto/typed_records.h"
 #include "tests/unit/vector_forms.h"
 
@@ -148,69 +148,71 @@ static inline void fixed_random(void *const buffer, const size_t size)
     count_up(0xc0, buffer, size);
 }
 
-static inline void make_move(struct vector *vector, enum move_state state, const char *origin)
+static inline void make_transfer(struct vector *vector, enum transfer_state state,
+                                 const char *origin)
 {
     static randombytes_implementation fixed = { .buf = fixed_random };
-    struct move move = {
+    struct transfer transfer = {
         .from = "fr", .to = "lu", .state = state, .since = 1767225600, .answers = 6
     };
-    uint8_t box[MOVE_SEALED_MAX];
+    uint8_t box[TRANSFER_SEALED_MAX];
     uint8_t secret[KEY_SIZE];
     uint8_t member[ID_SIZE];
     struct shelved record;
 
-    begin_shelved(&record, RECORD_MOVE);
-    count_up(0x10, move.id, ID_SIZE);
-    move_mark_id(&move);
-    memcpy(record.change.id, move.id, ID_SIZE);
-    memcpy(move.member, sample_get()->changes[ZOE_CHANGED].id, ID_SIZE);
+    begin_shelved(&record, RECORD_TRANSFER);
+    count_up(0x10, transfer.id, ID_SIZE);
+    transfer_mark_id(&transfer);
+    memcpy(record.change.id, transfer.id, ID_SIZE);
+    memcpy(transfer.member, sample_get()->changes[ZOE_CHANGED].id, ID_SIZE);
     count_up(0xe0, secret, KEY_SIZE);
-    crypto_scalarmult_base(move.key, secret);
+    crypto_scalarmult_base(transfer.key, secret);
     randombytes_set_implementation(&fixed); /* a box has a key of its own */
     assert_int_equal(
-        move_seal(&move, sample_get()->federation, slice_of_text(SAMPLE_MOVER), box), OK);
+        transfer_seal(&transfer, sample_get()->federation, slice_of_text(SAMPLE_MOVER), box),
+        OK);
     randombytes_set_implementation(&randombytes_sysrandom_implementation);
-    move_write(&record.value[TIER_FEDERATION], &move, origin);
+    transfer_write(&record.value[TIER_FEDERATION], &transfer, origin);
     end_shelved(vector, &record);
-    move_new_member(&move, member);
+    transfer_new_member(&transfer, member);
     vector_state_hex(vector, "id of the member at lu", member, ID_SIZE);
-    if (state == MOVE_OFFERED) {
+    if (state == TRANSFER_OFFERED) {
         vector_state_hex(vector, "secret key of lu", secret, KEY_SIZE);
         vector_state_hex(vector, "fields", SAMPLE_MOVER, strlen(SAMPLE_MOVER));
     }
 }
 
-static inline void make_move_offered(struct vector *vector)
+static inline void make_transfer_offered(struct vector *vector)
 {
-    make_move(vector, MOVE_OFFERED, "fr");
+    make_transfer(vector, TRANSFER_OFFERED, "fr");
 }
 
-static inline void make_move_taken(struct vector *vector)
+static inline void make_transfer_taken(struct vector *vector)
 {
-    make_move(vector, MOVE_TAKEN, "lu");
+    make_transfer(vector, TRANSFER_TAKEN, "lu");
 }
 
-static inline void check_move_offered(const struct vector *vector)
+static inline void check_transfer_offered(const struct vector *vector)
 {
     const struct change change = read_shelved(vector);
-    uint8_t plain[MOVE_PLAIN_MAX];
+    uint8_t plain[TRANSFER_PLAIN_MAX];
     uint8_t secret[KEY_SIZE];
     struct slice fields;
-    struct move move;
+    struct transfer transfer;
 
     count_up(0xe0, secret, KEY_SIZE);
-    assert_true(move_read(&change, "fr", &move));
-    assert_true(move_open(&move, sample_get()->federation, secret, plain, &fields));
+    assert_true(transfer_read(&change, "fr", &transfer));
+    assert_true(transfer_open(&transfer, sample_get()->federation, secret, plain, &fields));
     assert_true(slice_is_text(fields, SAMPLE_MOVER));
 }
 
-static inline void check_move_taken(const struct vector *vector)
+static inline void check_transfer_taken(const struct vector *vector)
 {
     const struct change change = read_shelved(vector);
-    struct move move;
+    struct transfer transfer;
 
-    assert_true(move_read(&change, "lu", &move) && move.state == MOVE_TAKEN &&
-                move.answers == 6);
+    assert_true(transfer_read(&change, "lu", &transfer) && transfer.state == TRANSFER_TAKEN &&
+                transfer.answers == 6);
 }
 
 #endif

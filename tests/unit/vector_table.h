@@ -243,11 +243,11 @@ FORM("income", "seats", "# 950.50 euros of HQ's income.", make_income, check_inc
      LABELS(CHANGE_BOTH_LABELS))
 
 FORM("move-offered", "seats",
-     "# fr offers a member to lu.  The federation is that of genesis.hex.", make_move_offered,
-     check_move_offered, LABELS(CHANGE_BOTH_LABELS))
+     "# fr offers a member to lu.  The federation is that of genesis.hex.",
+     make_transfer_offered, check_transfer_offered, LABELS(CHANGE_BOTH_LABELS))
 
-FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.", make_move_taken,
-     check_move_taken, LABELS(CHANGE_BOTH_LABELS))
+FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.",
+     make_transfer_taken, check_transfer_taken, LABELS(CHANGE_BOTH_LABELS))
 
 FORM("rules", "seats", "# Each chapter is to have 25 members, a chair and a treasurer.",
      make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))

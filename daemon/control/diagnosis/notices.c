@@ -13,7 +13,7 @@
 #define TEXT_SIZE (3 * SEAT_TEXT_MAX + 256)
 #define TOLD_MAX 20 /* of one kind */
 #define UNANSWERED_TOLD_S (7 * 86400)
-#define NOWHERE_TOLD_S (MOVE_HEARD_MS / 1000)
+#define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
 #define TRANSFERS "chapterctl members transfers"
 
 static void add(struct listing *notices, const char *text, const char *remedy)
@@ -55,25 +55,25 @@ static enum status about_terms(struct node *node, struct listing *notices)
     return status;
 }
 
-struct move_counts {
+struct transfer_counts {
     const struct node *node;
     size_t waiting, refused, unanswered;
 };
 
-static void count_move(void *context, const struct transfer_view *view)
+static void count_transfer(void *context, const struct transfer_view *view)
 {
-    struct move_counts *counts = context;
+    struct transfer_counts *counts = context;
 
     if (transfer_view_is_incoming(counts->node, view)) {
-        counts->waiting += move_waits(view);
+        counts->waiting += transfer_waits(view);
         return;
     }
-    counts->refused += view->old.state == MOVE_REFUSED;
+    counts->refused += view->old.state == TRANSFER_REFUSED;
     counts->unanswered +=
-        move_waits(view) && view->now_ms / 1000 >= view->old.since + UNANSWERED_TOLD_S;
+        transfer_waits(view) && view->now_ms / 1000 >= view->old.since + UNANSWERED_TOLD_S;
 }
 
-static void about_moves(const char *what, size_t count, struct listing *notices)
+static void about_transfers(const char *what, size_t count, struct listing *notices)
 {
     char text[TEXT_SIZE];
 
@@ -101,16 +101,16 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
 enum status notices_write(struct node *node, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing notices = { 0 };
-    struct move_counts counts = { .node = node };
+    struct transfer_counts counts = { .node = node };
     enum status status;
 
     listing_init(&notices);
-    transfer_view_each(node, count_move, &counts);
-    about_moves("members who would move here, and wait for your answer", counts.waiting,
-                &notices);
-    about_moves("members who stay here, since their transfer was refused", counts.refused,
-                &notices);
-    about_moves(
+    transfer_view_each(node, count_transfer, &counts);
+    about_transfers("members who would move here, and wait for your answer", counts.waiting,
+                    &notices);
+    about_transfers("members who stay here, since their transfer was refused", counts.refused,
+                    &notices);
+    about_transfers(
         "transfers without an answer for a week (a node of an older version gives none)",
         counts.unanswered, &notices);
     about_lapses(node->lapse, &notices);
@@ -121,18 +121,18 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
 
 static bool is_nowhere(const struct transfer_view *view)
 {
-    return view->old.state == MOVE_RELEASED && view->new.state != MOVE_ARRIVED &&
+    return view->old.state == TRANSFER_RELEASED && view->new.state != TRANSFER_ARRIVED &&
            !view->is_at_new && view->now_ms / 1000 >= view->old.since + NOWHERE_TOLD_S;
 }
 
 size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
 {
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
     struct transfer_view view;
     size_t count = 0;
 
     while (count < TOLD_MAX && transfer_view_next(&records, &view)) {
-        const bool twice = move_is_twice(&view);
+        const bool twice = transfer_is_twice(&view);
         char id[UUID_TEXT_SIZE];
         char text[TEXT_SIZE];
 

@@ -221,8 +221,9 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     const char *origin = feed->replica.feed.origin;
     char text[UUID_TEXT_SIZE];
     struct transfer_view transfer;
-    const bool moves = transfer_view_of_member(request->node, view->change->id, &transfer) &&
-                       transfer.old.sealed.size != 0;
+    const bool is_leaving =
+        transfer_view_of_member(request->node, view->change->id, &transfer) &&
+        transfer.old.sealed.size != 0;
     size_t count = 1;
 
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
@@ -232,14 +233,14 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     count += write_value(&list, node, origin, view->hq, TIER_HQ);
     count += write_value(&list, node, origin, view->chapter, TIER_CHAPTER);
     uuid_format(view->change->id, text);
-    mp_write_map(writer, 4u + moves);
+    mp_write_map(writer, 4u + is_leaving);
     mp_write_key_text(writer, "chapter", origin);
     mp_write_key_bool(writer, "complete", feed->replica.own);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
     mp_write_key_text(writer, "id", text);
-    if (moves)
+    if (is_leaving)
         mp_write_key_text(writer, "sealed_for", transfer.old.to);
 }
 

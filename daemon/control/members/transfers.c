@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transfers.c - members.transfer, transfers.list and transfers.answer. */
+#include "daemon/transfers/transfers.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/own/fields.h"
-#include "daemon/transfers/moves.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -14,10 +14,10 @@
 #define LISTER "chapterctl members transfers"
 
 /* Of the two records, the one that is further on. */
-static const struct move *leading(const struct transfer_view *view)
+static const struct transfer *leading(const struct transfer_view *view)
 {
-    if (view->new.state == MOVE_NONE || view->old.state == MOVE_WITHDRAWN ||
-        (view->new.state == MOVE_TAKEN && view->old.state != MOVE_OFFERED))
+    if (view->new.state == TRANSFER_NONE || view->old.state == TRANSFER_WITHDRAWN ||
+        (view->new.state == TRANSFER_TAKEN && view->old.state != TRANSFER_OFFERED))
         return &view->old;
     return &view->new;
 }
@@ -47,39 +47,40 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
                            const struct transfer_view *view)
 {
     const bool incoming = transfer_view_is_incoming(node, view);
-    const struct move *move = leading(view);
-    uint8_t buffer[MOVE_PLAIN_MAX];
+    const struct transfer *transfer = leading(view);
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     struct slice fields;
     struct slice name = SLICE_NONE;
 
     /* Who has arrived is shown as a member, and may have been erased as one.  Who was
      * refused must not fill the answer, and hide those who wait. */
-    if ((incoming && (move->state == MOVE_ARRIVED || move->state == MOVE_REFUSED)) ||
+    if ((incoming &&
+         (transfer->state == TRANSFER_ARRIVED || transfer->state == TRANSFER_REFUSED)) ||
         !transfer_view_fields(node, view, buffer, &fields))
         fields = SLICE_NONE;
     (void)mp_map_get_text(fields, "name", &name);
-    move_new_member(move, member);
+    transfer_new_member(transfer, member);
     mp_write_map(writer, 11);
     mp_write_text(writer, "fields");
     write_fields(writer, incoming ? fields : SLICE_NONE);
-    mp_write_key_text(writer, "from", move->from);
+    mp_write_key_text(writer, "from", transfer->from);
     mp_write_text(writer, "id");
-    value_write_uuid(writer, move->id);
+    value_write_uuid(writer, transfer->id);
     mp_write_key_bool(writer, "incoming", incoming);
     mp_write_text(writer, "member");
     value_write_uuid(writer, incoming ? member : view->old.member);
     value_write_key_text(writer, "name", name);
     mp_write_text(writer, "since");
-    value_write_time(writer, move->since);
+    value_write_time(writer, transfer->since);
     mp_write_key_text(writer, "state",
-                      move_is_twice(view) ? "twice" : move_state_name(move->state));
-    mp_write_key_text(writer, "to", move->to);
-    mp_write_key_bool(writer, "waits", incoming && move_waits(view));
-    value_write_key_text(writer, "why", slice_of_text(move_why_name(move->why)));
+                      transfer_is_twice(view) ? "twice" : transfer_state_name(transfer->state));
+    mp_write_key_text(writer, "to", transfer->to);
+    mp_write_key_bool(writer, "waits", incoming && transfer_waits(view));
+    value_write_key_text(writer, "why", slice_of_text(transfer_why_name(transfer->why)));
 }
 
-struct transfers {
+struct transfer_list {
     struct node *node;
     struct listing *listing;
     bool more;
@@ -88,10 +89,10 @@ struct transfers {
 /* What the new chapter has nothing more to do with is the old one's matter. */
 static void list_one(void *context, const struct transfer_view *view)
 {
-    struct transfers *transfers = context;
+    struct transfer_list *transfers = context;
 
-    if (transfer_view_is_incoming(transfers->node, view) && view->new.state == MOVE_NONE &&
-        !move_waits(view))
+    if (transfer_view_is_incoming(transfers->node, view) && view->new.state == TRANSFER_NONE &&
+        !transfer_waits(view))
         return;
     if (transfers->listing->items.size >= CONTROL_PAGE_SIZE)
         transfers->more = true;
@@ -102,7 +103,7 @@ static void list_one(void *context, const struct transfer_view *view)
 enum status control_transfers_list(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing listing = { 0 };
-    struct transfers transfers = { request->node, &listing, false };
+    struct transfer_list transfers = { request->node, &listing, false };
 
     listing_init(&listing);
     transfer_view_each(request->node, list_one, &transfers);
@@ -141,7 +142,7 @@ static void write_answer(struct mp_writer *writer, struct node *node,
     if (transfer_view_find(node, view->old.id, &now))
         *view = now;
     else
-        view->old.state = MOVE_WITHDRAWN;
+        view->old.state = TRANSFER_WITHDRAWN;
     mp_write_map(writer, lost ? 2 : 1);
     mp_write_text(writer, "transfer");
     write_transfer(writer, node, view);
@@ -176,7 +177,7 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
     if (place->entry.state != CHAPTER_ENROLLED)
         return request_error(request, REFUSED, "chapterctl chapters list",
                              "HQ has suspended or revoked %s", to);
-    if ((status = moves_offer(node, id, to, &result)) != OK)
+    if ((status = transfers_offer(node, id, to, &result)) != OK)
         return explain(request, status, &result);
     memcpy(view.old.id, result.id, ID_SIZE);
     write_answer(writer, node, &view, false);
@@ -186,17 +187,17 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
 static enum status withdraw(struct request *request, const struct transfer_view *view)
 {
     struct write_result result = { .status = OK };
-    const bool released = view->old.state == MOVE_RELEASED;
+    const bool released = view->old.state == TRANSFER_RELEASED;
 
     if (transfer_view_is_incoming(request->node, view))
         return request_error(request, REFUSED, LISTER " refuse ID",
                              "only %s can withdraw its offer", view->old.from);
-    if (view->old.state == MOVE_WITHDRAWN)
+    if (view->old.state == TRANSFER_WITHDRAWN)
         return request_error(
             request, REFUSED, LISTER,
             "it is withdrawn already, and listed for as long as the member may be at %s, too",
             view->old.to);
-    if (released && (view->is_at_new || view->new.state == MOVE_ARRIVED))
+    if (released && (view->is_at_new || view->new.state == TRANSFER_ARRIVED))
         return request_error(request, REFUSED, "ask that chapter for a transfer back",
                              "the member has arrived at %s", view->old.to);
     if (released && !ARGUMENT(request, confirm)->flag)
@@ -204,7 +205,7 @@ static enum status withdraw(struct request *request, const struct transfer_view 
                              "the member was let go, and %s may have taken them in unheard: "
                              "then they would be counted twice",
                              view->old.to);
-    return explain(request, moves_withdraw(request->node, view, &result), &result);
+    return explain(request, transfers_withdraw(request->node, view, &result), &result);
 }
 
 /* Who has accepted may still refuse, but not the other way round: the old chapter may have
@@ -219,11 +220,11 @@ static enum status decide(struct request *request, const struct transfer_view *v
     if (!transfer_view_is_incoming(node, view))
         return request_error(request, REFUSED, LISTER " withdraw ID", "it is for %s to answer",
                              view->old.to);
-    if (!move_waits(view) && (view->new.state != MOVE_TAKEN || view->is_at_new))
+    if (!transfer_waits(view) && (view->new.state != TRANSFER_TAKEN || view->is_at_new))
         return request_error(request, REFUSED, LISTER,
                              "that transfer waits for no answer any more");
-    status = accepts ? moves_accept(node, view, ARGUMENT(request, confirm)->flag, &result)
-                     : moves_refuse(node, view);
+    status = accepts ? transfers_accept(node, view, ARGUMENT(request, confirm)->flag, &result)
+                     : transfers_refuse(node, view);
     return explain(request, status, &result);
 }
 
@@ -238,7 +239,7 @@ static void find_by_member(void *context, const struct transfer_view *view)
     struct search *search = context;
 
     if (memcmp(view->old.member, search->member, ID_SIZE) == 0 &&
-        (view->is_at_old || view->old.state == MOVE_RELEASED))
+        (view->is_at_old || view->old.state == TRANSFER_RELEASED))
         memcpy(search->id, view->old.id, ID_SIZE);
 }
 
@@ -269,7 +270,7 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     if (!find(request->node, ARGUMENT(request, id)->id, &view))
         return request_error(request, NOT_FOUND, LISTER,
                              "no transfer from or to this chapter has that id");
-    lost = withdraws && moves_is_lost(request->node, &view);
+    lost = withdraws && transfers_is_lost(request->node, &view);
     status = withdraws ? withdraw(request, &view) : decide(request, &view, accepts);
     if (status == OK)
         write_answer(writer, request->node, &view, lost);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* move.h - the next step of a move, by what the two feeds say of it.  Pure.
+/* transfer.h - the next step of a move, by what the two feeds say of it.  Pure.
  *
  *   old chapter                          new chapter
  *   offered                       ->     its operator accepts
@@ -11,15 +11,15 @@
  *                                 ->     removes its record
  *
  * Nothing is remembered but the records, so a step that a crash took is simply taken again. */
-#ifndef CHAPTERD_CORE_MOVE_H
-#define CHAPTERD_CORE_MOVE_H
+#ifndef CHAPTERD_CORE_TRANSFER_H
+#define CHAPTERD_CORE_TRANSFER_H
 
-#include "proto/move.h"
+#include "proto/transfer.h"
 
-#define MOVE_HEARD_MS 5000                /* from the question to its answer */
-#define MOVE_REFUSAL_SHOWN_S (14 * 86400) /* to the old chapter's operator */
+#define TRANSFER_HEARD_MS 5000                /* from the question to its answer */
+#define TRANSFER_REFUSAL_SHOWN_S (14 * 86400) /* to the old chapter's operator */
 
-enum move_step {
+enum transfer_step {
     STEP_WAIT,
     STEP_END, /* the own record goes */
     /* the old chapter's */
@@ -35,7 +35,7 @@ enum move_step {
 
 /* What a node sees of one move. */
 struct transfer_view {
-    struct move old, new;      /* the two records; state MOVE_NONE: there is none */
+    struct transfer old, new;  /* the two records; state TRANSFER_NONE: there is none */
     bool is_at_old, is_at_new; /* the member, in any status */
     bool key_fits;             /* the box is for the new chapter's key of today */
     bool other_current;        /* the other chapter's feed */
@@ -46,11 +46,11 @@ struct transfer_view {
     uint64_t now_ms;           /* since 1970 */
 };
 
-enum move_step move_next_at_old(const struct transfer_view *view);
-enum move_step move_next_at_new(const struct transfer_view *view);
+enum transfer_step transfer_next_at_old(const struct transfer_view *view);
+enum transfer_step transfer_next_at_new(const struct transfer_view *view);
 /* Taken back by hand at the one chapter, and taken in at the other. */
-bool move_is_twice(const struct transfer_view *view);
+bool transfer_is_twice(const struct transfer_view *view);
 /* The new chapter's operator has not answered. */
-bool move_waits(const struct transfer_view *view);
+bool transfer_waits(const struct transfer_view *view);
 
 #endif

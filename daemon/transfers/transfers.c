@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* moves.c - members go to another chapter.
+/* transfers.c - members go to another chapter.
  *
  * From the release to the arrival the member is in no feed.  For so long the old chapter keeps
  * their fields in its own tier, under the move's id: it cannot open its own box. */
-#include "daemon/transfers/moves.h"
+#include "daemon/transfers/transfers.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
@@ -35,31 +35,31 @@ static enum status write_member(struct node *node, struct write_op op,
     enum status status;
 
     op.type = RECORD_MEMBER;
-    op.moves = true;
+    op.transfers = true;
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
-    status = write_apply(node, &op, HISTORY_BY_MOVE, result);
+    status = write_apply(node, &op, HISTORY_BY_TRANSFER, result);
     return status == OK && result->status != OK ? REFUSED : status;
 }
 
-static enum status put(struct node *node, struct move move, enum move_state state)
+static enum status put(struct node *node, struct transfer transfer, enum transfer_state state)
 {
-    const bool is_news = move.state != state;
+    const bool is_news = transfer.state != state;
     uint8_t bytes[RECORD_SIZE_MAX];
     struct mp_writer writer;
     enum status status;
 
     if (is_news)
-        move.since = clock_wall_s();
-    move.state = state;
+        transfer.since = clock_wall_s();
+    transfer.state = state;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    move_write(&writer, &move, node->self->code);
+    transfer_write(&writer, &transfer, node->self->code);
     ASSERT(writer.status == OK);
-    status =
-        typed_records_put(node, RECORD_MOVE, move.id, mp_writer_bytes(&writer), SLICE_NONE);
+    status = typed_records_put(node, RECORD_TRANSFER, transfer.id, mp_writer_bytes(&writer),
+                               SLICE_NONE);
     if (status == OK && is_news)
-        log_event(LOG_NOTICE, "event=transfer from=%s to=%s state=%s", move.from, move.to,
-                  move_state_name(state));
+        log_event(LOG_NOTICE, "event=transfer from=%s to=%s state=%s", transfer.from,
+                  transfer.to, transfer_state_name(state));
     return status;
 }
 
@@ -89,13 +89,13 @@ static void write_without_number(struct mp_writer *writer, struct slice fields)
 
 /* Puts the record with the fields as they are now, for the key as it is now. */
 static enum status put_sealed(struct node *node, const struct transfer_view *view,
-                              enum move_state state, struct write_result *result)
+                              enum transfer_state state, struct write_result *result)
 {
     const struct roster_node *place = roster_find(node, view->old.to);
-    struct move move = view->old;
-    uint8_t all[MOVE_PLAIN_MAX];
-    uint8_t sent[MOVE_PLAIN_MAX];
-    uint8_t box[MOVE_SEALED_MAX];
+    struct transfer transfer = view->old;
+    uint8_t all[TRANSFER_PLAIN_MAX];
+    uint8_t sent[TRANSFER_PLAIN_MAX];
+    uint8_t box[TRANSFER_SEALED_MAX];
     struct mp_writer writer;
     struct slice fields;
     enum status status;
@@ -104,33 +104,34 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
         return refuse(result, "the member's fields take more than 15 KiB together");
     if (place == NULL)
         return refuse(result, "that chapter is not in the roster");
-    memcpy(move.key, place->entry.curve_key, KEY_SIZE);
+    memcpy(transfer.key, place->entry.curve_key, KEY_SIZE);
     mp_writer_init(&writer, sent, sizeof sent);
     write_without_number(&writer, fields);
-    if (move_seal(&move, node->self->federation, mp_writer_bytes(&writer), box) != OK)
+    if (transfer_seal(&transfer, node->self->federation, mp_writer_bytes(&writer), box) != OK)
         return refuse(result, "nothing can be sealed for that chapter's key");
-    if ((status = put(node, move, state)) != OK || state != MOVE_RELEASED)
+    if ((status = put(node, transfer, state)) != OK || state != TRANSFER_RELEASED)
         return status;
-    return turn_check(node, store_put_private(&node->turn->txn, move.id, fields));
+    return turn_check(node, store_put_private(&node->turn->txn, transfer.id, fields));
 }
 
-/* Puts the record without its box, or for MOVE_NONE removes it. */
-static enum status put_unsealed(struct node *node, const struct move *move,
-                                enum move_state state)
+/* Puts the record without its box, or for TRANSFER_NONE removes it. */
+static enum status put_unsealed(struct node *node, const struct transfer *transfer,
+                                enum transfer_state state)
 {
-    enum status status = state == MOVE_NONE ? typed_records_remove(node, RECORD_MOVE, move->id)
-                                            : put(node, *move, state);
+    enum status status = state == TRANSFER_NONE
+                             ? typed_records_remove(node, RECORD_TRANSFER, transfer->id)
+                             : put(node, *transfer, state);
 
-    if (status != OK || move->sealed.size == 0)
+    if (status != OK || transfer->sealed.size == 0)
         return status;
-    status = turn_check(node, store_put_private(&node->turn->txn, move->id, SLICE_NONE));
+    status = turn_check(node, store_put_private(&node->turn->txn, transfer->id, SLICE_NONE));
     return status == OK ? typed_records_wipe(node) : status;
 }
 
 static enum status release(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
-    const enum status status = put_sealed(node, view, MOVE_RELEASED, result);
+    const enum status status = put_sealed(node, view, TRANSFER_RELEASED, result);
 
     if (status != OK)
         return status;
@@ -139,101 +140,101 @@ static enum status release(struct node *node, const struct transfer_view *view,
 }
 
 static enum status take_back(struct node *node, const struct transfer_view *view,
-                             enum move_state state, enum move_why why,
+                             enum transfer_state state, enum transfer_why why,
                              struct write_result *result)
 {
     struct write_op op = { .again = true };
-    struct move move = view->old;
-    uint8_t buffer[MOVE_PLAIN_MAX];
+    struct transfer transfer = view->old;
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
     enum status status = OK;
 
     if (!view->is_at_old)
         status =
             transfer_view_fields(node, view, buffer, &op.fields)
-                ? write_member(node, op, move.member, result)
+                ? write_member(node, op, transfer.member, result)
                 : refuse(result, "this node was restored since, and has the member's fields no "
                                  "more: the new chapter must take them in, or refuse");
-    move.why = why;
-    return status == OK ? put_unsealed(node, &move, state) : status;
+    transfer.why = why;
+    return status == OK ? put_unsealed(node, &transfer, state) : status;
 }
 
-enum status moves_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
-                        struct write_result *result)
+enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
+                            struct write_result *result)
 {
     struct transfer_view view;
     enum status status;
 
     if (transfer_view_of_member(node, member, &view)) {
-        if (view.old.state != MOVE_REFUSED)
+        if (view.old.state != TRANSFER_REFUSED)
             return refuse(result, "that member's last transfer is not over");
-        if ((status = put_unsealed(node, &view.old, MOVE_NONE)) != OK)
+        if ((status = put_unsealed(node, &view.old, TRANSFER_NONE)) != OK)
             return status;
     }
     memset(&view, 0, sizeof view);
     memcpy(view.old.from, node->self->code, CODE_SIZE);
     (void)slice_copy_text(slice_of_text(to), view.old.to, CODE_SIZE);
     memcpy(view.old.member, member, ID_SIZE);
-    if ((status = typed_records_new_id(node, RECORD_MOVE, view.old.id)) != OK)
+    if ((status = typed_records_new_id(node, RECORD_TRANSFER, view.old.id)) != OK)
         return status;
-    move_mark_id(&view.old);
+    transfer_mark_id(&view.old);
     memcpy(result->id, view.old.id, ID_SIZE);
-    return put_sealed(node, &view, MOVE_OFFERED, result);
+    return put_sealed(node, &view, TRANSFER_OFFERED, result);
 }
 
-bool moves_is_lost(struct node *node, const struct transfer_view *view)
+bool transfers_is_lost(struct node *node, const struct transfer_view *view)
 {
-    uint8_t buffer[MOVE_PLAIN_MAX];
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
     struct slice fields;
 
-    return view->old.state == MOVE_RELEASED && !view->is_at_old &&
-           move_next_at_old(view) == STEP_NOTE_REFUSAL &&
+    return view->old.state == TRANSFER_RELEASED && !view->is_at_old &&
+           transfer_next_at_old(view) == STEP_NOTE_REFUSAL &&
            !transfer_view_fields(node, view, buffer, &fields);
 }
 
-enum status moves_withdraw(struct node *node, const struct transfer_view *view,
-                           struct write_result *result)
+enum status transfers_withdraw(struct node *node, const struct transfer_view *view,
+                               struct write_result *result)
 {
-    return view->old.state == MOVE_RELEASED && !moves_is_lost(node, view)
-               ? take_back(node, view, MOVE_WITHDRAWN, WHY_NONE, result)
-               : put_unsealed(node, &view->old, MOVE_NONE);
+    return view->old.state == TRANSFER_RELEASED && !transfers_is_lost(node, view)
+               ? take_back(node, view, TRANSFER_WITHDRAWN, WHY_NONE, result)
+               : put_unsealed(node, &view->old, TRANSFER_NONE);
 }
 
-enum status moves_forget(struct node *node, const uint8_t member[ID_SIZE])
+enum status transfers_forget(struct node *node, const uint8_t member[ID_SIZE])
 {
     struct transfer_view view;
     enum status status = OK;
 
     while (status == OK && transfer_view_of_member(node, member, &view))
-        status = put_unsealed(node, &view.old, MOVE_NONE);
+        status = put_unsealed(node, &view.old, TRANSFER_NONE);
     return status;
 }
 
 /* --- the new chapter ---------------------------------------------------------------------- */
 
 static enum status answer(struct node *node, const struct transfer_view *view,
-                          enum move_state state, enum move_why why)
+                          enum transfer_state state, enum transfer_why why)
 {
-    struct move move = view->new;
+    struct transfer transfer = view->new;
 
-    move.answers = view->old.seq;
-    move.why = why;
-    return put(node, move, state);
+    transfer.answers = view->old.seq;
+    transfer.why = why;
+    return put(node, transfer, state);
 }
 
 static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
     struct write_op op = { .again = true }; /* the operator was asked before accepting */
-    uint8_t buffer[MOVE_PLAIN_MAX];
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     enum status status = OK;
 
     if (!transfer_view_fields(node, view, buffer, &op.fields))
-        return answer(node, view, MOVE_REFUSED, WHY_UNREADABLE);
-    move_new_member(&view->old, member);
+        return answer(node, view, TRANSFER_REFUSED, WHY_UNREADABLE);
+    transfer_new_member(&view->old, member);
     if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
-        return answer(node, view, MOVE_REFUSED, WHY_UNFIT);
-    return status == OK ? answer(node, view, MOVE_ARRIVED, WHY_NONE) : status;
+        return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
+    return status == OK ? answer(node, view, TRANSFER_ARRIVED, WHY_NONE) : status;
 }
 
 static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
@@ -275,11 +276,11 @@ static enum status check_email(struct node *node, struct slice fields, uint8_t o
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status moves_accept(struct node *node, const struct transfer_view *view, bool again,
-                         struct write_result *result)
+enum status transfers_accept(struct node *node, const struct transfer_view *view, bool again,
+                             struct write_result *result)
 {
     struct write_op op = { .again = again, .trial = true };
-    uint8_t buffer[MOVE_PLAIN_MAX];
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     enum status status;
 
@@ -288,24 +289,25 @@ enum status moves_accept(struct node *node, const struct transfer_view *view, bo
                                   ? "what was sealed cannot be opened"
                                   : "it is sealed for this chapter's former key, and is sealed "
                                     "anew when the old chapter is heard");
-    if (view->new.state == MOVE_NONE &&
-        (status = typed_records_new_id(node, RECORD_MOVE, member)) != OK)
+    if (view->new.state == TRANSFER_NONE &&
+        (status = typed_records_new_id(node, RECORD_TRANSFER, member)) != OK)
         return status; /* asked only to know that there is a place */
-    move_new_member(&view->old, member);
+    transfer_new_member(&view->old, member);
     status = write_member(node, op, member, result);
     if (status == OK && !again && (status = check_email(node, op.fields, result->id)) != EXISTS)
         status = turn_check(node, status);
-    return status == OK ? answer(node, view, MOVE_TAKEN, WHY_NONE) : status;
+    return status == OK ? answer(node, view, TRANSFER_TAKEN, WHY_NONE) : status;
 }
 
-enum status moves_refuse(struct node *node, const struct transfer_view *view)
+enum status transfers_refuse(struct node *node, const struct transfer_view *view)
 {
-    return answer(node, view, MOVE_REFUSED, WHY_DECLINED);
+    return answer(node, view, TRANSFER_REFUSED, WHY_DECLINED);
 }
 
 /* --- by itself ---------------------------------------------------------------------------- */
 
-static enum status take_step(struct node *node, struct transfer_view *view, enum move_step step)
+static enum status take_step(struct node *node, struct transfer_view *view,
+                             enum transfer_step step)
 {
     struct write_result result;
     enum status status = OK;
@@ -314,14 +316,15 @@ static enum status take_step(struct node *node, struct transfer_view *view, enum
     case STEP_WAIT:
         break;
     case STEP_END:
-        return put_unsealed(
-            node, transfer_view_is_incoming(node, view) ? &view->new : &view->old, MOVE_NONE);
+        return put_unsealed(node,
+                            transfer_view_is_incoming(node, view) ? &view->new : &view->old,
+                            TRANSFER_NONE);
     case STEP_NOTE_REFUSAL:
-        return take_back(node, view, MOVE_REFUSED, view->new.why, &result);
+        return take_back(node, view, TRANSFER_REFUSED, view->new.why, &result);
     case STEP_NOTE_RETURN:
-        return put_unsealed(node, &view->old, MOVE_WITHDRAWN);
+        return put_unsealed(node, &view->old, TRANSFER_WITHDRAWN);
     case STEP_ANSWER:
-        return answer(node, view, MOVE_TAKEN, WHY_NONE);
+        return answer(node, view, TRANSFER_TAKEN, WHY_NONE);
     case STEP_TAKE_IN:
         return take_in(node, view, &result);
     case STEP_ASK:
@@ -335,7 +338,7 @@ static enum status take_step(struct node *node, struct transfer_view *view, enum
     }
     /* The member has outgrown the box since the offer. */
     if (status != OK && !node->turn->failed && view->is_at_old)
-        return take_back(node, view, MOVE_REFUSED, WHY_UNFIT, &result);
+        return take_back(node, view, TRANSFER_REFUSED, WHY_UNFIT, &result);
     return status;
 }
 
@@ -352,43 +355,43 @@ static enum status make_room(struct node *node)
 
 static void look(struct node *node)
 {
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
     struct transfer_view view;
     size_t steps = 0;
 
     while (steps < STEPS_PER_TURN && make_room(node) == OK &&
            transfer_view_next(&records, &view)) {
-        const enum move_step step = transfer_view_is_incoming(node, &view)
-                                        ? move_next_at_new(&view)
-                                        : move_next_at_old(&view);
+        const enum transfer_step step = transfer_view_is_incoming(node, &view)
+                                            ? transfer_next_at_new(&view)
+                                            : transfer_next_at_old(&view);
 
         steps +=
             step != STEP_WAIT && !midnight_holds(node) && take_step(node, &view, step) == OK;
     }
 }
 
-int64_t moves_next_ms(const struct node *node)
+int64_t transfers_next_ms(const struct node *node)
 {
-    if (!node->moves->any)
+    if (!node->transfers->any)
         return INT64_MAX;
-    return node->moves->looked_ms +
-           (node->pending_work->moves_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
+    return node->transfers->looked_ms +
+           (node->pending_work->transfers_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
 }
 
-void moves_turn(struct node *node)
+void transfers_turn(struct node *node)
 {
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_MOVE);
-    struct moves *moves = node->moves;
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
+    struct transfers *transfers = node->transfers;
     struct change record;
     const char *error;
     const char *remedy;
 
-    if (node->turn->failed ||
-        (moves->any ? turn_now(node) < moves_next_ms(node) : node->pending_work->moves_known))
+    if (node->turn->failed || (transfers->any ? turn_now(node) < transfers_next_ms(node)
+                                              : node->pending_work->transfers_known))
         return;
-    node->pending_work->moves_known = true;
-    moves->looked_ms = turn_now(node);
-    moves->any = typed_records_next(&records, &record);
-    if (moves->any && signing_ready(node, &error, &remedy) == OK)
+    node->pending_work->transfers_known = true;
+    transfers->looked_ms = turn_now(node);
+    transfers->any = typed_records_next(&records, &record);
+    if (transfers->any && signing_ready(node, &error, &remedy) == OK)
         look(node);
 }

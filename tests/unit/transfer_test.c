@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* move_test.c - the records and the box of a move, and which step follows from what. */
-#include "daemon/core/move.h"
+/* transfer_test.c - the records and the box of a move, and which step follows from what. */
+#include "daemon/core/transfer.h"
 
 #include <setjmp.h>
 #include <sodium.h>
@@ -10,95 +10,101 @@
 #include <cmocka.h>
 
 static const uint8_t federation[HASH_SIZE] = { 7 };
-static uint8_t box[MOVE_SEALED_MAX], plain[MOVE_PLAIN_MAX], secret[KEY_SIZE];
+static uint8_t box[TRANSFER_SEALED_MAX], plain[TRANSFER_PLAIN_MAX], secret[KEY_SIZE];
 
-static struct move sealed_move(void)
+static struct transfer sealed_transfer(void)
 {
-    struct move move = { .from = "fr", .to = "lu", .state = MOVE_OFFERED };
+    struct transfer transfer = { .from = "fr", .to = "lu", .state = TRANSFER_OFFERED };
 
-    move_mark_id(&move);
-    crypto_box_keypair(move.key, secret);
-    assert_int_equal(move_seal(&move, federation, slice_of_text("\x81\xa4name\xa1Z"), box), OK);
-    return move;
+    transfer_mark_id(&transfer);
+    crypto_box_keypair(transfer.key, secret);
+    assert_int_equal(
+        transfer_seal(&transfer, federation, slice_of_text("\x81\xa4name\xa1Z"), box), OK);
+    return transfer;
 }
 
-static bool opens(struct move move)
+static bool opens(struct transfer transfer)
 {
     struct slice fields;
 
-    return move_open(&move, federation, secret, plain, &fields);
+    return transfer_open(&transfer, federation, secret, plain, &fields);
 }
 
-static bool reads(struct move move, const char *writer_code, const char *reader_code)
+static bool reads(struct transfer transfer, const char *writer_code, const char *reader_code)
 {
     uint8_t bytes[RECORD_SIZE_MAX];
     struct change change = { .seq = 1 };
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    move_write(&writer, &move, writer_code);
+    transfer_write(&writer, &transfer, writer_code);
     assert_int_equal(writer.status, OK);
     change.value[TIER_FEDERATION] = mp_writer_bytes(&writer);
-    memcpy(change.id, move.id, ID_SIZE);
-    return move_read(&change, reader_code, &move);
+    memcpy(change.id, transfer.id, ID_SIZE);
+    return transfer_read(&change, reader_code, &transfer);
 }
 
 static void test_a_box_is_of_one_move(void **state)
 {
-    struct move move = sealed_move();
+    struct transfer transfer = sealed_transfer();
 
     (void)state;
-    assert_true(opens(move));
-    assert_int_equal(move.sealed.size, MOVE_PADDING + crypto_box_SEALBYTES);
-    for (size_t i = 0; i < move.sealed.size; i++) {
+    assert_true(opens(transfer));
+    assert_int_equal(transfer.sealed.size, TRANSFER_PADDING + crypto_box_SEALBYTES);
+    for (size_t i = 0; i < transfer.sealed.size; i++) {
         box[i] ^= 1;
-        assert_false(opens(move));
+        assert_false(opens(transfer));
         box[i] ^= 1;
     }
-    move.id[5] ^= 1;
-    assert_false(opens(move));
-    move = sealed_move();
-    memcpy(move.from, "qc", 3);
-    assert_false(opens(move));
-    assert_false(reads(move, "qc", "qc")); /* nor is the id one of qc's */
-    memset(move.key, 0, KEY_SIZE);
-    assert_int_equal(move_seal(&move, federation, slice_of_text("\x80"), box), INVALID);
+    transfer.id[5] ^= 1;
+    assert_false(opens(transfer));
+    transfer = sealed_transfer();
+    memcpy(transfer.from, "qc", 3);
+    assert_false(opens(transfer));
+    assert_false(reads(transfer, "qc", "qc")); /* nor is the id one of qc's */
+    memset(transfer.key, 0, KEY_SIZE);
+    assert_int_equal(transfer_seal(&transfer, federation, slice_of_text("\x80"), box), INVALID);
 }
 
 static void test_the_largest_fits_a_record(void **state)
 {
-    struct move move = sealed_move();
+    struct transfer transfer = sealed_transfer();
 
     (void)state;
-    memset(move.from, 'a', CODE_SIZE - 1);
-    memset(move.to, 'b', CODE_SIZE - 1);
-    move_mark_id(&move);
-    move.since = move.asked_ms = UINT64_MAX;
-    assert_int_equal(move_seal(&move, federation, slice_of(plain, MOVE_FIELDS_MAX + 1), box),
-                     TOO_LARGE);
-    assert_int_equal(move_seal(&move, federation, slice_of(plain, MOVE_FIELDS_MAX), box), OK);
-    assert_true(reads(move, move.from, move.from));
+    memset(transfer.from, 'a', CODE_SIZE - 1);
+    memset(transfer.to, 'b', CODE_SIZE - 1);
+    transfer_mark_id(&transfer);
+    transfer.since = transfer.asked_ms = UINT64_MAX;
+    assert_int_equal(
+        transfer_seal(&transfer, federation, slice_of(plain, TRANSFER_FIELDS_MAX + 1), box),
+        TOO_LARGE);
+    assert_int_equal(
+        transfer_seal(&transfer, federation, slice_of(plain, TRANSFER_FIELDS_MAX), box), OK);
+    assert_true(reads(transfer, transfer.from, transfer.from));
 }
 
 static void test_each_says_only_its_own(void **state)
 {
-    struct move move = sealed_move();
+    struct transfer transfer = sealed_transfer();
 
     (void)state;
-    move.why = WHY_UNFIT;
-    for (move.state = MOVE_NONE; move.state < MOVE_STATES; move.state++) {
-        const bool new_alone = move.state == MOVE_TAKEN || move.state == MOVE_ARRIVED;
+    transfer.why = WHY_UNFIT;
+    for (transfer.state = TRANSFER_NONE; transfer.state < TRANSFER_STATES; transfer.state++) {
+        const bool new_alone =
+            transfer.state == TRANSFER_TAKEN || transfer.state == TRANSFER_ARRIVED;
 
-        assert_int_equal(reads(move, "fr", "fr"), move.state != MOVE_NONE && !new_alone);
-        assert_int_equal(reads(move, "lu", "lu"), new_alone || move.state == MOVE_REFUSED);
-        assert_false(reads(move, "lu", "qc") || reads(move, "lu", "fr"));
+        assert_int_equal(reads(transfer, "fr", "fr"),
+                         transfer.state != TRANSFER_NONE && !new_alone);
+        assert_int_equal(reads(transfer, "lu", "lu"),
+                         new_alone || transfer.state == TRANSFER_REFUSED);
+        assert_false(reads(transfer, "lu", "qc") || reads(transfer, "lu", "fr"));
     }
-    move = sealed_move();
-    memcpy(move.to, "fr", 3);
-    move_mark_id(&move);
-    assert_false(reads(move, "fr", "fr"));
-    assert_string_equal(move_state_name(MOVE_RELEASED), "released");
-    assert_string_equal(move_why_name(WHY_DECLINED), "declined");
+    transfer = sealed_transfer();
+    memcpy(transfer.to, "fr", 3);
+    transfer_mark_id(&transfer);
+    assert_false(reads(transfer, "fr", "fr"));
+    assert_string_equal(transfer_state_name(TRANSFER_RELEASED), "released");
+    assert_string_equal(transfer_why_name(WHY_DECLINED), "declined");
 }
 
 enum {
@@ -115,7 +121,7 @@ enum {
     DAMAGED = 1024
 };
 
-static struct transfer_view transfer_view_of(enum move_state old, enum move_state new,
+static struct transfer_view transfer_view_of(enum transfer_state old, enum transfer_state new,
                                              unsigned how)
 {
     return (struct transfer_view){
@@ -129,27 +135,27 @@ static struct transfer_view transfer_view_of(enum move_state old, enum move_stat
         .other_seq = how &BEHIND ? 3 : 9,
         .damaged = how &DAMAGED,
         .day_is_near = how &MIDNIGHT,
-        .now_ms =
-            how &WEEKS ? MOVE_REFUSAL_SHOWN_S * 1000 : 1000 + MOVE_HEARD_MS + !!(how & LATE),
+        .now_ms = how &WEEKS ? TRANSFER_REFUSAL_SHOWN_S * 1000
+                             : 1000 + TRANSFER_HEARD_MS + !!(how & LATE),
     };
 }
 
 #define OLD(old, new, how, step)                                                               \
     {                                                                                          \
-        move_next_at_old, MOVE_##old, MOVE_##new, how, STEP_##step                             \
+        transfer_next_at_old, TRANSFER_##old, TRANSFER_##new, how, STEP_##step                 \
     }
 #define NEW(old, new, how, step)                                                               \
     {                                                                                          \
-        move_next_at_new, MOVE_##old, MOVE_##new, how, STEP_##step                             \
+        transfer_next_at_new, TRANSFER_##old, TRANSFER_##new, how, STEP_##step                 \
     }
 
 static void test_steps(void **state)
 {
     static const struct {
-        enum move_step (*next)(const struct transfer_view *view);
-        enum move_state old, new;
+        enum transfer_step (*next)(const struct transfer_view *view);
+        enum transfer_state old, new;
         unsigned how;
-        enum move_step step;
+        enum transfer_step step;
     } rows[] = {
         OLD(OFFERED, NONE, AT_OLD, WAIT),
         OLD(OFFERED, TAKEN, 0, END),
@@ -196,8 +202,8 @@ static void test_steps(void **state)
 
         if (rows[i].next(&view) != rows[i].step)
             fail_msg("row %zu: step %d", i, (int)rows[i].next(&view));
-        assert_int_equal(move_waits(&view),
-                         rows[i].new == MOVE_NONE &&rows[i].old != MOVE_REFUSED);
+        assert_int_equal(transfer_waits(&view),
+                         rows[i].new == TRANSFER_NONE &&rows[i].old != TRANSFER_REFUSED);
     }
 }
 

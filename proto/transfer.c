@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* transfer.c - the two records of a move, and its box. */
+#include "proto/transfer.h"
+#include "proto/typed_records.h"
+
+#include <sodium.h>
+
+#define PAIR_SIZE 4 /* the last bytes of an id */
+#define LABEL_SIZE_MAX (TRANSFER_PLAIN_MAX - TRANSFER_FIELDS_MAX)
+
+_Static_assert(TRANSFER_SEALED_MAX == TRANSFER_PLAIN_MAX + crypto_box_SEALBYTES,
+               "the size of a box");
+
+static const char *const states[TRANSFER_STATES] = { "",          "offered", "released",
+                                                     "withdrawn", "taken",   "arrived",
+                                                     "refused" };
+static const char *const whys[WHY_COUNT] = { "", "declined", "unreadable", "unfit" };
+
+const char *transfer_state_name(enum transfer_state state)
+{
+    return states[state];
+}
+
+const char *transfer_why_name(enum transfer_why why)
+{
+    return whys[why];
+}
+
+/* --- ids ---------------------------------------------------------------------------------- */
+
+void transfer_mark_id(struct transfer *transfer)
+{
+    const uint64_t pair = code_pair_hash(transfer->from, transfer->to);
+
+    typed_records_mark_id(RECORD_TRANSFER, transfer->id);
+    for (int i = 0; i < PAIR_SIZE; i++)
+        transfer->id[ID_SIZE - PAIR_SIZE + i] = (uint8_t)(pair >> (56 - 8 * i));
+}
+
+void transfer_new_member(const struct transfer *transfer, uint8_t out_id[ID_SIZE])
+{
+    uint8_t input[16 + ID_SIZE] = "chapterd move 1";
+
+    memcpy(input + 16, transfer->id, ID_SIZE);
+    crypto_generichash(out_id, ID_SIZE, input, sizeof input, NULL, 0);
+    uuid_mark_v8(out_id);
+}
+
+/* --- records ------------------------------------------------------------------------------ */
+
+static void write_bin(struct mp_writer *writer, const char *key, const void *data, size_t size)
+{
+    mp_write_text(writer, key);
+    mp_write_bin(writer, data, size);
+}
+
+static bool has_box(const struct transfer *transfer)
+{
+    return transfer->state == TRANSFER_OFFERED || transfer->state == TRANSFER_RELEASED;
+}
+
+void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
+                    const char *origin)
+{
+    const bool old = strcmp(origin, transfer->from) == 0;
+
+    mp_write_map(writer, 5u + (has_box(transfer) ? 3 : 0) + (transfer->why != WHY_NONE));
+    if (!old)
+        mp_write_key_uint(writer, "answers", transfer->answers);
+    if (has_box(transfer))
+        mp_write_key_uint(writer, "asked", transfer->asked_ms);
+    mp_write_key_text(writer, "from", transfer->from);
+    if (has_box(transfer))
+        write_bin(writer, "key", transfer->key, KEY_SIZE);
+    if (old)
+        write_bin(writer, "member", transfer->member, ID_SIZE);
+    if (has_box(transfer))
+        write_bin(writer, "sealed", transfer->sealed.data, transfer->sealed.size);
+    mp_write_key_uint(writer, "since", transfer->since);
+    mp_write_key_text(writer, "state", states[transfer->state]);
+    mp_write_key_text(writer, "to", transfer->to);
+    if (transfer->why != WHY_NONE)
+        mp_write_key_text(writer, "why", whys[transfer->why]);
+}
+
+/* Its place among the words; 0 if it is none of them. */
+static int get_word(struct slice map, const char *key, const char *const *words, int count)
+{
+    struct slice text;
+
+    if (mp_map_get_text(map, key, &text))
+        for (int i = 1; i < count; i++)
+            if (slice_is_text(text, words[i]))
+                return i;
+    return 0;
+}
+
+static bool get_code(struct slice map, const char *key, char out[CODE_SIZE])
+{
+    struct slice text;
+
+    return mp_map_get_text(map, key, &text) && code_valid(text) &&
+           slice_copy_text(text, out, CODE_SIZE);
+}
+
+static bool get_bin(struct slice map, const char *key, uint8_t *out, size_t size)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(map, key));
+    mp_read_bin_exact(&reader, out, size);
+    return reader.status == OK;
+}
+
+static bool read_old(struct slice value, struct transfer *transfer)
+{
+    struct mp_reader reader;
+
+    if (!get_bin(value, "member", transfer->member, ID_SIZE))
+        return false;
+    if (!has_box(transfer))
+        return transfer->state == TRANSFER_WITHDRAWN || transfer->state == TRANSFER_REFUSED;
+    mp_reader_init(&reader, mp_map_get(value, "sealed"));
+    transfer->sealed = mp_read_bin(&reader, TRANSFER_SEALED_MAX);
+    return transfer->sealed.size > crypto_box_SEALBYTES &&
+           get_bin(value, "key", transfer->key, KEY_SIZE) &&
+           mp_map_get_uint(value, "asked", &transfer->asked_ms);
+}
+
+static bool read_new(struct slice value, struct transfer *transfer)
+{
+    return transfer->state >= TRANSFER_TAKEN &&
+           mp_map_get_uint(value, "answers", &transfer->answers);
+}
+
+bool transfer_read(const struct change *record, const char *origin,
+                   struct transfer *out_transfer)
+{
+    const struct slice value = record->value[TIER_FEDERATION];
+    struct transfer transfer = { .seq = record->seq };
+
+    if (!get_code(value, "from", transfer.from) || !get_code(value, "to", transfer.to) ||
+        strcmp(transfer.from, transfer.to) == 0 ||
+        !mp_map_get_uint(value, "since", &transfer.since))
+        return false;
+    transfer.state = (enum transfer_state)get_word(value, "state", states, TRANSFER_STATES);
+    transfer.why = (enum transfer_why)get_word(value, "why", whys, WHY_COUNT);
+    memcpy(transfer.id, record->id, ID_SIZE);
+    transfer_mark_id(&transfer);
+    if (memcmp(transfer.id, record->id, ID_SIZE) != 0)
+        return false;
+    if (strcmp(origin, transfer.from) == 0
+            ? !read_old(value, &transfer)
+            : strcmp(origin, transfer.to) != 0 || !read_new(value, &transfer))
+        return false;
+    *out_transfer = transfer;
+    return true;
+}
+
+/* --- the box ------------------------------------------------------------------------------ */
+
+/* What stands before the fields: by it no third chapter can offer a box as its own. */
+static void write_label(struct mp_writer *writer, const struct transfer *transfer,
+                        const uint8_t federation[HASH_SIZE])
+{
+    mp_write_array(writer, 5);
+    mp_write_bin(writer, federation, HASH_SIZE);
+    mp_write_text(writer, transfer->from);
+    mp_write_text(writer, transfer->to);
+    mp_write_bin(writer, transfer->id, ID_SIZE);
+}
+
+enum status transfer_seal(struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                          struct slice fields, uint8_t box[TRANSFER_SEALED_MAX])
+{
+    uint8_t plain[TRANSFER_PLAIN_MAX];
+    struct mp_writer writer;
+    size_t size = 0;
+
+    mp_writer_init(&writer, plain, sizeof plain);
+    write_label(&writer, transfer, federation);
+    mp_write_raw(&writer, fields);
+    if (fields.size > TRANSFER_FIELDS_MAX ||
+        sodium_pad(&size, plain, writer.size, TRANSFER_PADDING, sizeof plain) != 0)
+        return TOO_LARGE;
+    if (crypto_box_seal(box, plain, size, transfer->key) != 0)
+        return INVALID;
+    transfer->sealed = slice_of(box, size + crypto_box_SEALBYTES);
+    return OK;
+}
+
+bool transfer_open(const struct transfer *transfer, const uint8_t federation[HASH_SIZE],
+                   const uint8_t secret[KEY_SIZE], uint8_t plain[TRANSFER_PLAIN_MAX],
+                   struct slice *out_fields)
+{
+    const struct slice sealed = transfer->sealed;
+    uint8_t bytes[LABEL_SIZE_MAX];
+    struct mp_writer label;
+    struct mp_reader reader;
+    size_t size = 0;
+
+    mp_writer_init(&label, bytes, sizeof bytes);
+    write_label(&label, transfer, federation);
+    if (sealed.size <= crypto_box_SEALBYTES || sealed.size > TRANSFER_SEALED_MAX ||
+        crypto_box_seal_open(plain, sealed.data, sealed.size, transfer->key, secret) != 0 ||
+        sodium_unpad(&size, plain, sealed.size - crypto_box_SEALBYTES, TRANSFER_PADDING) != 0 ||
+        !slice_begins(slice_of(plain, size), mp_writer_bytes(&label)))
+        return false;
+    mp_reader_init(&reader, slice_of(plain + label.size, size - label.size));
+    *out_fields =
+        mp_read_raw_map(&reader, TRANSFER_FIELDS_MAX, RECORD_FIELDS_MAX, FIELD_NAME_MAX);
+    return mp_reader_finish(&reader) == OK;
+}
