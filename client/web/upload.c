@@ -11,7 +11,7 @@
 #include "client/import/import.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "client/web/picture.h"
+#include "client/web/import_preview.h"
 
 #define IMPORT_SECONDS 60 /* the daemon may be busy with others */
 
@@ -65,24 +65,24 @@ static enum status keep(struct slice file, int *out_fd)
 static void run(struct reply *reply, struct import_settings *settings, bool wants_rejects,
                 struct http_answer *out)
 {
-    struct picture picture;
+    struct import_preview preview;
     char *rejects = NULL;
     size_t size = 0;
     enum exit_code exit_code;
 
-    if (!picture_init(&picture))
+    if (!import_preview_init(&preview))
         return;
     if ((settings->rejects = open_memstream(&rejects, &size)) == NULL) {
-        picture_done(&picture);
+        import_preview_done(&preview);
         return;
     }
-    settings->view = picture_view(&picture);
+    settings->view = import_preview_view(&preview);
     session_extend_timeout(reply->session, IMPORT_SECONDS);
     exit_code = import_run(reply->session, settings);
-    if (fclose(settings->rejects) != 0 || picture.failed)
+    if (fclose(settings->rejects) != 0 || preview.failed)
         exit_code = EXIT_FAILED;
     if (exit_code != EXIT_OK && exit_code != EXIT_DIFFERENCES)
-        reply_failed(reply, exit_code, json_incref(picture.object), out);
+        reply_failed(reply, exit_code, json_incref(preview.object), out);
     else if (wants_rejects) /* in the file's own encoding, for a spreadsheet */
         *out = (struct http_answer){ .code = 200,
                                      .type = "text/csv",
@@ -90,10 +90,10 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
                                      .size = size,
                                      .file = "rejected.csv" };
     else
-        reply_json(out, 200, json_incref(picture.object));
+        reply_json(out, 200, json_incref(preview.object));
     if (out->body != rejects)
         free(rejects);
-    picture_done(&picture);
+    import_preview_done(&preview);
 }
 
 /* Only what messages call the file: nothing is opened under that name. */

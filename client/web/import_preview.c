@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* picture.c - a list may have a million rows: so many are drawn as somebody may look at, the
+/* import_preview.c - a list may have a million rows: so many are drawn as somebody may look at, the
  * others are counted. */
-#include "client/web/picture.h"
+#include "client/web/import_preview.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -101,7 +101,7 @@ static json_t *draw_countries(struct import *import, size_t column)
 }
 
 /* Reads the rows from their beginning, so no walk over them may be under way. */
-static void draw_columns(struct picture *picture, struct import *import)
+static void draw_columns(struct import_preview *preview, struct import *import)
 {
     const struct csv_row *header = csv_reader_header(import->reader);
     json_t *columns = json_array();
@@ -118,13 +118,13 @@ static void draw_columns(struct picture *picture, struct import *import)
         for (int i = 0; i < EXAMPLE_ROWS && csv_reader_next(import->reader, &row) == OK; i++)
             if (row->broken[0] == '\0')
                 add_examples(row, columns);
-    (void)json_object_set_new(picture->object, "columns", columns);
-    (void)json_object_set_new(picture->object, "map", draw_map(import->map));
+    (void)json_object_set_new(preview->object, "columns", columns);
+    (void)json_object_set_new(preview->object, "map", draw_map(import->map));
 }
 
 /* --- questions ---------------------------------------------------------------------------- */
 
-static void draw_readings(struct picture *picture, const struct csv_guess *guess)
+static void draw_readings(struct import_preview *preview, const struct csv_guess *guess)
 {
     json_t *readings = json_array();
 
@@ -132,7 +132,7 @@ static void draw_readings(struct picture *picture, const struct csv_guess *guess
         (void)json_array_append_new(
             readings, json_pack("{s:s, s:o}", "encoding", guess->readings[i].encoding,
                                 "example", text_of(slice_of_text(guess->readings[i].example))));
-    (void)json_object_set_new(picture->object, "readings", readings);
+    (void)json_object_set_new(preview->object, "readings", readings);
 }
 
 static void on_question(void *context, struct import *import, enum import_question question)
@@ -140,24 +140,24 @@ static void on_question(void *context, struct import *import, enum import_questi
     static const char *const words[] = { [QUESTION_ENCODING] = "encoding",
                                          [QUESTION_DATES] = "dates",
                                          [QUESTION_COLUMNS] = "columns" };
-    struct picture *picture = context;
+    struct import_preview *preview = context;
 
-    (void)json_object_set_new(picture->object, "question", json_string(words[question]));
+    (void)json_object_set_new(preview->object, "question", json_string(words[question]));
     if (question == QUESTION_ENCODING)
-        draw_readings(picture, &import->input.guess);
+        draw_readings(preview, &import->input.guess);
     else
-        draw_columns(picture, import);
+        draw_columns(preview, import);
 }
 
 /* --- notices ------------------------------------------------------------------------------ */
 
 static void on_notices(void *context, struct import *import)
 {
-    struct picture *picture = context;
-    json_t *notices = json_object_get(picture->object, "notices");
+    struct import_preview *preview = context;
+    json_t *notices = json_object_get(preview->object, "notices");
     struct notice notice;
 
-    while (notices_next(&import->notices, &picture->noticed, &notice) == OK) {
+    while (notices_next(&import->notices, &preview->noticed, &notice) == OK) {
         if (json_array_size(notices) < NOTICES_MAX)
             (void)json_array_append_new(notices, json_pack("{s:I, s:s?, s:s, s:s}", "line",
                                                            (json_int_t)notice.line, "column",
@@ -201,15 +201,15 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
                                          [PLAN_REJECT] = "reject" };
     const enum plan_action action = import->plan.action;
     struct slice name = columns_cell(row, import->columns.name);
-    struct picture *picture = context;
+    struct import_preview *preview = context;
     char id[UUID_TEXT_SIZE] = "";
     json_t *drawn;
 
     if (action == PLAN_SAME)
         return;
     if (import->doubtful)
-        add_one(picture->object, "doubtful");
-    if (picture->shown[action]++ >= ROWS_MAX)
+        add_one(preview->object, "doubtful");
+    if (preview->shown[action]++ >= ROWS_MAX)
         return;
     if (member != NULL)
         uuid_format(member->id, id);
@@ -222,16 +222,16 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
                       : action == PLAN_REJECT ? import->plan.reason
                                               : "",
                       "fields", draw_fields(import));
-    if (json_array_append_new(json_object_get(picture->object, "rows"), drawn) != 0)
-        picture->failed = true;
+    if (json_array_append_new(json_object_get(preview->object, "rows"), drawn) != 0)
+        preview->failed = true;
 }
 
 /* The daemon did not take a row that was to be added or changed. */
 static void on_refusal(void *context, struct import *import, const struct csv_row *row,
                        const char *reason)
 {
-    struct picture *picture = context;
-    json_t *refused = json_object_get(picture->object, "refused");
+    struct import_preview *preview = context;
+    json_t *refused = json_object_get(preview->object, "refused");
 
     (void)import;
     if (json_array_size(refused) < ROWS_MAX)
@@ -244,11 +244,11 @@ static void on_refusal(void *context, struct import *import, const struct csv_ro
 static void on_finished(void *context, struct import *import)
 {
     const struct import_counts *counts = &import->counts;
-    struct picture *picture = context;
-    json_t *object = picture->object;
+    struct import_preview *preview = context;
+    json_t *object = preview->object;
 
     on_notices(context, import);
-    draw_columns(picture, import);
+    draw_columns(preview, import);
     for (size_t i = 0; i < csv_reader_header(import->reader)->count; i++)
         if (values_holds(import->row_values, i) == HOLDS_COUNTRY)
             (void)json_object_set_new(object, "countries", draw_countries(import, i));
@@ -262,23 +262,23 @@ static void on_finished(void *context, struct import *import)
     (void)json_object_set_new(object, "encoding", json_string(import->input.encoding.name));
 }
 
-bool picture_init(struct picture *picture)
+bool import_preview_init(struct import_preview *preview)
 {
-    memset(picture, 0, sizeof *picture);
-    picture->object =
+    memset(preview, 0, sizeof *preview);
+    preview->object =
         json_pack("{s:i, s:[], s:[], s:[]}", "doubtful", 0, "notices", "refused", "rows");
-    return picture->object != NULL;
+    return preview->object != NULL;
 }
 
-void picture_done(struct picture *picture)
+void import_preview_done(struct import_preview *preview)
 {
-    json_decref(picture->object);
-    picture->object = NULL;
+    json_decref(preview->object);
+    preview->object = NULL;
 }
 
-struct import_view picture_view(struct picture *picture)
+struct import_view import_preview_view(struct import_preview *preview)
 {
-    return (struct import_view){ .context = picture,
+    return (struct import_view){ .context = preview,
                                  .asked = on_question,
                                  .noticed = on_notices,
                                  .planned = on_row,

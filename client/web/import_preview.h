@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* picture.h - an import as the page shows it: what the columns hold, each change field by
+/* import_preview.h - an import as the page shows it: what the columns hold, each change field by
  * field, and what only a person can decide. */
-#ifndef CHAPTERCTL_PICTURE_H
-#define CHAPTERCTL_PICTURE_H
+#ifndef CHAPTERCTL_IMPORT_PREVIEW_H
+#define CHAPTERCTL_IMPORT_PREVIEW_H
 
 #include <jansson.h>
 
@@ -16,7 +16,7 @@
  * read, added, changed, same, rejected, doubtful (of those), absent: numbers of all rows;
  * import: its number, encoding: of the file;
  * question: encoding|dates|columns, which ends it, with readings: [{encoding, example}]. */
-struct picture {
+struct import_preview {
     json_t *object;
     uint64_t shown[PLAN_REJECT + 1]; /* rows, by what becomes of them */
     uint64_t noticed;                /* where the next notice stands */
@@ -24,8 +24,8 @@ struct picture {
 };
 
 /* False without memory. */
-bool picture_init(struct picture *picture) MUST_CHECK;
-void picture_done(struct picture *picture);
-struct import_view picture_view(struct picture *picture);
+bool import_preview_init(struct import_preview *preview) MUST_CHECK;
+void import_preview_done(struct import_preview *preview);
+struct import_view import_preview_view(struct import_preview *preview);
 
 #endif
