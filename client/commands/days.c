@@ -4,7 +4,7 @@
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/for_good.h"
+#include "client/commands/confirm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -324,7 +324,7 @@ enum exit_code command_days_close(struct session *session, int argc, char **argv
             at += strcspn(at, ", ");
         }
     (void)json_object_set(arguments.args, "without", codes);
-    return for_good_close(session, arguments.words[0])
+    return confirm_close(session, arguments.words[0])
                ? ask(session, "days.close", arguments.args)
                : EXIT_FAILED;
 }

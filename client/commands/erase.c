@@ -5,7 +5,7 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/for_good.h"
+#include "client/commands/confirm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -69,7 +69,7 @@ enum exit_code command_members_erase(struct session *session, int argc, char **a
     if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments) ||
         !arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
-    if (!for_good_erase(session, arguments.words[0]))
+    if (!confirm_erase(session, arguments.words[0]))
         return EXIT_FAILED;
     left = json_count(arguments.args, "wait");
     (void)json_object_del(arguments.args, "wait");

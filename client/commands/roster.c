@@ -6,7 +6,7 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
-#include "client/commands/for_good.h"
+#include "client/commands/confirm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -244,7 +244,7 @@ enum exit_code command_chapters_resume(struct session *session, int argc, char *
 enum exit_code command_chapters_revoke(struct session *session, int argc, char **argv)
 {
     return ask_of_chapter(session, argc, argv, "chapters.revoke", NULL, 0, "revoked",
-                          for_good_revoke);
+                          confirm_revoke);
 }
 
 enum exit_code command_chapters_edit(struct session *session, int argc, char **argv)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* for_good.c - on a terminal, shows whom a command concerns and asks, before what cannot be
+/* confirm.c - on a terminal, shows whom a command concerns and asks, before what cannot be
  * taken back.  Whom the daemon does not know, or would refuse, is not asked about: it says so
  * itself. */
-#include "client/commands/for_good.h"
+#include "client/commands/confirm.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -41,7 +41,7 @@ static bool ask(const struct options *options, const char *subject, const char *
     return false;
 }
 
-bool for_good_revoke(struct session *session, const char *code)
+bool confirm_revoke(struct session *session, const char *code)
 {
     const struct options *options = session_options(session);
     json_t *status =
@@ -94,7 +94,7 @@ static bool ask_to_erase(const struct options *options, const json_t *member)
 
 /* Who was removed before is not known by name any more, like one whose erasure is under
  * way: nobody is asked about them. */
-bool for_good_erase(struct session *session, const char *id)
+bool confirm_erase(struct session *session, const char *id)
 {
     const struct options *options = session_options(session);
     json_t *found;
@@ -114,7 +114,7 @@ bool for_good_erase(struct session *session, const char *id)
     return goes_on;
 }
 
-bool for_good_close(struct session *session, const char *date)
+bool confirm_close(struct session *session, const char *date)
 {
     const struct options *options = session_options(session);
     json_auto_t *day = session_look_up(session, "days.show", "date", date);
