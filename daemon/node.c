@@ -262,7 +262,7 @@ static void set_limits(struct node_config *config)
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
     X(census) X(persons) X(removals) X(erased) X(retained) X(calendar) X(midnight)                 \
     X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(broadcast_tree) X(hints) \
-    X(chosen) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
+    X(tier_config) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
     X(enrolment) X(grants)                                                                     \
     X(recovery) X(offers)                                                                      \

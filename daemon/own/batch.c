@@ -64,7 +64,7 @@ enum status batch_open(struct node *node)
     if (batch == NULL) {
         if ((batch = calloc(1, sizeof *batch)) == NULL)
             return NO_MEMORY;
-        batch->scratch.chosen = node->chosen;
+        batch->scratch.tier_config = node->tier_config;
         node->batch = batch;
     }
     if (turn_write(node) == NULL)

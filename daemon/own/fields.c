@@ -171,7 +171,7 @@ static void give_tiers(struct write_scratch *scratch)
     organization =
         field_is(scratch, "kind", &kind) && member_kind_of(kind) == KIND_ORGANIZATION;
     for (size_t i = 0; i < scratch->field_count; i++)
-        scratch->fields[i].tier = tiers_of_value(scratch->chosen, scratch->fields[i].name,
+        scratch->fields[i].tier = tiers_of_value(scratch->tier_config, scratch->fields[i].name,
                                                  scratch->fields[i].raw, organization);
 }
 

@@ -5,7 +5,7 @@
 
 #include "proto/record.h"
 
-struct chosen;
+struct tier_config;
 
 struct write_result {
     enum status status;
@@ -26,7 +26,7 @@ struct write_field {
 };
 
 struct write_scratch {
-    const struct chosen *chosen; /* which field goes to which tier */
+    const struct tier_config *tier_config; /* which field goes to which tier */
     bool exists;
     bool removed;
     enum record_type type;

@@ -28,7 +28,7 @@ static enum status keep_reached(struct node *node, uint64_t reached_plus_one)
         return node->turn->error;
     status = store_put_meta_uint(&node->turn->txn, META_TIERS_REACHED, reached_plus_one);
     if (turn_check(node, status) == OK)
-        node->chosen->reached_plus_one = reached_plus_one;
+        node->tier_config->reached_plus_one = reached_plus_one;
     return status;
 }
 
@@ -44,7 +44,7 @@ static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
 
     *out_count = 0;
     *out_more = false;
-    *out_reached = node->chosen->reached_plus_one - 1;
+    *out_reached = node->tier_config->reached_plus_one - 1;
     if (txn == NULL)
         return node->turn->error;
     if (number == 0)
@@ -56,7 +56,7 @@ static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
             return OK;
         }
         if ((status = store_cursor_next(&cursor, &change)) != OK ||
-            change.seq > node->chosen->last)
+            change.seq > node->tier_config->last)
             break;
         *out_reached = change.seq;
         if (change.type == RECORD_MEMBER && !value_is_removal(change.value[TIER_FEDERATION]))
@@ -79,10 +79,10 @@ static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
     if ((status = write_apply(node, &op, "tiers", &result)) != OK)
         return status;
     if (result.status != OK) {
-        node->chosen->refused++;
+        node->tier_config->refused++;
         log_event(LOG_WARNING, "event=tiers_refused status=%s", status_name(result.status));
-    } else if (result.seq > node->chosen->last) {
-        node->chosen->changed++;
+    } else if (result.seq > node->tier_config->last) {
+        node->tier_config->changed++;
     }
     return OK;
 }
@@ -95,12 +95,12 @@ static enum status end_narrowing(struct node *node)
     const uint64_t seq = batch != NULL && batch->open ? batch->seq : feeds_own_mark(node)->seq;
     enum status status;
 
-    if (!node->chosen->narrows)
+    if (!node->tier_config->narrows)
         return OK;
     if ((status = horizon_withdraw(node, seq)) == OK)
         status = store_put_meta_uint(&node->turn->txn, META_TIERS_NARROW, 0);
     if (turn_check(node, status) == OK)
-        node->chosen->narrows = false;
+        node->tier_config->narrows = false;
     return status;
 }
 
@@ -113,7 +113,7 @@ static bool reput_slice(struct node *node, struct job *job)
     size_t count = 0;
     bool more = false;
 
-    if (node->chosen->reached_plus_one == 0)
+    if (node->tier_config->reached_plus_one == 0)
         return true;
     if (signing_ready(node, &error, &remedy) != OK) {
         job->resume_ms = turn_now(node) + JOB_PAUSE_MS;
@@ -131,8 +131,8 @@ static bool reput_slice(struct node *node, struct job *job)
     if (keep_reached(node, more ? reached + 1 : 0) != OK || more || end_narrowing(node) != OK)
         return false;
     log_event(LOG_NOTICE, "event=tiers_in_force changed=%llu refused=%llu",
-              (unsigned long long)node->chosen->changed,
-              (unsigned long long)node->chosen->refused);
+              (unsigned long long)node->tier_config->changed,
+              (unsigned long long)node->tier_config->refused);
     return true;
 }
 
@@ -149,26 +149,27 @@ static const struct job_kind job_reput = { .slice = reput_slice,
 
 void retier_plan(struct node *node)
 {
-    if (node->chosen->reached_plus_one != 0)
+    if (node->tier_config->reached_plus_one != 0)
         (void)jobs_once(node, &job_reput, sizeof(struct job));
 }
 
 enum status retier_begin(struct node *node)
 {
-    struct chosen *chosen = node->chosen;
+    struct tier_config *tier_config = node->tier_config;
     enum status status;
 
-    chosen->last = feeds_own_mark(node)->seq;
+    tier_config->last = feeds_own_mark(node)->seq;
     if (node->batch != NULL && node->batch->open)
-        chosen->last = node->batch->seq; /* what this turn wrote by the former tiers, too */
-    chosen->begun_at = 0;
-    chosen->changed = 0;
-    chosen->refused = 0;
+        tier_config->last =
+            node->batch->seq; /* what this turn wrote by the former tiers, too */
+    tier_config->begun_at = 0;
+    tier_config->changed = 0;
+    tier_config->refused = 0;
     if (turn_write(node) == NULL)
         return node->turn->error;
-    status = store_put_meta_uint(&node->turn->txn, META_TIERS_LAST, chosen->last);
+    status = store_put_meta_uint(&node->turn->txn, META_TIERS_LAST, tier_config->last);
     if (status == OK)
-        status = store_put_meta_uint(&node->turn->txn, META_TIERS_NARROW, chosen->narrows);
+        status = store_put_meta_uint(&node->turn->txn, META_TIERS_NARROW, tier_config->narrows);
     if (turn_check(node, status) != OK)
         return status;
     return keep_reached(node, !BUG(TIERS_NOT_PUT_ANEW));

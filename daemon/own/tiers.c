@@ -12,11 +12,11 @@
 
 /* --- choices ------------------------------------------------------------------------------ */
 
-static struct tier_choice *find(struct chosen *chosen, struct slice field)
+static struct tier_choice *find(struct tier_config *tier_config, struct slice field)
 {
-    for (size_t i = 0; i < chosen->count; i++)
-        if (slice_is_text(field, chosen->choices[i].field))
-            return &chosen->choices[i];
+    for (size_t i = 0; i < tier_config->count; i++)
+        if (slice_is_text(field, tier_config->choices[i].field))
+            return &tier_config->choices[i];
     return NULL;
 }
 
@@ -27,13 +27,14 @@ bool tiers_is_fixed(struct slice field)
            slice_is_text(field, "chapter") || slice_is_text(field, "seq");
 }
 
-enum tier tiers_of_field(const struct chosen *chosen, struct slice field, bool organization)
+enum tier tiers_of_field(const struct tier_config *tier_config, struct slice field,
+                         bool organization)
 {
     const struct field_rule *rule = field_rule_of(field);
 
-    for (size_t i = 0; i < chosen->count; i++)
-        if (slice_is_text(field, chosen->choices[i].field))
-            return chosen->choices[i].tier;
+    for (size_t i = 0; i < tier_config->count; i++)
+        if (slice_is_text(field, tier_config->choices[i].field))
+            return tier_config->choices[i].tier;
     if (rule == NULL)
         return TIER_CHAPTER;
     return organization ? rule->organization_tier : rule->tier;
@@ -46,21 +47,22 @@ static bool says_no_mail(struct slice field, struct slice raw)
            strncasecmp((const char *)raw.data + 1, "no", 2) == 0;
 }
 
-enum tier tiers_of_value(const struct chosen *chosen, struct slice field, struct slice raw,
-                         bool organization)
+enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
+                         struct slice raw, bool organization)
 {
     bool with_address = says_no_mail(field, raw);
 
-    for (size_t i = 0; with_address && i < chosen->count; i++)
-        with_address = !slice_is_text(field, chosen->choices[i].field);
-    return tiers_of_field(chosen, with_address ? slice_of_text("email") : field, organization);
+    for (size_t i = 0; with_address && i < tier_config->count; i++)
+        with_address = !slice_is_text(field, tier_config->choices[i].field);
+    return tiers_of_field(tier_config, with_address ? slice_of_text("email") : field,
+                          organization);
 }
 
-bool tiers_is_followed(const struct chosen *chosen, struct slice field)
+bool tiers_is_followed(const struct tier_config *tier_config, struct slice field)
 {
-    for (size_t i = 0; i < chosen->count; i++)
-        if (slice_is_text(field, chosen->choices[i].field))
-            return chosen->choices[i].followed;
+    for (size_t i = 0; i < tier_config->count; i++)
+        if (slice_is_text(field, tier_config->choices[i].field))
+            return tier_config->choices[i].followed;
     return false;
 }
 
@@ -72,18 +74,18 @@ static int compare_choices(const void *a, const void *b)
 
 static enum status store_followed(struct node *node)
 {
-    const struct chosen *chosen = node->chosen;
+    const struct tier_config *tier_config = node->tier_config;
     uint8_t bytes[TIERS_SIZE_MAX];
     struct mp_writer writer;
     size_t count = 0;
 
-    for (size_t i = 0; i < chosen->count; i++)
-        count += chosen->choices[i].followed;
+    for (size_t i = 0; i < tier_config->count; i++)
+        count += tier_config->choices[i].followed;
     mp_writer_init(&writer, bytes, sizeof bytes);
     mp_write_array(&writer, count);
-    for (size_t i = 0; i < chosen->count; i++)
-        if (chosen->choices[i].followed)
-            mp_write_text(&writer, chosen->choices[i].field);
+    for (size_t i = 0; i < tier_config->count; i++)
+        if (tier_config->choices[i].followed)
+            mp_write_text(&writer, tier_config->choices[i].field);
     return writer.status == OK
                ? store_put_meta(&node->turn->txn, META_TIERS_FOLLOWED, mp_writer_bytes(&writer))
                : writer.status;
@@ -91,7 +93,7 @@ static enum status store_followed(struct node *node)
 
 static enum status store_choices(struct node *node)
 {
-    const struct chosen *chosen = node->chosen;
+    const struct tier_config *tier_config = node->tier_config;
     uint8_t bytes[TIERS_SIZE_MAX];
     struct mp_writer writer;
     enum status status;
@@ -99,9 +101,10 @@ static enum status store_choices(struct node *node)
     if (turn_write(node) == NULL)
         return node->turn->error;
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, chosen->count);
-    for (size_t i = 0; i < chosen->count; i++)
-        mp_write_key_uint(&writer, chosen->choices[i].field, (uint64_t)chosen->choices[i].tier);
+    mp_write_map(&writer, tier_config->count);
+    for (size_t i = 0; i < tier_config->count; i++)
+        mp_write_key_uint(&writer, tier_config->choices[i].field,
+                          (uint64_t)tier_config->choices[i].tier);
     if (writer.status != OK)
         return writer.status;
     status = store_put_meta(&node->turn->txn, META_TIERS, mp_writer_bytes(&writer));
@@ -117,10 +120,10 @@ static enum status objection(enum status status, const char *error, const char *
 static enum status choose(struct node *node, struct slice field, bool tier_given,
                           enum tier tier, bool followed, const char **out_error)
 {
-    struct chosen *chosen = node->chosen;
-    const enum tier of_persons = tiers_of_field(chosen, field, false);
-    const enum tier of_organizations = tiers_of_field(chosen, field, true);
-    struct tier_choice *choice = find(chosen, field);
+    struct tier_config *tier_config = node->tier_config;
+    const enum tier of_persons = tiers_of_field(tier_config, field, false);
+    const enum tier of_organizations = tiers_of_field(tier_config, field, true);
+    struct tier_choice *choice = find(tier_config, field);
     enum status status;
 
     if (tiers_is_fixed(field))
@@ -130,21 +133,22 @@ static enum status choose(struct node *node, struct slice field, bool tier_given
         return objection(INVALID, "a field's name has 1 to 64 characters", out_error);
     if (!tier_given) {
         if (choice != NULL)
-            *choice = chosen->choices[--chosen->count];
+            *choice = tier_config->choices[--tier_config->count];
     } else {
         if (choice == NULL) {
-            if (chosen->count == TIER_CHOICES_MAX)
+            if (tier_config->count == TIER_CHOICES_MAX)
                 return objection(TOO_LARGE, "tiers can be chosen for 64 fields", out_error);
-            choice = &chosen->choices[chosen->count++];
+            choice = &tier_config->choices[tier_config->count++];
             (void)slice_copy_text(field, choice->field, sizeof choice->field);
         }
         choice->tier = tier;
         choice->followed = followed;
     }
-    qsort(chosen->choices, chosen->count, sizeof chosen->choices[0], compare_choices);
-    if (tiers_of_field(chosen, field, false) > of_persons ||
-        tiers_of_field(chosen, field, true) > of_organizations)
-        chosen->narrows = true;
+    qsort(tier_config->choices, tier_config->count, sizeof tier_config->choices[0],
+          compare_choices);
+    if (tiers_of_field(tier_config, field, false) > of_persons ||
+        tiers_of_field(tier_config, field, true) > of_organizations)
+        tier_config->narrows = true;
     if ((status = store_choices(node)) != OK)
         return objection(turn_check(node, status), "the store cannot be written", out_error);
     return OK;
@@ -162,7 +166,7 @@ enum status tiers_choose_followed(struct node *node, struct slice field, enum ti
     return choose(node, field, true, tier, true, out_error);
 }
 
-static enum status read_choices(struct slice value, struct chosen *chosen)
+static enum status read_choices(struct slice value, struct tier_config *tier_config)
 {
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
@@ -171,7 +175,7 @@ static enum status read_choices(struct slice value, struct chosen *chosen)
     mp_reader_init(&reader, value);
     count = mp_read_map(&reader, TIER_CHOICES_MAX);
     for (size_t i = 0; i < count && reader.status == OK; i++) {
-        struct tier_choice *choice = &chosen->choices[i];
+        struct tier_choice *choice = &tier_config->choices[i];
 
         if (!slice_copy_text(mp_read_key(&reader, &last), choice->field, sizeof choice->field))
             return STORE_DAMAGED;
@@ -180,11 +184,11 @@ static enum status read_choices(struct slice value, struct chosen *chosen)
     }
     if (mp_reader_finish(&reader) != OK)
         return STORE_DAMAGED;
-    chosen->count = count;
+    tier_config->count = count;
     return OK;
 }
 
-static enum status read_followed(struct slice value, struct chosen *chosen)
+static enum status read_followed(struct slice value, struct tier_config *tier_config)
 {
     struct mp_reader reader;
     size_t count;
@@ -192,7 +196,7 @@ static enum status read_followed(struct slice value, struct chosen *chosen)
     mp_reader_init(&reader, value);
     count = mp_read_array(&reader, TIER_CHOICES_MAX);
     for (size_t i = 0; i < count && reader.status == OK; i++) {
-        struct tier_choice *choice = find(chosen, mp_read_str(&reader, FIELD_NAME_MAX));
+        struct tier_choice *choice = find(tier_config, mp_read_str(&reader, FIELD_NAME_MAX));
 
         if (choice != NULL)
             choice->followed = true;
@@ -202,26 +206,26 @@ static enum status read_followed(struct slice value, struct chosen *chosen)
 
 enum status tiers_load(struct node *node, struct store_txn *txn)
 {
-    struct chosen *chosen = node->chosen;
+    struct tier_config *tier_config = node->tier_config;
     uint64_t narrow = 0;
     struct slice value;
     enum status status;
 
-    chosen->count = 0;
+    tier_config->count = 0;
     if ((status = store_get_meta_uint(txn, META_TIERS_NARROW, &narrow)) != OK)
         return status;
-    chosen->narrows = narrow != 0;
+    tier_config->narrows = narrow != 0;
     status = store_get_meta(txn, META_TIERS, &value);
     if (status == OK)
-        status = read_choices(value, chosen);
+        status = read_choices(value, tier_config);
     if (status == OK)
         status = store_get_meta(txn, META_TIERS_FOLLOWED, &value);
     if (status == OK)
-        status = read_followed(value, chosen);
+        status = read_followed(value, tier_config);
     if (status != OK && status != NOT_FOUND)
         return status;
-    if ((status = store_get_meta_uint(txn, META_TIERS_REACHED, &chosen->reached_plus_one)) !=
-        OK)
+    if ((status = store_get_meta_uint(txn, META_TIERS_REACHED,
+                                      &tier_config->reached_plus_one)) != OK)
         return status;
-    return store_get_meta_uint(txn, META_TIERS_LAST, &chosen->last);
+    return store_get_meta_uint(txn, META_TIERS_LAST, &tier_config->last);
 }

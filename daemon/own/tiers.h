@@ -16,7 +16,7 @@ struct tier_choice {
     bool followed; /* a recovery chose; the chapter has not said yet whether that is right */
 };
 
-struct chosen {
+struct tier_config {
     struct tier_choice choices[TIER_CHOICES_MAX]; /* ascending by field */
     size_t count;
     bool narrows; /* a field goes less far than it did, and records are put anew for that */
@@ -30,15 +30,16 @@ struct chosen {
 
 enum status tiers_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* The tier that a field of a member goes to. */
-enum tier tiers_of_field(const struct chosen *chosen, struct slice field, bool organization);
+enum tier tiers_of_field(const struct tier_config *tier_config, struct slice field,
+                         bool organization);
 /* The same where its value is known, as MessagePack.  Unless the chapter chose, mail=no goes as
  * far as the address: whoever could write to somebody must know that they want no mail. */
-enum tier tiers_of_value(const struct chosen *chosen, struct slice field, struct slice raw,
-                         bool organization);
+enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
+                         struct slice raw, bool organization);
 /* May the chapter not choose?  All nodes must know these fields of every member. */
 bool tiers_is_fixed(struct slice field);
 /* Did a recovery choose, and not the chapter since? */
-bool tiers_is_followed(const struct chosen *chosen, struct slice field);
+bool tiers_is_followed(const struct tier_config *tier_config, struct slice field);
 /* The field goes to that tier or, without tier_given, to its default.  *out_error is for
  * people. */
 enum status tiers_choose(struct node *node, struct slice field, bool tier_given, enum tier tier,

@@ -45,7 +45,7 @@ static bool has(const struct field *fields, size_t count, struct slice name)
 
 /* Of a field in two tiers, that of the tier that goes further counts, as for whoever reads
  * it. */
-static void take(const struct chosen *chosen, enum tier tier, struct slice value,
+static void take(const struct tier_config *tier_config, enum tier tier, struct slice value,
                  bool organization, struct field *fields, size_t *count)
 {
     struct slice last = SLICE_NONE;
@@ -59,7 +59,7 @@ static void take(const struct chosen *chosen, enum tier tier, struct slice value
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
         const enum tier wanted = tiers_is_fixed(name)
                                      ? TIER_FEDERATION
-                                     : tiers_of_value(chosen, name, raw, organization);
+                                     : tiers_of_value(tier_config, name, raw, organization);
 
         if (reader.status == OK && !has(fields, *count, name))
             fields[(*count)++] = (struct field){ name, raw, wanted > tier ? wanted : tier };
@@ -95,7 +95,7 @@ static enum status pack(const struct field *fields, size_t count, enum tier tier
     return writer.status;
 }
 
-enum status tiers_follow_narrow(const struct chosen *chosen,
+enum status tiers_follow_narrow(const struct tier_config *tier_config,
                                 const struct slice values[TIERS_ALL],
                                 uint8_t (*buffers)[RECORD_SIZE_MAX],
                                 struct slice out_values[TIERS_ALL])
@@ -106,7 +106,7 @@ enum status tiers_follow_narrow(const struct chosen *chosen,
     size_t count = 0;
 
     for (int tier = 0; tier < TIERS_ALL && status == OK; tier++)
-        take(chosen, (enum tier)tier, values[tier], organization, fields, &count);
+        take(tier_config, (enum tier)tier, values[tier], organization, fields, &count);
     if (status == OK)
         qsort(fields, count, sizeof *fields, compare_names);
     for (int tier = 0; tier < TIERS_ALL && status == OK; tier++) {
@@ -139,12 +139,12 @@ struct follow {
 
 static void expect(struct follow *follow, const char *name)
 {
-    const struct chosen *chosen = follow->node->chosen;
+    const struct tier_config *tier_config = follow->node->tier_config;
     const struct slice field = slice_of_text(name);
     const enum tier furthest = follow->node->self->is_hq ? TIER_FEDERATION : TIER_HQ;
 
-    if (tiers_is_fixed(field) || (tiers_of_field(chosen, field, false) > furthest &&
-                                  tiers_of_field(chosen, field, true) > furthest))
+    if (tiers_is_fixed(field) || (tiers_of_field(tier_config, field, false) > furthest &&
+                                  tiers_of_field(tier_config, field, true) > furthest))
         return;
     for (size_t i = 0; i < follow->count; i++)
         if (strcmp(follow->fields[i].name, name) == 0)
@@ -154,16 +154,16 @@ static void expect(struct follow *follow, const char *name)
 
 static enum status expect_all(struct follow *follow)
 {
-    const struct chosen *chosen = follow->node->chosen;
+    const struct tier_config *tier_config = follow->node->tier_config;
     size_t count;
     const struct field_rule *rules = field_rules(&count);
 
-    if ((follow->fields = calloc(count + chosen->count, sizeof *follow->fields)) == NULL)
+    if ((follow->fields = calloc(count + tier_config->count, sizeof *follow->fields)) == NULL)
         return NO_MEMORY;
     for (size_t i = 0; i < count; i++)
         expect(follow, rules[i].name);
-    for (size_t i = 0; i < chosen->count; i++)
-        expect(follow, chosen->choices[i].field);
+    for (size_t i = 0; i < tier_config->count; i++)
+        expect(follow, tier_config->choices[i].field);
     return OK;
 }
 
@@ -192,7 +192,7 @@ static enum status ended(enum status status, const char *name, enum tier tier)
 /* Takes the field out of tier federation: by its default, if that does, else by a choice. */
 static enum status withdraw(struct node *node, const char *name, bool organization)
 {
-    const struct chosen none = { .count = 0 };
+    const struct tier_config none = { .count = 0 };
     const struct slice field = slice_of_text(name);
     const char *error;
 
@@ -205,7 +205,7 @@ static enum status withdraw(struct node *node, const char *name, bool organizati
 /* A field that may go to all, and is in tier hq alone, was withdrawn. */
 static enum status look_at(struct follow *follow, const struct change *row)
 {
-    const struct chosen *chosen = follow->node->chosen;
+    const struct tier_config *tier_config = follow->node->tier_config;
     const struct slice federation = row->value[TIER_FEDERATION];
     const bool organization = is_organization(federation);
     struct slice last = SLICE_NONE;
@@ -221,7 +221,7 @@ static enum status look_at(struct follow *follow, const struct change *row)
         (void)mp_read_raw(&reader, RECORD_SIZE_MAX);
         if (reader.status != OK || !slice_copy_text(name, text, sizeof text) ||
             tiers_is_fixed(name) || mp_map_get(federation, text).size != 0 ||
-            tiers_of_field(chosen, name, organization) != TIER_FEDERATION)
+            tiers_of_field(tier_config, name, organization) != TIER_FEDERATION)
             continue;
         follow->changed = true;
         status = withdraw(follow->node, text, organization);
@@ -249,8 +249,8 @@ static enum status follow_row(struct follow *follow, const struct change *row,
  * that. */
 static enum status keep_unseen(struct follow *follow)
 {
-    struct chosen *chosen = follow->node->chosen;
-    const bool narrows = chosen->narrows;
+    struct tier_config *tier_config = follow->node->tier_config;
+    const bool narrows = tier_config->narrows;
     enum status status = OK;
 
     for (size_t i = 0; i < follow->count && status == OK; i++) {
@@ -262,7 +262,7 @@ static enum status keep_unseen(struct follow *follow)
                 tiers_choose_followed(follow->node, slice_of_text(name), TIER_CHAPTER, &error),
                 name, TIER_CHAPTER);
     }
-    chosen->narrows = narrows;
+    tier_config->narrows = narrows;
     return status;
 }
 

@@ -5,12 +5,12 @@
 
 #include "proto/record.h"
 
-struct chosen;
+struct tier_config;
 struct node;
 
 /* Moves fields of a member that go further than the chapter chose, and never one further than
  * it goes now.  A value of size 0: there is none.  out_values point into buffers or values. */
-enum status tiers_follow_narrow(const struct chosen *chosen,
+enum status tiers_follow_narrow(const struct tier_config *tier_config,
                                 const struct slice values[TIERS_ALL],
                                 uint8_t (*buffers)[RECORD_SIZE_MAX],
                                 struct slice out_values[TIERS_ALL]) MUST_CHECK;

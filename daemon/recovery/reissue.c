@@ -56,7 +56,7 @@ static enum status reissue_narrowed(struct node *node, struct change *change, ui
         before[TIER_CHAPTER] = slice_of(own, stored.size);
     }
     if ((status != OK && status != NOT_FOUND) ||
-        (status = tiers_follow_narrow(node->chosen, before, values, narrowed)) != OK ||
+        (status = tiers_follow_narrow(node->tier_config, before, values, narrowed)) != OK ||
         (status = store_put_private(&node->turn->txn, change->id, narrowed[TIER_CHAPTER])) !=
             OK)
         return status;
@@ -78,7 +78,7 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     memcpy(values[1], hq.data, hq.size);
     change.value[TIER_FEDERATION] = slice_of(values[0], federation.size);
     change.value[TIER_HQ] = slice_of(values[1], hq.size);
-    if (node->chosen->count != 0 && change.type == RECORD_MEMBER &&
+    if (node->tier_config->count != 0 && change.type == RECORD_MEMBER &&
         !value_is_removal(change.value[TIER_FEDERATION]))
         return reissue_narrowed(node, &change, out_seq);
     return write_again(node, &change, out_seq);

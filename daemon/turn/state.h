@@ -13,7 +13,7 @@ struct compaction;
 struct daily;
 struct days;
 struct delivery;
-struct chosen;
+struct tier_config;
 struct enrolment;
 struct erased;
 struct feeds;
@@ -74,7 +74,7 @@ struct node {
     struct peer_limits *peer_limits;
     struct reach_probe *reach_probe;
     struct own_batch *batch; /* NULL before the first change */
-    struct chosen *chosen;
+    struct tier_config *tier_config;
     struct announcement *announcement;
     struct horizon *horizon;
     struct rotation *rotation;

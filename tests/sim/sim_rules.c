@@ -352,7 +352,7 @@ bool sim_rules_settled(void)
         if (!sim_is_shut_out(i) && keeps_surplus(node))
             return false;
         if (!sim_is_shut_out(i) && !world.tainted[i] &&
-            (node->chosen->reached_plus_one != 0 || !keys_settled(node)))
+            (node->tier_config->reached_plus_one != 0 || !keys_settled(node)))
             return false;
     }
     for (size_t i = 0; i < world.op_count; i++)
@@ -370,7 +370,7 @@ void sim_explain_rules(void)
         if (node != NULL)
             sim_trace("%s: phase %d, tiers %llu, next key %d, to show %d, key in force %d%s%s",
                       node->self->code, (int)node->signing->phase,
-                      (unsigned long long)node->chosen->reached_plus_one,
+                      (unsigned long long)node->tier_config->reached_plus_one,
                       node->signing->has_next, node->rotation->must_show,
                       signing_own_key_in_force(node),
                       sim_is_shut_out(i)    ? ", shut out"

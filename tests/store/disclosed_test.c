@@ -32,9 +32,9 @@ static void assert_map(struct slice value, const struct pair *pairs, size_t coun
     assert_memory_equal(value.data, expected.data, value.size);
 }
 
-static void choose(struct chosen *chosen, const char *field, enum tier tier)
+static void choose(struct tier_config *tier_config, const char *field, enum tier tier)
 {
-    struct tier_choice *choice = &chosen->choices[chosen->count++];
+    struct tier_choice *choice = &tier_config->choices[tier_config->count++];
 
     (void)snprintf(choice->field, sizeof choice->field, "%s", field);
     choice->tier = tier;
@@ -52,15 +52,15 @@ static void test_fields_are_withdrawn(void **state)
     static uint8_t out[3][RECORD_SIZE_MAX];
     const struct slice values[] = { map_of(federation, 4, in[0]), map_of(hq, 2, in[1]),
                                     map_of(own, 1, in[2]) };
-    struct chosen chosen = { .count = 0 };
+    struct tier_config tier_config = { .count = 0 };
     struct slice narrowed[3];
 
     (void)state;
-    choose(&chosen, "city", TIER_FEDERATION); /* goes no further than it did */
-    choose(&chosen, "country", TIER_HQ);
-    choose(&chosen, "joined", TIER_CHAPTER);
-    choose(&chosen, "kind", TIER_CHAPTER); /* everybody's, whatever is chosen */
-    assert_ok(tiers_follow_narrow(&chosen, values, out, narrowed));
+    choose(&tier_config, "city", TIER_FEDERATION); /* goes no further than it did */
+    choose(&tier_config, "country", TIER_HQ);
+    choose(&tier_config, "joined", TIER_CHAPTER);
+    choose(&tier_config, "kind", TIER_CHAPTER); /* everybody's, whatever is chosen */
+    assert_ok(tiers_follow_narrow(&tier_config, values, out, narrowed));
     assert_map(narrowed[TIER_FEDERATION],
                (const struct pair[]){ { "kind", "individual" }, { "status", "active" } }, 2);
     assert_map(narrowed[TIER_HQ],
@@ -80,12 +80,12 @@ static void test_the_further_one_counts(void **state)
     static uint8_t out[3][RECORD_SIZE_MAX];
     const struct slice values[] = { map_of(federation, 2, in[0]), map_of(hq, 1, in[1]),
                                     SLICE_NONE };
-    struct chosen chosen = { .count = 0 };
+    struct tier_config tier_config = { .count = 0 };
     struct slice narrowed[3];
 
     (void)state;
-    choose(&chosen, "country", TIER_HQ);
-    assert_ok(tiers_follow_narrow(&chosen, values, out, narrowed));
+    choose(&tier_config, "country", TIER_HQ);
+    assert_ok(tiers_follow_narrow(&tier_config, values, out, narrowed));
     assert_map(narrowed[TIER_FEDERATION], &federation[1], 1);
     assert_map(narrowed[TIER_HQ], &federation[0], 1);
     assert_int_equal(narrowed[TIER_CHAPTER].size, 0);

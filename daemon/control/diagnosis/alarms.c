@@ -217,13 +217,13 @@ static void about_recovered(struct request *request, struct alarms *alarms)
 /* Fields whose tier follows what came back, until the chapter has set each once. */
 static void about_followed(const struct node *node, struct alarms *alarms)
 {
-    const struct chosen *chosen = node->chosen;
+    const struct tier_config *tier_config = node->tier_config;
     char names[2 * CONTROL_TEXT_SIZE] = "";
     size_t used = 0;
     size_t count = 0;
 
-    for (size_t i = 0; i < chosen->count; i++) {
-        const struct tier_choice *choice = &chosen->choices[i];
+    for (size_t i = 0; i < tier_config->count; i++) {
+        const struct tier_choice *choice = &tier_config->choices[i];
         char quote[CONTROL_QUOTE_SIZE];
 
         if (!choice->followed)

@@ -28,56 +28,57 @@ static void write_field(struct mp_writer *writer, const struct node *node, const
     mp_write_key_text(writer, "default", tier_name(rule != NULL ? rule->tier : TIER_CHAPTER));
     mp_write_key_text(writer, "field", field);
     mp_write_key_bool(writer, "fixed", fixed);
-    mp_write_key_bool(writer, "followed", tiers_is_followed(node->chosen, name));
+    mp_write_key_bool(writer, "followed", tiers_is_followed(node->tier_config, name));
     mp_write_key_text(writer, "organizations",
-                      tier_name(tiers_of_field(node->chosen, name, true)));
-    mp_write_key_text(writer, "tier", tier_name(tiers_of_field(node->chosen, name, false)));
+                      tier_name(tiers_of_field(node->tier_config, name, true)));
+    mp_write_key_text(writer, "tier",
+                      tier_name(tiers_of_field(node->tier_config, name, false)));
 }
 
 static size_t list_fields(struct mp_writer *writer, const struct node *node)
 {
-    const struct chosen *chosen = node->chosen;
+    const struct tier_config *tier_config = node->tier_config;
     size_t rule_count;
     const struct field_rule *rules = field_rules(&rule_count);
     size_t count = rule_count;
 
     for (size_t i = 0; i < rule_count; i++)
         write_field(writer, node, rules[i].name, &rules[i]);
-    for (size_t i = 0; i < chosen->count; i++)
-        if (field_rule_of(slice_of_text(chosen->choices[i].field)) == NULL) {
-            write_field(writer, node, chosen->choices[i].field, NULL);
+    for (size_t i = 0; i < tier_config->count; i++)
+        if (field_rule_of(slice_of_text(tier_config->choices[i].field)) == NULL) {
+            write_field(writer, node, tier_config->choices[i].field, NULL);
             count++;
         }
     return count;
 }
 
-static void write_pending(struct mp_writer *writer, const struct chosen *chosen)
+static void write_pending(struct mp_writer *writer, const struct tier_config *tier_config)
 {
     mp_write_text(writer, "pending");
-    if (chosen->reached_plus_one == 0) {
+    if (tier_config->reached_plus_one == 0) {
         mp_write_nil(writer);
         return;
     }
     mp_write_map(writer, 2);
-    mp_write_key_uint(writer, "done", chosen->reached_plus_one - 1);
-    mp_write_key_uint(writer, "total", chosen->last);
+    mp_write_key_uint(writer, "done", tier_config->reached_plus_one - 1);
+    mp_write_key_uint(writer, "total", tier_config->last);
 }
 
 static enum status answer_tiers(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer list = { 0 };
-    const struct chosen *chosen = request->node->chosen;
+    const struct tier_config *tier_config = request->node->tier_config;
     size_t count;
 
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     count = list_fields(&list, request->node);
     mp_write_map(writer, 4);
-    mp_write_key_uint(writer, "changed", chosen->changed);
+    mp_write_key_uint(writer, "changed", tier_config->changed);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
-    write_pending(writer, chosen);
-    mp_write_key_uint(writer, "refused", chosen->refused);
+    write_pending(writer, tier_config);
+    mp_write_key_uint(writer, "refused", tier_config->refused);
     return list.status;
 }
 
