@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/base/beside.h"
+#include "client/base/install_paths.h"
 
 #define DOMAIN "chapterctl"
 
@@ -42,7 +42,7 @@ static void bind_catalogues(void)
 {
     char directory[PATH_MAX];
 
-    if (!beside_program("../share/locale", directory, sizeof directory) ||
+    if (!install_paths_resolve("../share/locale", directory, sizeof directory) ||
         bindtextdomain(DOMAIN, directory) == NULL || textdomain(DOMAIN) == NULL)
         return;
     (void)bind_textdomain_codeset(DOMAIN, "UTF-8");

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "client/base/beside.h"
+#include "client/base/install_paths.h"
 
 #define FILE_SIZE_MAX ((size_t)1024 * 1024)
 
@@ -99,8 +99,8 @@ enum status web_files_load(struct web_files *files, char *out_directory, size_t 
     char catalogues[PATH_MAX];
     enum status status;
 
-    if (!beside_program("../share/chapterd/web", out_directory, out_size) ||
-        !beside_program("../share/locale", catalogues, sizeof catalogues))
+    if (!install_paths_resolve("../share/chapterd/web", out_directory, out_size) ||
+        !install_paths_resolve("../share/locale", catalogues, sizeof catalogues))
         return IO;
     if ((status = read_each(files, out_directory, read_page)) != OK)
         return status;

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* beside.c - by the program's own link in /proc. */
-#include "client/base/beside.h"
+/* install_paths.c - by the program's own link in /proc. */
+#include "client/base/install_paths.h"
 
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
-bool beside_program(const char *place, char *out, size_t out_size)
+bool install_paths_resolve(const char *place, char *out, size_t out_size)
 {
     char program[PATH_MAX];
     const ssize_t size = readlink("/proc/self/exe", program, sizeof program - 1);
