@@ -8,7 +8,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/horizon.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
@@ -76,12 +76,12 @@ void daily_turn(struct node *node)
     if (now < node->daily->at_ms)
         return;
     node->daily->at_ms = now + DAILY_RETRY_MS;
-    if ((today = midnight_today()) == 0 || signing_ready(node, &error, &remedy) != OK)
+    if ((today = day_start_today()) == 0 || signing_ready(node, &error, &remedy) != OK)
         return;
-    if (midnight_uncounted(node) != 0 && days_await_surplus(node))
+    if (day_start_uncounted(node) != 0 && days_await_surplus(node))
         return;
-    if (midnight_holds_lapses(node, midnight_lapse_date(node, today))) {
-        node->daily->at_ms = now + MIDNIGHT_RETRY_MS;
+    if (day_start_holds_lapses(node, day_start_lapse_date(node, today))) {
+        node->daily->at_ms = now + DAY_START_RETRY_MS;
         return;
     }
     if (!done_today(node, today) && !jobs_have(node, &job_lapse)) {

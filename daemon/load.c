@@ -7,7 +7,7 @@
 #include "daemon/own/keys.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -132,7 +132,7 @@ enum status load_node(struct node *node)
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
         (status = calendar_load(node, &txn)) != OK ||
-        (status = midnight_load(node, &txn)) != OK ||
+        (status = day_start_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;
     offers_forget(node);

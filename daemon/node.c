@@ -23,8 +23,8 @@
 #include "daemon/own/write.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/midnight.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -260,7 +260,7 @@ static void set_limits(struct node_config *config)
 #define OWNED(X)                                                                               \
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
     X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
-    X(census) X(persons) X(removals) X(erased) X(retained) X(calendar) X(midnight)                 \
+    X(census) X(persons) X(removals) X(erased) X(retained) X(calendar) X(day_start)                 \
     X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(broadcast_tree) X(hints) \
     X(tier_config) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
     X(days)                                                                                    \
@@ -400,7 +400,7 @@ static void drain(struct node *node)
             store_rows_put(&node->turn->txn) >= TURN_ROWS_MAX)
             return;
         if (transport_receive(node->turn->transport, &message) != OK) {
-            midnight_note_drained(node);
+            day_start_note_drained(node);
             return;
         }
         /* What is compressed may be as large as any chunk. */

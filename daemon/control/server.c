@@ -6,7 +6,7 @@
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
 #include "daemon/members/authors.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/sync/beats.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/full.h"
@@ -309,14 +309,14 @@ static enum status await_count(struct request *request)
 {
     struct node *node = request->node;
 
-    if (!midnight_holds(node))
+    if (!day_start_holds(node))
         return OK;
     if (node->turn->full_since_ms != 0 &&
         turn_now(node) >= request->arrived_ms + 2 * (int64_t)FULL_PAUSE_MS) {
         say_why(request, NO_SPACE);
         return NO_SPACE;
     }
-    request->due_ms = turn_now(node) + MIDNIGHT_RETRY_MS;
+    request->due_ms = turn_now(node) + DAY_START_RETRY_MS;
     return AGAIN;
 }
 

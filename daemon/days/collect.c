@@ -7,7 +7,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -113,7 +113,7 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
     }
     /* A restored copy has fetched its own back. */
     return slot == LEDGER_FIRST && strcmp(code, node->self->code) == 0
-               ? midnight_pass(node, date)
+               ? day_start_pass(node, date)
                : OK;
 }
 

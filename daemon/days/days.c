@@ -12,7 +12,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -36,7 +36,7 @@ void days_forget(struct node *node)
 static void end_count(struct node *node)
 {
     node->days->phase = DAYS_RESTING;
-    midnight_set_counting(node, false);
+    day_start_set_counting(node, false);
 }
 
 static void lapsed(struct node *node, void *context, const struct lapse_result *result)
@@ -51,11 +51,11 @@ static void lapsed(struct node *node, void *context, const struct lapse_result *
 /* R23.8: the lapses come first. */
 static void begin_count(struct node *node)
 {
-    const int32_t date = midnight_uncounted(node);
+    const int32_t date = day_start_uncounted(node);
     const bool sure = calendar_is_opened(node->calendar, date) ||
-                      (midnight_is_due(node) && date == midnight_coming(node));
+                      (day_start_is_due(node) && date == day_start_coming(node));
 
-    if (date == 0 || !(node->midnight->wanted || (sure && !days_await_surplus(node)))) {
+    if (date == 0 || !(node->day_start->wanted || (sure && !days_await_surplus(node)))) {
         end_count(node);
         return;
     }
@@ -63,12 +63,12 @@ static void begin_count(struct node *node)
         return;
     /* Else a clock that is a year ahead would lapse all, month by month, and never ask. */
     if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date,
-                        sure ? date : midnight_today(), draft_writer(date, node->days->writer),
+                        sure ? date : day_start_today(), draft_writer(date, node->days->writer),
                         lapsed) != OK)
         return;
     node->days->date = date;
     node->days->phase = DAYS_LAPSING;
-    midnight_set_counting(node, true);
+    day_start_set_counting(node, true);
 }
 
 static enum status finish_count(struct node *node)
@@ -78,7 +78,7 @@ static enum status finish_count(struct node *node)
     struct ledger_entry opening;
 
     end_count(node);
-    if (days->date <= node->midnight->last)
+    if (days->date <= node->day_start->last)
         return OK;
     /* The own clock is ahead, and it has heard HQ open the day. */
     if (days->denied == days->date && clock_boot_ms() - days->denied_ms < BEAT_FRESH_MS &&
@@ -119,11 +119,11 @@ static int32_t owed(struct node *node)
     const struct calendar *calendar = calendar_of(node);
 
     if (node->self->is_hq) /* with a roster that has all whom this turn took in */
-        return midnight_is_due(node) && !node->pending_work->roster_changed
-                   ? midnight_coming(node)
+        return day_start_is_due(node) && !node->pending_work->roster_changed
+                   ? day_start_coming(node)
                    : 0;
-    return node->midnight->last < calendar->newest && hears_hq(node)
-               ? calendar_next(calendar, node->midnight->last)
+    return node->day_start->last < calendar->newest && hears_hq(node)
+               ? calendar_next(calendar, node->day_start->last)
                : 0;
 }
 
@@ -135,7 +135,7 @@ static bool sign(struct node *node)
 
     if (date == 0 || days_await_surplus(node) || (status = draft_sign(node, date)) == NOT_FOUND)
         return false;
-    midnight_note_room(node, status != TOO_LARGE);
+    day_start_note_room(node, status != TOO_LARGE);
     if (status == TOO_LARGE || turn_check(node, status) != OK ||
         turn_check(node, rolls_forget_old(node, date)) != OK)
         return false;
@@ -148,12 +148,12 @@ static bool sign(struct node *node)
 
 static enum status forget_early(struct node *node)
 {
-    const int32_t coming = midnight_coming(node);
+    const int32_t coming = day_start_coming(node);
     struct days *days = node->days;
     bool left = false;
     enum status status;
 
-    if (node->midnight->last >= node->calendar->newest && midnight_is_denied(node, coming)) {
+    if (node->day_start->last >= node->calendar->newest && day_start_is_denied(node, coming)) {
         days->denied = coming;
         days->denied_ms = clock_boot_ms();
     }
@@ -171,8 +171,8 @@ static bool count_and_sign(struct node *node)
     const char *remedy;
 
     if (node->days->phase == DAYS_LAPSING ||
-        (!counted && node->days->no_drafts && !node->midnight->wanted &&
-         midnight_uncounted(node) == 0))
+        (!counted && node->days->no_drafts && !node->day_start->wanted &&
+         day_start_uncounted(node) == 0))
         return false;
     if (signing_ready(node, &error, &remedy) != OK) {
         end_count(node);
@@ -191,7 +191,7 @@ static bool count_and_sign(struct node *node)
 
 bool days_turn(struct node *node)
 {
-    if (node->turn->failed || turn_check(node, midnight_turn(node)) != OK ||
+    if (node->turn->failed || turn_check(node, day_start_turn(node)) != OK ||
         turn_check(node, collect_turn(node)) != OK ||
         turn_check(node, forget_early(node)) != OK)
         return false;
@@ -206,6 +206,6 @@ int64_t days_next_ms(struct node *node)
         return turn_now(node);
     if (!node->self->is_hq)
         return INT64_MAX;
-    left_ms = date_midnight(midnight_coming(node)) * 1000 - clock_wall_ms();
+    left_ms = date_midnight(day_start_coming(node)) * 1000 - clock_wall_ms();
     return left_ms > 0 ? turn_now(node) + left_ms : INT64_MAX;
 }

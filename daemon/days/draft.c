@@ -9,7 +9,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -74,10 +74,10 @@ static enum status note_change(void *context, uint64_t number, uint64_t time_s,
  * age. */
 static enum status find_moment(struct node *node, struct tally *tally)
 {
-    const uint64_t midnight = (uint64_t)date_midnight(tally->date);
+    const uint64_t day_start = (uint64_t)date_midnight(tally->date);
     const uint64_t recovered = draft_recovered_s(node);
 
-    tally->at = recovered > midnight ? recovered : midnight;
+    tally->at = recovered > day_start ? recovered : day_start;
     return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, tally);
 }
 
@@ -121,7 +121,7 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
     tally_record_write(writer, &record, NULL);
     if (writer->status != OK)
         return writer->status;
-    return store_put_meta(&node->turn->txn, midnight_draft_name(date, name),
+    return store_put_meta(&node->turn->txn, day_start_draft_name(date, name),
                           mp_writer_bytes(writer));
 }
 
@@ -150,7 +150,7 @@ enum status draft_sign(struct node *node, int32_t date)
 
     if (turn_read(node) == NULL)
         return node->turn->error;
-    if ((status = store_get_meta(&node->turn->txn, midnight_draft_name(date, name), &draft)) !=
+    if ((status = store_get_meta(&node->turn->txn, day_start_draft_name(date, name), &draft)) !=
         OK)
         return status;
     if (tally_record_read(draft, &record) != OK)
@@ -175,7 +175,7 @@ enum status draft_sign(struct node *node, int32_t date)
             OK ||
         (status = batch_seal(node)) != OK)
         return status;
-    return midnight_pass(node, date);
+    return day_start_pass(node, date);
 }
 
 /* R23.7; or the clock was put right since; or HQ went on to a later day. */
@@ -185,8 +185,8 @@ static bool was_early(struct node *node, int32_t date)
 
     if (calendar_is_opened(calendar, date) || BUG(EARLY_FIGURES_KEPT))
         return false;
-    return date < calendar->newest || midnight_is_denied(node, date) ||
-           (midnight_today() != 0 && clock_is_before(date));
+    return date < calendar->newest || day_start_is_denied(node, date) ||
+           (day_start_today() != 0 && clock_is_before(date));
 }
 
 /* R23.10: a machine that was set back, or a clone, has counted what was not the chapter's
@@ -213,7 +213,7 @@ enum status draft_sweep(struct node *node, bool *out_left)
     while ((status = store_next_meta(&node->turn->txn, META_DRAFT, name, name, &value)) == OK) {
         if (!date_parse(slice_of_text(name + strlen(META_DRAFT)), &date))
             return STORE_DAMAGED;
-        if (date > node->midnight->last && !was_early(node, date) &&
+        if (date > node->day_start->last && !was_early(node, date) &&
             !counted_another_history(node)) {
             *out_left = true;
             continue;

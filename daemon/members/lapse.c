@@ -5,7 +5,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -273,7 +273,7 @@ static enum status add_job(struct node *node, const struct job_kind *kind,
 
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)
 {
-    const int32_t today = midnight_lapse_date(node, midnight_today());
+    const int32_t today = day_start_lapse_date(node, day_start_today());
 
     if (today == 0)
         return REFUSED;
@@ -325,8 +325,8 @@ static const struct job_kind job_foresee = { .slice = foresee_slice,
 /* The next day that counts, if it is within a week; else 0. */
 static int32_t near_day(struct node *node)
 {
-    const int32_t today = midnight_today();
-    const int32_t coming = midnight_coming(node);
+    const int32_t today = day_start_today();
+    const int32_t coming = day_start_coming(node);
 
     return coming > today && coming <= today + DAY_NOTICE_DAYS ? coming : 0;
 }
@@ -346,7 +346,7 @@ void lapse_turn(struct node *node)
     lapse->foresee_at_ms = turn_now(node) + FORESEE_PAUSE_MS;
     lapse->foresee_due =
         add_job(node, &job_foresee,
-                &(struct lapse_job){ .today = midnight_today(), .ahead = date }) != OK;
+                &(struct lapse_job){ .today = day_start_today(), .ahead = date }) != OK;
 }
 
 int64_t lapse_next_ms(const struct node *node)

@@ -6,7 +6,7 @@
 #include "daemon/own/horizon.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/write.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -119,8 +119,8 @@ static bool reput_slice(struct node *node, struct job *job)
         job->resume_ms = turn_now(node) + JOB_PAUSE_MS;
         return false;
     }
-    if (midnight_holds(node)) {
-        job->resume_ms = turn_now(node) + MIDNIGHT_RETRY_MS;
+    if (day_start_holds(node)) {
+        job->resume_ms = turn_now(node) + DAY_START_RETRY_MS;
         return false;
     }
     if (turn_check(node, next_members(node, ids, &count, &reached, &more)) != OK)

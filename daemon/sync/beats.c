@@ -2,7 +2,7 @@
 /* beats.c - "this is still my newest head": an origin's own beats, and those of others. */
 #include "daemon/sync/beats.h"
 #include "daemon/core/freshness.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/peer_limits.h"
@@ -66,7 +66,7 @@ void beats_send_own(struct node *node)
         own->replica.feed.freeze != FREEZE_NONE)
         return;
     /* R23.5 */
-    if (midnight_is_due(node) && midnight_vouches(node) && !BUG(BEAT_BEFORE_OPENING))
+    if (day_start_is_due(node) && day_start_vouches(node) && !BUG(BEAT_BEFORE_OPENING))
         return;
     memcpy(beat.federation, node->self->federation, HASH_SIZE);
     memcpy(beat.origin, node->self->code, CODE_SIZE);
@@ -336,7 +336,7 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
             show_on_other_links(node, link, index);
         /* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */
         if (link->greeted && strcmp(beat.origin, "hq") == 0 && links_is_to_hq(node, link))
-            midnight_note_beat(node, &beat);
+            day_start_note_beat(node, &beat);
     }
     /* R14.5: whoever holds the other head sees the fork when I show mine. */
     if ((other = feed_beat_conflict(&node->feeds->list[index]->replica.feed, &beat)) != NULL)

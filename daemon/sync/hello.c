@@ -2,7 +2,7 @@
 /* hello.c - links, hellos and vectors: who has what? */
 #include "daemon/sync/hello.h"
 #include "chapterd/version.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/evidence.h"
@@ -175,7 +175,7 @@ static void send_hello(struct node *node, struct link *link, bool reply)
         hello.capabilities |= WIRE_ONE_PORT;
     if (link->vouched)
         link->doubt_known_ms = turn_now(node) + DOUBT_AHEAD_MS;
-    link->vouched = midnight_vouches(node);
+    link->vouched = day_start_vouches(node);
     if (link->vouched)
         hello.capabilities |= WIRE_VOUCHES;
     if (node->self->config.packs)
@@ -435,8 +435,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
  * denial that is said each time, since a hello may be lost.  False: the beat must wait. */
 static bool tell_doubt(struct node *node)
 {
-    const bool vouches = midnight_vouches(node);
-    const bool overdue = !vouches && midnight_coming(node) <= midnight_today();
+    const bool vouches = day_start_vouches(node);
+    const bool overdue = !vouches && day_start_coming(node) <= day_start_today();
     bool known = true;
 
     for (size_t i = 0; i < node->links->count; i++) {

@@ -8,7 +8,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
@@ -366,7 +366,7 @@ static void look(struct node *node)
                                             : transfer_next_at_old(&view);
 
         steps +=
-            step != STEP_WAIT && !midnight_holds(node) && take_step(node, &view, step) == OK;
+            step != STEP_WAIT && !day_start_holds(node) && take_step(node, &view, step) == OK;
     }
 }
 

@@ -27,7 +27,7 @@ struct jobs;
 struct retained;
 struct lapse;
 struct links;
-struct midnight;
+struct day_start;
 struct transfers;
 struct offers;
 struct own_batch;
@@ -63,7 +63,7 @@ struct node {
     struct erased *erased;
     struct retained *retained;
     struct calendar *calendar;
-    struct midnight *midnight;
+    struct day_start *day_start;
     struct beats *beats;
     struct vector *vector;
     struct broadcast_tree *broadcast_tree;

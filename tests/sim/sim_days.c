@@ -5,7 +5,7 @@
 #include "daemon/days/result.h"
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -154,8 +154,8 @@ void sim_days_act(const struct sim_action *action)
         begin_request(&writer, "days.declare", 0, 1);
         mp_write_key_text(&writer, "purpose", "election");
         ask_hq(&writer);
-    } else if (node != NULL && node->midnight->last != 0) {
-        node->midnight->last--; /* it forgets that it has signed */
+    } else if (node != NULL && node->day_start->last != 0) {
+        node->day_start->last--; /* it forgets that it has signed */
         days.cheats[action->a] = true;
     }
 }
@@ -288,13 +288,13 @@ void sim_days_check(int index)
         if (index == 0)
             check_beat(sim, day);
         if (node->turn->counters.commits_failed == 0 && !own->in_feed &&
-            midnight_is_denied(node, dates[day]))
+            day_start_is_denied(node, dates[day]))
             own->denied_seq = feeds_own_mark(node)->seq;
         if (commits == days.commits[index])
             continue;
         if (!is_past(day, sim->ran_ms)) {
             count_truth(node, dates[day], &own->truth);
-            own->knew_days = node->midnight->known;
+            own->knew_days = node->day_start->known;
         }
         check_own(index, day);
         for (int origin = 0; origin < world.plan.nodes && node->calendar->newest >= dates[day];
@@ -319,7 +319,7 @@ static bool all_have_signed(void)
         if (node == NULL || sim_is_shut_out(i) || world.tainted[i] ||
             signing_ready(node, &error, &remedy) != OK)
             continue;
-        owes = midnight_is_due(node) || node->midnight->last < node->calendar->newest;
+        owes = day_start_is_due(node) || node->day_start->last < node->calendar->newest;
         store_abort(&node->turn->txn);
         if (owes)
             return false;

@@ -9,7 +9,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -66,7 +66,7 @@ enum status day_of_request(struct request *request, enum day_stage stage,
                                  "%s is no day that counts: those are the first of each month, "
                                  "and what HQ declares",
                                  text);
-        if (date < midnight_coming(node))
+        if (date < day_start_coming(node))
             return request_error(request, NOT_FOUND, "chapterctl days list",
                                  "nobody counted on %s: HQ's daemon did not keep days then",
                                  text);
@@ -364,7 +364,7 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
     struct node *node = request->node;
     const struct calendar *calendar = node->calendar;
     enum status status = day_await_ledger(request);
-    int32_t coming = midnight_coming(node);
+    int32_t coming = day_start_coming(node);
     struct ledger_day held;
     struct sum sum;
 

@@ -8,7 +8,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -108,7 +108,7 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
 {
     struct day_terms terms = { .date = 0 };
     const struct calendar *calendar = calendar_of(request->node);
-    const int32_t today = midnight_today();
+    const int32_t today = day_start_today();
     const int32_t earliest =
         (today > calendar->newest ? today : calendar->newest) + DAY_NOTICE_DAYS;
     char remedy[CONTROL_TEXT_SIZE];
@@ -152,16 +152,16 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
         return status;
     if (node->self->is_hq && calendar_is_opened(node->calendar, date))
         return day_show(request, writer);
-    if (node->self->is_hq && date > midnight_today())
+    if (node->self->is_hq && date > day_start_today())
         return request_error(
             request, REFUSED,
             "wait: it opens by itself at 00:00 UTC; or set the clock of this computer",
             "%s has not begun by HQ's clock", date_format(date, text));
     if (node->self->is_hq)
-        midnight_confirm(node, date);
+        day_start_confirm(node, date);
     if ((status = may_act(request)) != OK)
         return status;
-    if (node->midnight->no_room)
+    if (node->day_start->no_room)
         return answer(request, TOO_LARGE, writer);
     if (turn_now(node) >= request->arrived_ms + OPEN_WAIT_MS)
         return request_error(request, TIMEOUT, "chapterctl status",

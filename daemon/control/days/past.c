@@ -6,7 +6,7 @@
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/turn/feeds.h"
 #include "proto/date.h"
 #include "proto/tally.h"
@@ -77,11 +77,11 @@ enum status past_walk(struct request *request, joined_visit *visit, void *contex
     const struct calendar *calendar = calendar_of(request->node);
     struct past_walk walk = { visit, context, date_month(date) };
     const int32_t first =
-        calendar->newest != 0 ? calendar_next(calendar, 0) : midnight_coming(request->node);
+        calendar->newest != 0 ? calendar_next(calendar, 0) : day_start_coming(request->node);
     struct ledger_day held;
     enum status status;
 
-    *out = (struct past){ .estimated = date < first && date <= midnight_today() };
+    *out = (struct past){ .estimated = date < first && date <= day_start_today() };
     out->as_of = (uint64_t)date_midnight(out->estimated ? date_of_month(walk.month) : date);
     if (out->estimated)
         status = joined_walk(request->node, true, visit_joined, &walk);

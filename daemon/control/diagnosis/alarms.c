@@ -16,7 +16,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/removals.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
@@ -316,9 +316,9 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
 
 static void about_days(struct node *node, struct alarms *alarms)
 {
-    const char *doubt = node->self->is_hq ? midnight_doubt(node) : NULL;
-    const int32_t today = midnight_today();
-    int32_t date = midnight_coming(node);
+    const char *doubt = node->self->is_hq ? day_start_doubt(node) : NULL;
+    const int32_t today = day_start_today();
+    int32_t date = day_start_coming(node);
     char remedy[CONTROL_TEXT_SIZE];
     char text[DATE_TEXT_SIZE];
 
@@ -330,7 +330,7 @@ static void about_days(struct node *node, struct alarms *alarms)
                        date_format(date, text));
         alarm_add(alarms, remedy, "HQ does not open %s by itself: %s", text, doubt);
     }
-    if (node->midnight->no_room)
+    if (node->day_start->no_room)
         alarm_add(alarms,
                   "at HQ: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE",
                   "the feed of %s is as large as HQ allows: its tally of a day waits",

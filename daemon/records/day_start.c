@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* midnight.c - which days have begun here.
+/* day_start.c - which days have begun here.
  *
  * A count by the own clock is a draft: it costs nothing, and is thrown away if HQ shows that it
  * came too early.  A count that was left out can't be made up for.  So in doubt a node
  * counts. */
-#include "daemon/records/midnight.h"
+#include "daemon/records/day_start.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
@@ -26,7 +26,7 @@
 #define TRUSTED_DAYS 40  /* beyond HQ's newest day */
 #define DRAFTED_DAYS 400 /* the same; a clock in the next century makes no more drafts */
 
-int32_t midnight_today(void)
+int32_t day_start_today(void)
 {
     const int64_t date = clock_wall_ms() / 1000 / DATE_SECONDS;
 
@@ -40,34 +40,34 @@ static int64_t clocks_apart_ms(void)
 
 static bool has_jumped(const struct node *node)
 {
-    const int64_t jump_ms = clocks_apart_ms() - node->midnight->apart_ms;
+    const int64_t jump_ms = clocks_apart_ms() - node->day_start->apart_ms;
 
     return jump_ms > JUMP_MS || jump_ms < -JUMP_MS;
 }
 
 /* --- what HQ is heard to say -------------------------------------------------------------- */
 
-void midnight_note_drained(struct node *node)
+void day_start_note_drained(struct node *node)
 {
 
-    node->midnight->drained_ms = clock_boot_ms();
+    node->day_start->drained_ms = clock_boot_ms();
 }
 
 /* The beat may have waited in a socket since then, while this process stood still. */
-void midnight_note_beat(struct node *node, const struct beat *beat)
+void day_start_note_beat(struct node *node, const struct beat *beat)
 {
-    struct midnight *midnight = node->midnight;
+    struct day_start *day_start = node->day_start;
 
-    midnight->beat.at_ms = midnight->drained_ms;
-    midnight->beat.epoch = beat->epoch;
-    midnight->beat.seq = beat->seq;
-    midnight->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
+    day_start->beat.at_ms = day_start->drained_ms;
+    day_start->beat.epoch = beat->epoch;
+    day_start->beat.seq = beat->seq;
+    day_start->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
 }
 
 /* What HQ's newest hello said, while its beats come; else NULL. */
 static const struct contact *hq_heard(const struct node *node)
 {
-    const int64_t at_ms = node->midnight->beat.at_ms;
+    const int64_t at_ms = node->day_start->beat.at_ms;
 
     if (at_ms == 0 || clock_boot_ms() - at_ms >= BEAT_FRESH_MS)
         return NULL;
@@ -75,9 +75,9 @@ static const struct contact *hq_heard(const struct node *node)
 }
 
 /* R23.7 */
-bool midnight_is_denied(struct node *node, int32_t date)
+bool day_start_is_denied(struct node *node, int32_t date)
 {
-    const struct midnight *midnight = node->midnight;
+    const struct day_start *day_start = node->day_start;
     const struct contact *hq = hq_heard(node);
     const struct feed_mark *held;
 
@@ -86,17 +86,17 @@ bool midnight_is_denied(struct node *node, int32_t date)
     if (!hq->knows_days)
         return true;
     held = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
-    return midnight->beat.vouches && held->epoch == midnight->beat.epoch &&
-           held->seq >= midnight->beat.seq &&
-           midnight->beat.at_ms + clocks_apart_ms() >=
+    return day_start->beat.vouches && held->epoch == day_start->beat.epoch &&
+           held->seq >= day_start->beat.seq &&
+           day_start->beat.at_ms + clocks_apart_ms() >=
                date_midnight(date) * 1000 + UNDER_WAY_MS;
 }
 
 /* --- where this node stands --------------------------------------------------------------- */
 
-enum status midnight_load(struct node *node, struct store_txn *txn)
+enum status day_start_load(struct node *node, struct store_txn *txn)
 {
-    struct midnight *midnight = node->midnight;
+    struct day_start *day_start = node->day_start;
     uint64_t owed = 0;
     uint64_t since = 0;
     enum status status;
@@ -106,12 +106,12 @@ enum status midnight_load(struct node *node, struct store_txn *txn)
         return status;
     if (owed > DATE_MAX + 1 || since > DATE_MAX)
         return STORE_DAMAGED;
-    midnight->known = owed != 0;
-    midnight->last = midnight->known ? (int32_t)owed - 1 : 0;
-    midnight->since = (int32_t)since;
-    if (midnight->drained_ms == 0) {
-        midnight->drained_ms = clock_boot_ms();
-        midnight->apart_ms = clocks_apart_ms();
+    day_start->known = owed != 0;
+    day_start->last = day_start->known ? (int32_t)owed - 1 : 0;
+    day_start->since = (int32_t)since;
+    if (day_start->drained_ms == 0) {
+        day_start->drained_ms = clock_boot_ms();
+        day_start->apart_ms = clocks_apart_ms();
     }
     return OK;
 }
@@ -125,21 +125,21 @@ static enum status put_date(struct node *node, const char *name, int32_t date)
 
 static enum status set_last(struct node *node, int32_t date)
 {
-    node->midnight->known = true;
-    node->midnight->last = date;
+    node->day_start->known = true;
+    node->day_start->last = date;
     return put_date(node, META_DAYS_OWED, date + 1);
 }
 
-enum status midnight_pass(struct node *node, int32_t date)
+enum status day_start_pass(struct node *node, int32_t date)
 {
-    return node->midnight->known && date > node->midnight->last ? set_last(node, date) : OK;
+    return node->day_start->known && date > node->day_start->last ? set_last(node, date) : OK;
 }
 
 /* Until a day was opened, the clock alone says which is the first.  It may have been ahead at
  * an earlier start; and under an HQ that knows no days, none is to be made up for. */
 static bool begins_anew(const struct node *node, int32_t today)
 {
-    const int32_t since = node->midnight->since;
+    const int32_t since = node->day_start->since;
     const struct contact *hq = hq_heard(node);
 
     if (today == 0 || today == since)
@@ -149,21 +149,21 @@ static bool begins_anew(const struct node *node, int32_t today)
 }
 
 /* R23.10: nobody signs a past that it never saw. */
-enum status midnight_turn(struct node *node)
+enum status day_start_turn(struct node *node)
 {
-    struct midnight *midnight = node->midnight;
+    struct day_start *day_start = node->day_start;
     const int32_t newest = calendar_of(node)->newest;
     enum status status;
 
-    if (!midnight->known && signing_roster_missing(node))
+    if (!day_start->known && signing_roster_missing(node))
         return OK;
-    if ((!midnight->known || (node->self->is_hq && midnight->last != newest)) &&
+    if ((!day_start->known || (node->self->is_hq && day_start->last != newest)) &&
         (status = set_last(node, newest)) != OK)
         return status;
-    if (newest != 0 || !begins_anew(node, midnight_today()))
+    if (newest != 0 || !begins_anew(node, day_start_today()))
         return OK;
-    midnight->since = midnight_today();
-    return put_date(node, META_DAYS_SINCE, midnight->since);
+    day_start->since = day_start_today();
+    return put_date(node, META_DAYS_SINCE, day_start->since);
 }
 
 /* The date after which the clock may begin days. */
@@ -171,10 +171,10 @@ static int32_t base_of(struct node *node)
 {
     const int32_t newest = calendar_of(node)->newest;
 
-    return newest != 0 ? newest : node->midnight->since;
+    return newest != 0 ? newest : node->day_start->since;
 }
 
-int32_t midnight_coming(struct node *node)
+int32_t day_start_coming(struct node *node)
 {
     const int32_t base = base_of(node);
 
@@ -183,7 +183,7 @@ int32_t midnight_coming(struct node *node)
 
 /* --- what must be counted ----------------------------------------------------------------- */
 
-const char *midnight_draft_name(int32_t date, char out[META_NAME_SIZE])
+const char *day_start_draft_name(int32_t date, char out[META_NAME_SIZE])
 {
     char text[DATE_TEXT_SIZE];
 
@@ -197,74 +197,75 @@ static bool is_counted(struct node *node, int32_t date)
     struct slice value;
 
     return turn_read(node) != NULL &&
-           store_get_meta(&node->turn->txn, midnight_draft_name(date, name), &value) == OK;
+           store_get_meta(&node->turn->txn, day_start_draft_name(date, name), &value) == OK;
 }
 
 /* The last date that the own clock may begin.  Lapses for a later day than the coming one would
  * spoil that one: HQ makes none by a clock that it saw jump. */
 static int32_t last_by_clock(struct node *node)
 {
-    return node->self->is_hq && has_jumped(node) ? midnight_coming(node)
+    return node->self->is_hq && has_jumped(node) ? day_start_coming(node)
                                                  : base_of(node) + DRAFTED_DAYS;
 }
 
 /* R23.6 */
-int32_t midnight_uncounted(struct node *node)
+int32_t day_start_uncounted(struct node *node)
 {
     const int32_t base = base_of(node);
     const struct calendar *calendar = node->calendar;
-    int32_t date = node->midnight->last;
+    int32_t date = node->day_start->last;
 
-    if (!node->midnight->known || base == 0)
+    if (!node->day_start->known || base == 0)
         return 0;
     if (calendar->newest == 0 && date < base)
         date = base;
     do {
         date = calendar_next(calendar, date);
-        if (date > calendar->newest && (date > midnight_today() || date > last_by_clock(node) ||
-                                        midnight_is_denied(node, date)))
+        if (date > calendar->newest &&
+            (date > day_start_today() || date > last_by_clock(node) ||
+             day_start_is_denied(node, date)))
             return 0;
     } while (is_counted(node, date));
     return date;
 }
 
-void midnight_set_counting(struct node *node, bool counting)
+void day_start_set_counting(struct node *node, bool counting)
 {
-    node->midnight->counting = counting;
-    node->midnight->wanted = false;
+    node->day_start->counting = counting;
+    node->day_start->wanted = false;
 }
 
-bool midnight_holds_lapses(struct node *node, int32_t date)
+bool day_start_holds_lapses(struct node *node, int32_t date)
 {
-    const int32_t uncounted = midnight_uncounted(node);
+    const int32_t uncounted = day_start_uncounted(node);
     const bool holds = uncounted != 0 && uncounted <= date;
 
-    node->midnight->wanted |= holds;
-    return holds || node->midnight->counting;
+    node->day_start->wanted |= holds;
+    return holds || node->day_start->counting;
 }
 
-bool midnight_holds(struct node *node)
+bool day_start_holds(struct node *node)
 {
-    return midnight_holds_lapses(node, DATE_MAX) && !BUG(CHANGED_BEFORE_COUNT);
+    return day_start_holds_lapses(node, DATE_MAX) && !BUG(CHANGED_BEFORE_COUNT);
 }
 
 /* R23.9 */
-int32_t midnight_lapse_date(struct node *node, int32_t today)
+int32_t day_start_lapse_date(struct node *node, int32_t today)
 {
-    const int32_t coming = midnight_coming(node);
+    const int32_t coming = day_start_coming(node);
 
     if (coming == 0 || coming > today)
         return today;
     if (node->self->is_hq)
         return has_jumped(node) ? coming - 1 : today;
-    return hq_heard(node) != NULL && node->midnight->beat.vouches ? coming - 1 : today;
+    return hq_heard(node) != NULL && node->day_start->beat.vouches ? coming - 1 : today;
 }
 
 /* --- HQ's clock --------------------------------------------------------------------------- */
 
-const char *midnight_doubt(struct node *node)
+const char *day_start_doubt(struct node *node)
 {
-    const int32_t today = midnight_today();
+    const int32_t today = day_start_today();
     const int32_t base = base_of(node);
 
     if (today == 0 || today < base)
@@ -276,29 +277,29 @@ const char *midnight_doubt(struct node *node)
     return NULL;
 }
 
-bool midnight_vouches(struct node *node)
+bool day_start_vouches(struct node *node)
 {
-    return node->self->is_hq && !node->midnight->no_room && midnight_doubt(node) == NULL;
+    return node->self->is_hq && !node->day_start->no_room && day_start_doubt(node) == NULL;
 }
 
 /* R23.5 */
-bool midnight_is_due(struct node *node)
+bool day_start_is_due(struct node *node)
 {
-    const int32_t coming = node->self->is_hq ? midnight_coming(node) : 0;
+    const int32_t coming = node->self->is_hq ? day_start_coming(node) : 0;
 
-    return coming != 0 && coming <= midnight_today() &&
-           (coming <= node->midnight->confirmed || midnight_doubt(node) == NULL);
+    return coming != 0 && coming <= day_start_today() &&
+           (coming <= node->day_start->confirmed || day_start_doubt(node) == NULL);
 }
 
-void midnight_confirm(struct node *node, int32_t date)
+void day_start_confirm(struct node *node, int32_t date)
 {
-    node->midnight->confirmed = date;
+    node->day_start->confirmed = date;
     /* If the clock would open still another day, the operator has not agreed with it. */
-    if (calendar_next(calendar_of(node), date) > midnight_today())
-        node->midnight->apart_ms = clocks_apart_ms();
+    if (calendar_next(calendar_of(node), date) > day_start_today())
+        node->day_start->apart_ms = clocks_apart_ms();
 }
 
-void midnight_note_room(struct node *node, bool has_room)
+void day_start_note_room(struct node *node, bool has_room)
 {
-    node->midnight->no_room = !has_room;
+    node->day_start->no_room = !has_room;
 }
