@@ -15,7 +15,7 @@
 #include "client/base/temporary.h"
 #include "client/csv/file.h"
 #include "client/csv/write.h"
-#include "client/export/once.h"
+#include "client/export/stable_scan.h"
 #include "client/export/workbook.h"
 #include "client/import/columns.h"
 #include "client/output/print.h"
@@ -343,7 +343,7 @@ static enum exit_code write_all(struct export *export)
     enum status status;
 
     if (exit_code == EXIT_OK)
-        exit_code = once_members(export->session, "exporting", write_member, export);
+        exit_code = stable_scan_members(export->session, "exporting", write_member, export);
     if (exit_code == EXIT_OK && json)
         (void)fputs(export->count == 0 ? "[]\n" : "]\n", export->stream);
     if (exit_code == EXIT_OK && export->workbook != NULL &&

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* once.c - members that are changed while they are listed wait until all others were visited.
+/* stable_scan.c - members that are changed while they are listed wait until all others were visited.
  * Then it is known which of their versions is the last. */
-#include "client/export/once.h"
+#include "client/export/stable_scan.h"
 
 #include <errno.h>
 #include <string.h>
@@ -114,8 +114,8 @@ static enum exit_code visit_rest(struct walk *walk)
     return exit_code == EXIT_OK && !visited ? visit_later(walk, last.value) : exit_code;
 }
 
-enum exit_code once_members(struct session *session, const char *label, own_visit *visit,
-                            void *context)
+enum exit_code stable_scan_members(struct session *session, const char *label, own_visit *visit,
+                                   void *context)
 {
     struct walk walk = { .session = session, .visit = visit, .context = context };
     struct own_chapter own;
