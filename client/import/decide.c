@@ -131,9 +131,9 @@ static enum status plan(struct import *import, const struct csv_row *row,
         return OK;
     }
     if (known) {
-        if ((status = known_get(&import->members, verdict->number, member)) != OK)
+        if ((status = existing_get(&import->members, verdict->number, member)) != OK)
             return status;
-        known_values(member, &import->columns, import->values);
+        existing_values(member, &import->columns, import->values);
         keep_exported(import, row);
     }
     /* Whoever is known by their name keeps it as it is written. */
@@ -178,7 +178,7 @@ static enum status decide(struct import *import, const struct csv_row *row,
     if (status == OK && is_stray(import, verdict))
         return OK;
     if (status == OK && verdict->candidate != 0)
-        status = known_set_mentioned(&import->members, verdict->candidate);
+        status = existing_set_mentioned(&import->members, verdict->candidate);
     else if (import->plan.action == PLAN_REJECT && verdict->number == 0 && !verdict->known)
         import->unknown_rejects++;
     return status;
@@ -224,9 +224,9 @@ static enum status stop_mail(struct import *import, const struct csv_row *row,
     if (!verdict->same_mailbox || verdict->candidate == 0 || mail == import->columns.count ||
         !slice_is_text(columns_cell(row, mail), "no"))
         return OK;
-    if ((status = known_get(&import->members, verdict->candidate, &member)) != OK)
+    if ((status = existing_get(&import->members, verdict->candidate, &member)) != OK)
         return status;
-    known_values(&member, &import->columns, import->values);
+    existing_values(&member, &import->columns, import->values);
     if (slice_is_text(import->values[mail], "no"))
         return OK;
     notices_add(&import->notices, row->line, "mail", "unsubscribed",
@@ -256,7 +256,7 @@ static enum exit_code reject_and_ask(struct import *import, const struct csv_row
     if (import->plan.action != PLAN_ADD)
         return EXIT_OK; /* something else is wrong, and must be mended first */
     if (verdict->candidate != 0)
-        status = known_get(&import->members, verdict->candidate, &member);
+        status = existing_get(&import->members, verdict->candidate, &member);
     if (status == OK)
         status = requests_add_review(
             &import->reviews, row->line, verdict->candidate == 0 ? NULL : member.id,
@@ -334,7 +334,7 @@ static enum status check_absent(struct import *import)
     uint64_t number = 0;
     enum status status;
 
-    while ((status = known_next(&import->members, &number, &member)) == OK) {
+    while ((status = existing_next(&import->members, &number, &member)) == OK) {
         if (!member.active || member.outdated || member.mentioned || member.line != 0)
             continue;
         import->counts.absent++;

@@ -111,7 +111,7 @@ static enum exit_code compare_members(struct import *import)
     uint64_t number = 0;
     enum status status;
 
-    while ((status = known_next(&import->members, &number, &member)) == OK) {
+    while ((status = existing_next(&import->members, &number, &member)) == OK) {
         struct difference difference = { .kind = DIFFERS_ONLY_HERE, .id = member.id };
 
         if (!is_missed(&member))

@@ -31,7 +31,7 @@ static enum exit_code take_member(void *context, struct slice member)
     struct import *import = context;
     struct member_texts texts;
     uint64_t number = 0;
-    enum status status = known_add(&import->members, member, &texts, &number);
+    enum status status = existing_add(&import->members, member, &texts, &number);
 
     if (status == INVALID || status == TOO_LARGE)
         return own_malformed(import->session);
@@ -66,7 +66,7 @@ static enum exit_code take_wanted(struct import *import, const struct own_chapte
         import->counts.absent = others.active;
         return EXIT_OK;
     }
-    known_done(&import->members);
+    existing_done(&import->members);
     join_done(&import->join);
     if (join_init(&import->join, SORTER_MEMORY) != OK)
         return state_no_memory(import);
@@ -154,7 +154,7 @@ static enum exit_code run_steps(struct import *import)
         return exit_code;
     tell_notices(import);
     join_done(&import->join);
-    known_done(&import->members);
+    existing_done(&import->members);
     if ((exit_code = send_planned(import)) != EXIT_OK ||
         (exit_code = ask_reviews(import)) != EXIT_OK)
         return exit_code;
@@ -241,7 +241,7 @@ enum exit_code import_run(struct session *session, const struct import_settings 
     csv_reader_close(&import->reader);
     csv_input_close(&import->input);
     join_done(&import->join);
-    known_done(&import->members);
+    existing_done(&import->members);
     requests_done(&import->requests);
     requests_done(&import->reviews);
     notices_done(&import->notices);

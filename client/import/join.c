@@ -218,7 +218,7 @@ static enum status add_row(struct pass *pass, struct group *group, enum finding 
 static enum status add_member(struct pass *pass, struct group *group, uint64_t number)
 {
     bool outdated = false;
-    const enum status status = known_is_outdated(pass->members, number, &outdated);
+    const enum status status = existing_is_outdated(pass->members, number, &outdated);
 
     if (status == OK && !outdated)
         group->member = group->member == 0 ? number : MEMBER_AMBIGUOUS;
@@ -237,7 +237,7 @@ static enum status join_ids(struct pass *pass)
         if ((record.value & ROW_BIT) != 0)
             status = add_row(pass, &group, FINDING_ID, record.value & ~ROW_BIT);
         else if (group.member != 0)
-            status = known_set_outdated(pass->members, group.member);
+            status = existing_set_outdated(pass->members, group.member);
         if ((record.value & ROW_BIT) == 0)
             group.member = record.value;
         if (status != OK)
@@ -306,7 +306,7 @@ static enum status join_person(struct pass *pass, struct mailbox *mailbox, struc
     if (record->high != mailbox->key)
         *mailbox = (struct mailbox){ .key = record->high };
     if (record->low == 0) {
-        status = known_is_outdated(pass->members, place, &outdated);
+        status = existing_is_outdated(pass->members, place, &outdated);
         if (!outdated)
             mailbox->member = place;
         if (!outdated && !numbered)
@@ -341,7 +341,7 @@ static enum status add_names_of_members(struct pass *pass)
     uint64_t number = 0;
     enum status status;
 
-    while ((status = known_next(pass->members, &number, &member)) == OK) {
+    while ((status = existing_next(pass->members, &number, &member)) == OK) {
         struct slice text = SLICE_NONE;
         uint64_t name;
 
@@ -364,7 +364,7 @@ static enum status set_claims(struct pass *pass)
     enum status status;
 
     while ((status = sorter_next(pass->join->claims, &record)) == OK)
-        if ((status = known_set_claimed(pass->members, record.high)) != OK)
+        if ((status = existing_set_claimed(pass->members, record.high)) != OK)
             return status;
     return status;
 }

@@ -7,7 +7,7 @@
 #define CHAPTERCTL_JOIN_H
 
 #include "client/base/sorter.h"
-#include "client/import/known.h"
+#include "client/import/existing.h"
 #include "client/import/traits.h"
 #include "client/output/progress.h"
 

@@ -65,7 +65,7 @@ static void reject_as_duplicate(struct match_verdict *verdict, const char *reaso
 static enum status taken_by(struct import_members *members, uint64_t number, uint64_t *out_line)
 {
     struct import_member member;
-    const enum status status = known_get(members, number, &member);
+    const enum status status = existing_get(members, number, &member);
 
     if (status == OK)
         *out_line = member.line;
@@ -87,7 +87,7 @@ static enum status take(struct import_members *members, uint64_t number, uint64_
     }
     verdict->result = MATCH_MEMBER;
     verdict->number = number;
-    return known_set_line(members, number, line);
+    return existing_set_line(members, number, line);
 }
 
 /* By the keys that somebody gave the member: id and external id.  verdict->number is set if a
@@ -209,7 +209,7 @@ static enum status look_at(struct import_members *members, const struct row_keys
     struct traits traits;
     enum status status;
 
-    if ((status = known_get(members, number, &member)) != OK)
+    if ((status = existing_get(members, number, &member)) != OK)
         return status;
     for (int trait = 0; trait < TRAIT_COUNT; trait++)
         if (!traits_set(&traits, (enum trait)trait,
@@ -346,7 +346,7 @@ static enum status take_by_number(struct import_members *members, const struct r
     struct import_member member;
     enum status status;
 
-    if ((status = known_get(members, verdict->number, &member)) != OK)
+    if ((status = existing_get(members, verdict->number, &member)) != OK)
         return status;
     if (member.line == 0 && !keys->confirmed && keys->has_email && keys->name.size > 0 &&
         !names_alike(keys->name, text_of(&member, "name")) &&

@@ -5,7 +5,7 @@
 #define CHAPTERCTL_VIEW_H
 
 #include "client/csv/row.h"
-#include "client/import/known.h"
+#include "client/import/existing.h"
 
 struct import; /* state.h; a view reads it */
 

@@ -66,7 +66,7 @@ static void add_member(struct import_members *members, struct import_join *join,
     uint64_t number;
 
     mp_writer_init(&writer, buffer, sizeof buffer);
-    assert_int_equal(known_add(members, pack_member(&writer, known), &texts, &number), OK);
+    assert_int_equal(existing_add(members, pack_member(&writer, known), &texts, &number), OK);
     assert_int_equal(join_add_member(join, &texts, number), OK);
 }
 
@@ -127,7 +127,7 @@ static void check_rows(const struct known *known, const char *const *rows,
 
         match_text(&join, &members, columns, rows[i], i + 2, &verdict);
         if (verdict.result == MATCH_MEMBER) {
-            assert_int_equal(known_get(&members, verdict.number, &member), OK);
+            assert_int_equal(existing_get(&members, verdict.number, &member), OK);
             assert_int_equal(member.line, i + 2);
             uuid_format(member.id, id);
             assert_string_equal(id + 35, expected[i]);
@@ -138,7 +138,7 @@ static void check_rows(const struct known *known, const char *const *rows,
         }
     }
     join_done(&join);
-    known_done(&members);
+    existing_done(&members);
     free(columns);
 }
 
@@ -330,7 +330,7 @@ static void test_what_duplicates_prove(void **state)
         assert_int_equal(verdict.result, MATCH_REJECT);
         assert_int_equal(verdict.known, cases[i].known);
         join_done(&join);
-        known_done(&members);
+        existing_done(&members);
     }
     free(columns);
 }
@@ -412,11 +412,11 @@ static void test_a_member_that_comes_twice(void **state)
     add_row(&join, columns, "|a-1|X|", 2);
     assert_int_equal(join_all(&join, &list, NULL), OK);
     assert_int_equal(list.active_count, 3);
-    while (known_next(&list, &number, &member) == OK)
+    while (existing_next(&list, &number, &member) == OK)
         outdated += member.outdated;
     assert_int_equal(outdated, 1);
     join_done(&join);
-    known_done(&list);
+    existing_done(&list);
     free(columns);
     check_rows((const struct known[]){ members[0], members[2], other, { 0 } },
                (const char *[]){ "|a-1|X|", "||Zoé|old@x", NULL },
@@ -441,10 +441,11 @@ static void test_values_of_members(void **state)
     (void)state;
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
     assert_true(json_mp_write(&writer, bad));
-    assert_int_equal(known_add(&members, mp_writer_bytes(&writer), &texts, &number), INVALID);
+    assert_int_equal(existing_add(&members, mp_writer_bytes(&writer), &texts, &number),
+                     INVALID);
     mp_writer_reset(&writer);
     assert_true(json_mp_write(&writer, object));
-    assert_int_equal(known_add(&members, mp_writer_bytes(&writer), &texts, &number), OK);
+    assert_int_equal(existing_add(&members, mp_writer_bytes(&writer), &texts, &number), OK);
     assert_int_equal(members.active_count, 0);
     assert_true(slice_is_text(texts.name, "A"));
     /* a field that exists under the header's own spelling keeps it: an export comes back */
@@ -452,8 +453,8 @@ static void test_values_of_members(void **state)
     assert_int_equal(columns_finish(columns, reason), OK);
     assert_string_equal(columns->column[1].name, "Foo Bar");
     assert_string_equal(columns->column[0].name, "name");
-    assert_int_equal(known_get(&members, number, &member), OK);
-    known_values(&member, columns, values);
+    assert_int_equal(existing_get(&members, number, &member), OK);
+    existing_values(&member, columns, values);
     assert_true(slice_is_text(values[0], "A"));
     assert_true(slice_is_text(values[1], "x"));
     assert_true(slice_is_text(values[2], "n"));
@@ -462,7 +463,7 @@ static void test_values_of_members(void **state)
     json_decref(object);
     json_decref(bad);
     mp_writer_done(&writer);
-    known_done(&members);
+    existing_done(&members);
     free(columns);
 }
 
@@ -567,12 +568,12 @@ static void test_many(void **state)
         (void)snprintf(text, sizeof text, "||n|M%d@X", COUNT + 1 - i);
         match_text(&join, &members, columns, text, (uint64_t)i, &verdict);
         assert_int_equal(verdict.result, MATCH_MEMBER);
-        assert_int_equal(known_get(&members, verdict.number, &member), OK);
+        assert_int_equal(existing_get(&members, verdict.number, &member), OK);
         uuid_format(member.id, text);
         assert_int_equal(strtol(text + 24, NULL, 10), COUNT + 1 - i);
     }
     join_done(&join);
-    known_done(&members);
+    existing_done(&members);
     free(columns);
 }
 

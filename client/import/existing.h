@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* known.h - the members that the chapter has already, as the daemon listed them.
+/* existing.h - the members that the chapter has already, as the daemon listed them.
  * They are in a spool, so memory does not grow with their number. */
-#ifndef CHAPTERCTL_KNOWN_H
-#define CHAPTERCTL_KNOWN_H
+#ifndef CHAPTERCTL_EXISTING_H
+#define CHAPTERCTL_EXISTING_H
 
 #include "client/base/spool.h"
 #include "client/import/columns.h"
@@ -35,28 +35,28 @@ struct member_texts {
 /* A zeroed import_members is empty.  member is a map of members.list.  *out_number names the
  * member from now on; it grows, and is never 0.  INVALID if member is no map or has no id;
  * TOO_LARGE; NO_MEMORY, NO_SPACE or IO with errno. */
-enum status known_add(struct import_members *members, struct slice member,
-                      struct member_texts *out_texts, uint64_t *out_number) MUST_CHECK;
-void known_done(struct import_members *members);
+enum status existing_add(struct import_members *members, struct slice member,
+                         struct member_texts *out_texts, uint64_t *out_number) MUST_CHECK;
+void existing_done(struct import_members *members);
 
 /* NO_MEMORY, NO_SPACE or IO with errno, as all that follow. */
-enum status known_get(struct import_members *members, uint64_t number,
-                      struct import_member *out_member) MUST_CHECK;
+enum status existing_get(struct import_members *members, uint64_t number,
+                         struct import_member *out_member) MUST_CHECK;
 /* The one after number (0: the first); NOT_FOUND after the last. */
-enum status known_next(struct import_members *members, uint64_t *number,
-                       struct import_member *out_member) MUST_CHECK;
-enum status known_set_outdated(struct import_members *members, uint64_t number) MUST_CHECK;
+enum status existing_next(struct import_members *members, uint64_t *number,
+                          struct import_member *out_member) MUST_CHECK;
+enum status existing_set_outdated(struct import_members *members, uint64_t number) MUST_CHECK;
 /* Quick if the numbers of the calls ascend. */
-enum status known_set_claimed(struct import_members *members, uint64_t number) MUST_CHECK;
-enum status known_set_mentioned(struct import_members *members, uint64_t number) MUST_CHECK;
+enum status existing_set_claimed(struct import_members *members, uint64_t number) MUST_CHECK;
+enum status existing_set_mentioned(struct import_members *members, uint64_t number) MUST_CHECK;
 /* Does not read the member if none is outdated. */
-enum status known_is_outdated(struct import_members *members, uint64_t number,
-                              bool *out_outdated) MUST_CHECK;
-enum status known_set_line(struct import_members *members, uint64_t number,
-                           uint64_t line) MUST_CHECK;
+enum status existing_is_outdated(struct import_members *members, uint64_t number,
+                                 bool *out_outdated) MUST_CHECK;
+enum status existing_set_line(struct import_members *members, uint64_t number,
+                              uint64_t line) MUST_CHECK;
 /* The member's value for each column.  out_values has CSV_COLUMNS_MAX elements, which are valid
  * as long as the member is. */
-void known_values(const struct import_member *member, const struct import_columns *columns,
-                  struct slice *out_values);
+void existing_values(const struct import_member *member, const struct import_columns *columns,
+                     struct slice *out_values);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* known.c - each member as the daemon sent it, after a header. */
-#include "client/import/known.h"
+/* existing.c - each member as the daemon sent it, after a header. */
+#include "client/import/existing.h"
 
 #include <stddef.h>
 #include <string.h>
@@ -53,8 +53,8 @@ static enum status read_texts(struct slice member, struct member_texts *texts, s
     return mp_reader_finish(&reader);
 }
 
-enum status known_add(struct import_members *members, struct slice member,
-                      struct member_texts *out_texts, uint64_t *out_number)
+enum status existing_add(struct import_members *members, struct slice member,
+                         struct member_texts *out_texts, uint64_t *out_number)
 {
     const uint64_t number = members->spool.size + 1;
     struct member_texts texts = { 0 };
@@ -81,14 +81,14 @@ enum status known_add(struct import_members *members, struct slice member,
     return OK;
 }
 
-void known_done(struct import_members *members)
+void existing_done(struct import_members *members)
 {
     spool_done(&members->spool);
     memset(members, 0, sizeof *members);
 }
 
-enum status known_get(struct import_members *members, uint64_t number,
-                      struct import_member *out_member)
+enum status existing_get(struct import_members *members, uint64_t number,
+                         struct import_member *out_member)
 {
     const uint8_t *bytes = NULL;
     struct header header;
@@ -111,30 +111,30 @@ enum status known_get(struct import_members *members, uint64_t number,
     return OK;
 }
 
-enum status known_next(struct import_members *members, uint64_t *number,
-                       struct import_member *out_member)
+enum status existing_next(struct import_members *members, uint64_t *number,
+                          struct import_member *out_member)
 {
     uint64_t next = 1;
     enum status status;
 
     if (*number != 0) {
-        if ((status = known_get(members, *number, out_member)) != OK)
+        if ((status = existing_get(members, *number, out_member)) != OK)
             return status;
         next = *number + sizeof(struct header) + out_member->fields.size;
     }
     if (next - 1 == members->spool.size)
         return NOT_FOUND;
     *number = next;
-    return known_get(members, next, out_member);
+    return existing_get(members, next, out_member);
 }
 
-enum status known_set_outdated(struct import_members *members, uint64_t number)
+enum status existing_set_outdated(struct import_members *members, uint64_t number)
 {
     const uint8_t outdated = 1;
     struct import_member member;
     enum status status;
 
-    if ((status = known_get(members, number, &member)) != OK)
+    if ((status = existing_get(members, number, &member)) != OK)
         return status;
     members->active_count -= member.active;
     members->outdated_count++;
@@ -142,8 +142,8 @@ enum status known_set_outdated(struct import_members *members, uint64_t number)
                         &outdated, sizeof outdated);
 }
 
-enum status known_is_outdated(struct import_members *members, uint64_t number,
-                              bool *out_outdated)
+enum status existing_is_outdated(struct import_members *members, uint64_t number,
+                                 bool *out_outdated)
 {
     struct import_member member;
     enum status status;
@@ -151,12 +151,12 @@ enum status known_is_outdated(struct import_members *members, uint64_t number,
     *out_outdated = false;
     if (members->outdated_count == 0)
         return OK;
-    if ((status = known_get(members, number, &member)) == OK)
+    if ((status = existing_get(members, number, &member)) == OK)
         *out_outdated = member.outdated;
     return status;
 }
 
-enum status known_set_mentioned(struct import_members *members, uint64_t number)
+enum status existing_set_mentioned(struct import_members *members, uint64_t number)
 {
     const uint8_t mentioned = 1;
 
@@ -164,7 +164,7 @@ enum status known_set_mentioned(struct import_members *members, uint64_t number)
                         &mentioned, sizeof mentioned);
 }
 
-enum status known_set_claimed(struct import_members *members, uint64_t number)
+enum status existing_set_claimed(struct import_members *members, uint64_t number)
 {
     const uint8_t claimed = 1;
 
@@ -172,7 +172,7 @@ enum status known_set_claimed(struct import_members *members, uint64_t number)
                         &claimed, sizeof claimed);
 }
 
-enum status known_set_line(struct import_members *members, uint64_t number, uint64_t line)
+enum status existing_set_line(struct import_members *members, uint64_t number, uint64_t line)
 {
     return spool_change(&members->spool, number - 1 + offsetof(struct header, line), &line,
                         sizeof line);
@@ -189,8 +189,8 @@ static int compare(struct slice name, const char *other)
 }
 
 /* The member's fields and by_name are both in the order of names. */
-void known_values(const struct import_member *member, const struct import_columns *columns,
-                  struct slice *out_values)
+void existing_values(const struct import_member *member, const struct import_columns *columns,
+                     struct slice *out_values)
 {
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
