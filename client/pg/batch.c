@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#include "client/pg/made.h"
+#include "client/pg/derived.h"
 #include "client/pg/row.h"
 #include "client/pg/sql.h"
 
@@ -91,7 +91,7 @@ static bool take_old(struct pg *pg, struct batch *batch, const PGresult *rows)
         struct change old;
         enum tier tier;
 
-        if (!made_read_record(rows, row, &tier, &old) ||
+        if (!derived_read_record(rows, row, &tier, &old) ||
             (entry = bsearch(old.id, batch->entries, batch->count, sizeof *entry, compare)) ==
                 NULL)
             return fail_damaged(pg, batch->chapter);
@@ -119,7 +119,7 @@ static bool delete_old(struct pg *pg, const struct batch *batch)
     if (!sql_do_each(pg, "DELETE FROM chapterd.record WHERE chapter = $1 AND id = $2",
                      batch->chapter, ids, count))
         return false;
-    for (const struct made_table *table = tables; table < tables + TABLE_COUNT; table++) {
+    for (const struct derived_table *table = tables; table < tables + TABLE_COUNT; table++) {
         char statement[SQL_SIZE];
 
         count = 0;
@@ -158,10 +158,10 @@ static void write_record(struct mp_writer *rows, const char *chapter, enum tier 
 static bool write_new(struct pg *pg, const struct batch *batch)
 {
     CLEANUP(mp_writer_done) struct mp_writer records = { 0 };
-    CLEANUP(made_done) struct made made = { 0 };
+    CLEANUP(derived_done) struct derived derived = { 0 };
 
     mp_writer_init_heap(&records, ROWS_SIZE_MAX);
-    made_init(&made);
+    derived_init(&derived);
     if (!sql_copy_begin(pg, "chapterd.record (chapter, " RECORD_COLUMNS ")"))
         return false;
     for (size_t i = 0; i < batch->count; i++) {
@@ -173,11 +173,12 @@ static bool write_new(struct pg *pg, const struct batch *batch)
             digest_add(&batch->sums[tier], batch->chapter, (enum tier)tier, &tiers[tier]);
             write_record(&records, batch->chapter, (enum tier)tier, &tiers[tier]);
         }
-        made_add(&made, pg, batch->chapter, tiers);
+        derived_add(&derived, pg, batch->chapter, tiers);
         if (records.size >= PIECE_SIZE && !sql_copy_put(pg, &records))
             return false;
     }
-    return sql_copy_put(pg, &records) && sql_copy_end(pg) && made_send(pg, &made, "chapterd");
+    return sql_copy_put(pg, &records) && sql_copy_end(pg) &&
+           derived_send(pg, &derived, "chapterd");
 }
 
 bool batch_write(struct pg *pg, const char *chapter, struct batch_entry *entries, size_t count,
@@ -209,7 +210,7 @@ bool batch_forget(struct pg *pg, const char *chapter, enum tier tier, uint64_t h
     for (int row = 0; row < PQntuples(gone); row++) {
         struct change removal;
 
-        if (!made_read_record(gone, row, &tier, &removal))
+        if (!derived_read_record(gone, row, &tier, &removal))
             return fail_damaged(pg, chapter);
         digest_subtract(sum, chapter, tier, &removal);
     }

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "client/pg/batch.h"
-#include "client/pg/made.h"
+#include "client/pg/derived.h"
 #include "client/pg/node.h"
 #include "client/pg/row.h"
 #include "client/pg/schema.h"
@@ -207,7 +207,7 @@ static bool begin_lists(struct pg *pg, struct feed *feed)
             return false;
     }
     return sql_do(pg, "DELETE FROM chapterd.record WHERE chapter = $1", WITH(feed->chapter)) &&
-           made_delete(pg, feed->chapter);
+           derived_delete(pg, feed->chapter);
 }
 
 /* --- ending ------------------------------------------------------------------------------- */

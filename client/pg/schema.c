@@ -3,7 +3,7 @@
  * before.  A script that was released is never changed. */
 #include "client/pg/schema.h"
 
-#include "client/pg/made.h"
+#include "client/pg/derived.h"
 #include "client/pg/scripts.h"
 #include "client/pg/sql.h"
 
@@ -127,7 +127,8 @@ static bool make_rows_anew(struct pg *pg)
         const char *chapter = PQgetvalue(chapters, row, 0);
         struct recount recount;
 
-        if (!made_delete(pg, chapter) || !made_from_records(pg, chapter, "chapterd", &recount))
+        if (!derived_delete(pg, chapter) ||
+            !derived_from_records(pg, chapter, "chapterd", &recount))
             return false;
     }
     return chapters != NULL;

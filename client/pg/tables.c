@@ -326,7 +326,7 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     write_countries(rows, &read.figures);
 }
 
-const struct made_table tables[TABLE_COUNT] = {
+const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
       " city, phone, external_id, notes, updated, other",

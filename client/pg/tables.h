@@ -16,7 +16,7 @@ struct record {
     struct slice hq;           /* the value of tier hq; size 0 if there is none */
 };
 
-struct made_table {
+struct derived_table {
     const char *name;
     enum record_type type;
     const char *columns; /* after chapter, id and seq */
@@ -25,6 +25,6 @@ struct made_table {
 };
 
 #define TABLE_COUNT 5
-extern const struct made_table tables[TABLE_COUNT];
+extern const struct derived_table tables[TABLE_COUNT];
 
 #endif

@@ -8,8 +8,8 @@
 #include "client/output/print.h"
 #include "client/output/table.h"
 #include "client/pg/commands.h"
+#include "client/pg/derived.h"
 #include "client/pg/feed.h"
-#include "client/pg/made.h"
 #include "client/pg/node.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
@@ -135,7 +135,7 @@ static bool check_records(struct pg *pg, struct proof *proof, const char *chapte
 {
     struct recount recount;
 
-    if (!made_from_records(pg, chapter, "pg_temp", &recount))
+    if (!derived_from_records(pg, chapter, "pg_temp", &recount))
         return false;
     proof->records += recount.sum[TIER_FEDERATION].count;
     if (recount.unreadable != 0)
@@ -160,7 +160,7 @@ static bool check_records(struct pg *pg, struct proof *proof, const char *chapte
     return true;
 }
 
-static bool check_table(struct pg *pg, struct proof *proof, const struct made_table *table)
+static bool check_table(struct pg *pg, struct proof *proof, const struct derived_table *table)
 {
     CLEANUP(sql_clear) PGresult *rows = NULL;
     char statement[SQL_SIZE];

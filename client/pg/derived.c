@@ -1,24 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* made.c - the one way from records to rows, for following, migrating and verifying alike. */
-#include "client/pg/made.h"
+/* derived.c - the one way from records to rows, for following, migrating and verifying alike. */
+#include "client/pg/derived.h"
 
 #include "client/pg/row.h"
 #include "client/pg/sql.h"
 
-void made_init(struct made *made)
+void derived_init(struct derived *derived)
 {
     for (size_t i = 0; i < TABLE_COUNT; i++)
-        mp_writer_init_heap(&made->rows[i], ROWS_SIZE_MAX);
+        mp_writer_init_heap(&derived->rows[i], ROWS_SIZE_MAX);
 }
 
-void made_done(struct made *made)
+void derived_done(struct derived *derived)
 {
     for (size_t i = 0; i < TABLE_COUNT; i++)
-        mp_writer_done(&made->rows[i]);
+        mp_writer_done(&derived->rows[i]);
 }
 
-void made_add(struct made *made, const struct pg *pg, const char *chapter,
-              const struct change tiers[TIERS_PUBLISHED])
+void derived_add(struct derived *derived, const struct pg *pg, const char *chapter,
+                 const struct change tiers[TIERS_PUBLISHED])
 {
     const struct change *open = &tiers[TIER_FEDERATION];
     const struct record record = { pg->federation, chapter, open,
@@ -29,23 +29,23 @@ void made_add(struct made *made, const struct pg *pg, const char *chapter,
         return;
     for (size_t i = 0; i < TABLE_COUNT; i++)
         if (tables[i].type == open->type)
-            tables[i].write(&made->rows[i], &record);
+            tables[i].write(&derived->rows[i], &record);
 }
 
-bool made_send(struct pg *pg, struct made *made, const char *schema)
+bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
 {
     for (size_t i = 0; i < TABLE_COUNT; i++) {
         char target[SQL_SIZE / 2];
 
         (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s)", schema,
                        tables[i].name, tables[i].columns);
-        if (!sql_copy(pg, target, &made->rows[i]))
+        if (!sql_copy(pg, target, &derived->rows[i]))
             return false;
     }
     return true;
 }
 
-bool made_delete(struct pg *pg, const char *chapter)
+bool derived_delete(struct pg *pg, const char *chapter)
 {
     for (size_t i = 0; i < TABLE_COUNT; i++) {
         char statement[SQL_SIZE];
@@ -71,8 +71,8 @@ static bool unpack(struct slice packed, enum tier tier, struct change *out_chang
     return true;
 }
 
-bool made_read_record(const PGresult *result, int row, enum tier *out_tier,
-                      struct change *out_change)
+bool derived_read_record(const PGresult *result, int row, enum tier *out_tier,
+                         struct change *out_change)
 {
     const struct slice name = sql_bytes(result, row, 0);
     const enum tier tier = slice_is_text(name, "hq") ? TIER_HQ : TIER_FEDERATION;
@@ -90,7 +90,7 @@ bool made_read_record(const PGresult *result, int row, enum tier *out_tier,
 }
 
 static void take_page(const struct pg *pg, const char *chapter, const PGresult *page,
-                      struct made *made, struct recount *recount)
+                      struct derived *derived, struct recount *recount)
 {
     for (int row = 0; row < PQntuples(page); row++) {
         struct change tiers[TIERS_PUBLISHED] = { { .seq = 0 } };
@@ -98,28 +98,28 @@ static void take_page(const struct pg *pg, const char *chapter, const PGresult *
         enum tier tier;
 
         if (!code_valid(slice_of_text(chapter)) ||
-            !made_read_record(page, row, &tier, &change)) {
+            !derived_read_record(page, row, &tier, &change)) {
             recount->unreadable++;
             continue;
         }
         digest_add(&recount->sum[tier], chapter, tier, &change);
         tiers[tier] = change;
         (void)unpack(sql_bytes(page, row, 6), TIER_HQ, &tiers[TIER_HQ]);
-        made_add(made, pg, chapter, tiers);
+        derived_add(derived, pg, chapter, tiers);
     }
 }
 
-bool made_from_records(struct pg *pg, const char *chapter, const char *schema,
-                       struct recount *out_recount)
+bool derived_from_records(struct pg *pg, const char *chapter, const char *schema,
+                          struct recount *out_recount)
 {
     /* A row of tier federation brings tier hq along: a page may end between them. */
     static const char all[] =
         "DECLARE records NO SCROLL CURSOR FOR SELECT " RECORD_COLUMNS ","
         " CASE WHEN lead(id) OVER keys = id THEN lead(packed) OVER keys END"
         " FROM chapterd.record WHERE chapter = $1 WINDOW keys AS (ORDER BY id, tier)";
-    CLEANUP(made_done) struct made made = { 0 };
+    CLEANUP(derived_done) struct derived derived = { 0 };
 
-    made_init(&made);
+    derived_init(&derived);
     memset(out_recount, 0, sizeof *out_recount);
     if (!sql_do(pg, all, WITH(chapter)))
         return false;
@@ -130,8 +130,8 @@ bool made_from_records(struct pg *pg, const char *chapter, const char *schema,
             return false;
         if (PQntuples(page) == 0)
             return sql_script(pg, "CLOSE records");
-        take_page(pg, chapter, page, &made, out_recount);
-        if (!made_send(pg, &made, schema))
+        take_page(pg, chapter, page, &derived, out_recount);
+        if (!derived_send(pg, &derived, schema))
             return false;
     }
 }
