@@ -3,7 +3,7 @@
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/finding.h"
-#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
@@ -417,7 +417,7 @@ static void about_links(const struct node *node, struct alarms *alarms)
                          " elsewhere",
                          "HQ does not know this node's key and refuses it");
         else
-            alarm_add_as(alarms, ALARM_PASSING, in_step_explain_command(code, remedy),
+            alarm_add_as(alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
                          "the node of %s does not know this node's key and refuses it", code);
     }
     if (!node->self->is_hq && now - node->self->started_ms >= BEAT_FRESH_MS &&
@@ -518,7 +518,7 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
         !somebody_has_more(node, index))
-        alarm_add_as(alarms, ALARM_PASSING, in_step_explain_command(code, remedy),
+        alarm_add_as(alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
                      "%s has changes that no connected node holds", code);
 }
 

@@ -4,7 +4,7 @@
 #include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/finding.h"
-#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/core/freshness.h"
 #include "daemon/trust/roster.h"
@@ -417,7 +417,7 @@ static void subject_init(struct node *node, uint32_t index, struct subject *out)
     out->code = feed->replica.feed.origin;
     out->place = roster_find(node, out->code);
     out->mine = &feed->replica.feed.tier[TIER_FEDERATION];
-    out->state = in_step_state(node, feed);
+    out->state = in_sync_state(node, feed);
     out->now_ms = turn_now(node);
     out->heard_ms = feed->replica.beat.boot != 0 ? feed->replica.beat_at_ms : 0;
     path_direct(node, out->code, &out->direct);

@@ -3,7 +3,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/finding.h"
-#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
@@ -43,7 +43,7 @@ static void write_head(struct mp_writer *writer, const struct node *node,
     mp_write_key_uint(writer, "epoch", mine->epoch);
     mp_write_key_uint(writer, "seq", mine->seq);
     mp_write_text(writer, "time");
-    in_step_write_head_time(writer, node, feed);
+    in_sync_write_head_time(writer, node, feed);
 }
 
 /* For how long it stays current if nothing more is heard; nil where that has no meaning. */
@@ -53,7 +53,7 @@ static void write_fresh(struct mp_writer *writer, const struct node *node,
     bool proven;
 
     mp_write_text(writer, "fresh_seconds");
-    if (feed->replica.own || in_step_state(node, feed) != STATE_CURRENT)
+    if (feed->replica.own || in_sync_state(node, feed) != STATE_CURRENT)
         mp_write_nil(writer);
     else
         mp_write_uint(writer,
@@ -110,7 +110,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
         return request_store_error(request, status);
     feed = node->feeds->list[index];
     mp_write_map(writer, 14);
-    in_step_write_behind(writer, node, feed);
+    in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "cause", finding_cause_word(finding.cause));
     mp_write_key_text(writer, "chapter", code);
     write_fresh(writer, node, feed);
@@ -122,7 +122,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     mp_write_text(writer, "path");
     path_write(writer, node, index);
     mp_write_key_text(writer, "remedy", finding.remedy);
-    mp_write_key_text(writer, "state", freshness_state_name(in_step_state(node, feed)));
+    mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
     mp_write_key_text(writer, "text", finding.text);
     write_trouble(writer, node, code, finding.cause);
     return OK;

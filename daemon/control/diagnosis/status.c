@@ -4,7 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
-#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -55,12 +55,12 @@ static const char *node_state(const struct node *node)
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct node_feed *feed = node->feeds->list[i];
 
-        if (!in_step_is(node, feed, 0) ||
+        if (!in_sync_is(node, feed, 0) ||
             (feed->replica.fetchable && !feed->replica.own && !feed->replica.ended &&
-             in_step_state(node, feed) == STATE_BEHIND))
+             in_sync_state(node, feed) == STATE_BEHIND))
             return "catching-up";
     }
-    return in_step_met_anybody(node) && links_any_up(node) ? "ok" : "alone";
+    return in_sync_met_anybody(node) && links_any_up(node) ? "ok" : "alone";
 }
 
 static void write_node(struct mp_writer *writer, struct node *node)
@@ -156,7 +156,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     const uint64_t records = known ? head.count[TIER_FEDERATION] : 0;
 
     mp_write_map(writer, 16);
-    in_step_write_behind(writer, node, feed);
+    in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     write_hash_or_empty(writer, "digest", known, head.digest[TIER_FEDERATION]);
     mp_write_key_uint(writer, "epoch", mine[TIER_FEDERATION].epoch);
@@ -164,7 +164,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "fetched_bytes", feed->fetched_bytes);
     write_hash_or_empty(writer, "head_hash", known, mine[TIER_FEDERATION].hash);
     mp_write_text(writer, "head_time");
-    in_step_write_head_time(writer, node, feed);
+    in_sync_write_head_time(writer, node, feed);
     mp_write_text(writer, "hold_reason");
     write_or_nil(writer, hold_reason(node, feed));
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
@@ -172,7 +172,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
-    mp_write_key_text(writer, "state", freshness_state_name(in_step_state(node, feed)));
+    mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
 }
 
 static void write_feeds(struct mp_writer *writer, const struct request *request)

@@ -2,7 +2,7 @@
 /* verify.c - is this copy each origin's state, and does another node say the same? */
 #include "daemon/records/verify.h"
 #include "daemon/control/commands.h"
-#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/sync/hello.h"
@@ -61,7 +61,7 @@ static struct link *link_to(struct request *request)
     char remedy[EXPLAIN_COMMAND_SIZE];
 
     if (link == NULL || !request->node->feeds->peers[peer]->up) {
-        (void)request_error(request, UNREACHABLE, in_step_explain_command(code, remedy),
+        (void)request_error(request, UNREACHABLE, in_sync_explain_command(code, remedy),
                             "there is no connection to %s", code);
         return NULL;
     }
@@ -114,7 +114,7 @@ static enum status hear_other(struct request *request)
             link->last_seen_ms >= request->greeted_ms)
             return OK;
         return request_error(request, TIMEOUT,
-                             in_step_explain_command(ARGUMENT(request, against)->code, remedy),
+                             in_sync_explain_command(ARGUMENT(request, against)->code, remedy),
                              "%s does not answer", ARGUMENT(request, against)->code);
     }
     request->due_ms = request->greeted_ms + ANSWER_MS;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* wait.c - wait: answered once this node is in step with all who can be heard. */
 #include "daemon/control/commands.h"
-#include "daemon/control/diagnosis/in_step.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
 #include "daemon/trust/roster.h"
@@ -14,7 +14,7 @@
 
 /* What stands between this node and being in step. */
 struct outlook {
-    bool in_step;
+    bool in_sync;
     uint32_t away[ORIGINS_MAX]; /* feeds of those that are silent, by code */
     size_t away_count;
     int64_t next_ms; /* when silence alone may change it */
@@ -32,9 +32,9 @@ static bool counts_here(const struct node *node, const struct node_feed *feed)
 /* As `counts` has it, and no change that is known of is missing, of any tier; but for lag. */
 static bool is_reached(const struct node *node, const struct node_feed *feed, uint64_t lag)
 {
-    const enum feed_state state = in_step_state(node, feed);
+    const enum feed_state state = in_sync_state(node, feed);
 
-    return in_step_is(node, feed, lag) &&
+    return in_sync_is(node, feed, lag) &&
            (state == STATE_CURRENT || (lag != 0 && state == STATE_BEHIND));
 }
 
@@ -45,19 +45,19 @@ static void look(const struct request *request, uint32_t only, struct outlook *o
     uint32_t order[ORIGINS_MAX];
     const size_t count = feeds_order(node, order);
 
-    out->in_step = in_step_met_anybody(node) && links_any_up(node);
+    out->in_sync = in_sync_met_anybody(node) && links_any_up(node);
     out->away_count = 0;
     out->next_ms = INT64_MAX;
     for (size_t i = 0; i < count; i++) {
         const struct node_feed *feed = node->feeds->list[order[i]];
-        const int64_t silent_ms = in_step_heard_ms(node, feed) + BEAT_QUIET_MS;
+        const int64_t silent_ms = in_sync_heard_ms(node, feed) + BEAT_QUIET_MS;
 
         if ((only != NO_PEER && only != order[i]) || !counts_here(node, feed))
             continue;
         if (!feed->replica.own && turn_now(node) >= silent_ms) {
             out->away[out->away_count++] = order[i];
         } else if (!is_reached(node, feed, lag)) {
-            out->in_step = false;
+            out->in_sync = false;
             if (!feed->replica.own && silent_ms < out->next_ms)
                 out->next_ms = silent_ms;
         }
@@ -74,7 +74,7 @@ static void write_outlook(const struct request *request, const struct outlook *o
     mp_write_array(writer, outlook->away_count);
     for (size_t i = 0; i < outlook->away_count; i++)
         mp_write_text(writer, node->feeds->list[outlook->away[i]]->replica.feed.origin);
-    mp_write_key_bool(writer, "in_step", outlook->in_step);
+    mp_write_key_bool(writer, "in_step", outlook->in_sync);
     mp_write_key_uint(writer, "seconds",
                       (uint64_t)(turn_now(node) - request->arrived_ms) / 1000);
 }
@@ -91,7 +91,7 @@ enum status control_wait_in_step(struct request *request, struct mp_writer *writ
 
     /* HQ's roster may be about to tell of that chapter. */
     look(request, status == OK ? only : feeds_find(request->node, "hq"), &outlook);
-    if (outlook.in_step || turn_now(request->node) >= end_ms) {
+    if (outlook.in_sync || turn_now(request->node) >= end_ms) {
         if (status == OK)
             write_outlook(request, &outlook, writer);
         return status;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* in_step.c - is a feed in step, and if not, how far behind? */
-#include "daemon/control/diagnosis/in_step.h"
+/* in_sync.c - is a feed in step, and if not, how far behind? */
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/io/clock.h"
@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-enum feed_state in_step_state(const struct node *node, const struct node_feed *feed)
+enum feed_state in_sync_state(const struct node *node, const struct node_feed *feed)
 {
     return freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                            turn_now(node));
@@ -38,7 +38,7 @@ static void write_behind_changes(struct mp_writer *writer, const struct node *no
         mp_write_nil(writer);
 }
 
-void in_step_write_behind(struct mp_writer *writer, const struct node *node,
+void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
                           const struct node_feed *feed)
 {
     const int64_t since = feed->replica.tier[TIER_FEDERATION].behind_since_ms;
@@ -49,7 +49,7 @@ void in_step_write_behind(struct mp_writer *writer, const struct node *node,
                       since == 0 ? 0 : (uint64_t)(turn_now(node) - since) / 1000);
 }
 
-void in_step_write_head_time(struct mp_writer *writer, const struct node *node,
+void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
                              const struct node_feed *feed)
 {
     const int64_t age_ms = turn_now(node) - feed->replica.beat_at_ms;
@@ -60,18 +60,18 @@ void in_step_write_head_time(struct mp_writer *writer, const struct node *node,
         value_write_time(writer, (uint64_t)((clock_wall_ms() - age_ms) / 1000));
 }
 
-const char *in_step_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE])
+const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE])
 {
     (void)snprintf(out, EXPLAIN_COMMAND_SIZE, "chapterctl explain %s", code);
     return out;
 }
 
-bool in_step_met_anybody(const struct node *node)
+bool in_sync_met_anybody(const struct node *node)
 {
     return node->signing->hello_done || node->turn->counters.hellos != 0;
 }
 
-int64_t in_step_heard_ms(const struct node *node, const struct node_feed *feed)
+int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed)
 {
     const int64_t beat_ms = feed->replica.beat.boot != 0 ? feed->replica.beat_at_ms : 0;
 
@@ -89,7 +89,7 @@ static bool tier_in_step(const struct node_feed *feed, int tier, uint64_t lag)
     return target->epoch == mine->epoch && target->seq - mine->seq <= lag;
 }
 
-bool in_step_is(const struct node *node, const struct node_feed *feed, uint64_t lag)
+bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t lag)
 {
     if (feed->replica.own)
         return !node->signing->recovering;
