@@ -32,7 +32,7 @@ static enum status add_counter(void *context, const uint8_t key[CENSUS_KEY_SIZE]
     return OK;
 }
 
-static enum status read_census(struct node *node, uint32_t number, struct figures *out)
+static enum status read_census(struct node *node, uint32_t generation, struct figures *out)
 {
     static const uint8_t dimension = CENSUS_COUNTRY;
     enum status status;
@@ -40,11 +40,11 @@ static enum status read_census(struct node *node, uint32_t number, struct figure
     memset(out, 0, sizeof *out);
     if (turn_read(node) == NULL)
         return node->turn->error;
-    if (number == 0)
+    if (generation == 0)
         return OK;
     if ((status = turn_check(node, census_flush(node))) != OK)
         return status;
-    return store_census_scan(&node->turn->txn, number, &dimension, 1, add_counter, out);
+    return store_census_scan(&node->turn->txn, generation, &dimension, 1, add_counter, out);
 }
 
 enum status compare_count(struct node *node, uint32_t feed, int32_t date,
@@ -61,18 +61,18 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
     out->tally.seq = mark->seq;
     memcpy(out->tally.head, mark->hash, HASH_SIZE);
     randombytes_buf(out->salt, SALT_SIZE);
-    return read_census(node, stored->tier[TIER_FEDERATION].number, &out->figures);
+    return read_census(node, stored->tier[TIER_FEDERATION].generation, &out->figures);
 }
 
 /* Takes the members above seq out of the figures.  TOO_LARGE: they are too many. */
-static enum status leave_unchanged(struct node *node, uint32_t number, uint64_t seq,
+static enum status leave_unchanged(struct node *node, uint32_t generation, uint64_t seq,
                                    struct figures *figures, struct comparison *out)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct member_facts facts;
     struct change change;
     enum status status =
-        store_cursor_open(&node->turn->txn, number, TIERS_FEDERATION, seq, &cursor);
+        store_cursor_open(&node->turn->txn, generation, TIERS_FEDERATION, seq, &cursor);
 
     for (size_t rows = 0; status == OK && (status = store_cursor_next(&cursor, &change)) == OK;
          rows++) {
@@ -112,18 +112,18 @@ enum status compare_tally(struct node *node, uint32_t feed, const struct tally_r
 {
     const struct node_feed *held = node->feeds->list[feed];
     const struct feed_mark *mark = feeds_mark(node, feed, TIER_FEDERATION);
-    const uint32_t number = held->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = held->stored.tier[TIER_FEDERATION].generation;
     const struct tally *tally = &record->tally;
     struct figures unchanged;
     enum status status;
 
     *out = (struct comparison){ .verdict = VERDICT_NOT_HELD };
-    if (number == 0 || mark->epoch != tally->epoch || mark->seq < tally->seq ||
+    if (generation == 0 || mark->epoch != tally->epoch || mark->seq < tally->seq ||
         held->replica.tier[TIER_FEDERATION].damaged ||
         (mark->horizon > tally->seq && !BUG(COMPARED_BEYOND_HORIZON)))
         return OK;
-    if ((status = read_census(node, number, &unchanged)) != OK ||
-        (status = leave_unchanged(node, number, tally->seq, &unchanged, out)) != OK)
+    if ((status = read_census(node, generation, &unchanged)) != OK ||
+        (status = leave_unchanged(node, generation, tally->seq, &unchanged, out)) != OK)
         return status == TOO_LARGE ? OK : status;
     if (!fits(&unchanged, &record->figures, out->changed))
         out->verdict = VERDICT_DIFFERENT;

@@ -30,13 +30,13 @@ static enum status visit_counter(void *context, const uint8_t key[CENSUS_KEY_SIZ
                        count);
 }
 
-static enum status visit_rows(struct store_txn *txn, uint32_t number,
+static enum status visit_rows(struct store_txn *txn, uint32_t generation,
                               const struct joined_walk *walk)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct member_facts facts;
     struct change change;
-    enum status status = store_cursor_open(txn, number, TIERS_FEDERATION, 0, &cursor);
+    enum status status = store_cursor_open(txn, generation, TIERS_FEDERATION, 0, &cursor);
 
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
         member_facts_of(change.value[TIER_FEDERATION], &facts);
@@ -56,12 +56,12 @@ enum status joined_walk(struct node *node, bool countries, joined_visit *visit, 
 
     for (; walk.feed < node->feeds->replica.feed_count && status == OK; walk.feed++) {
         const struct node_feed *feed = node->feeds->list[walk.feed];
-        const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
+        const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
 
-        if (number != 0 && !feed->replica.revoked)
-            status = countries
-                         ? visit_rows(txn, number, &walk)
-                         : store_census_scan(txn, number, &dimension, 1, visit_counter, &walk);
+        if (generation != 0 && !feed->replica.revoked)
+            status = countries ? visit_rows(txn, generation, &walk)
+                               : store_census_scan(txn, generation, &dimension, 1,
+                                                   visit_counter, &walk);
     }
     return status;
 }

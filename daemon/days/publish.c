@@ -24,7 +24,7 @@ enum status publish_make_room(struct node *node, size_t records, size_t bytes)
             (tier == TIER_FEDERATION ? bytes : records) + 64 * records; /* R13.7 */
         struct digest_sum sum;
 
-        status = store_get_sum(&node->turn->txn, feeds_own(node)->stored.tier[tier].number,
+        status = store_get_sum(&node->turn->txn, feeds_own(node)->stored.tier[tier].generation,
                                (enum tier)tier, &sum);
         if (status == OK &&
             ((entry->records_max != 0 && sum.count + records > entry->records_max) ||

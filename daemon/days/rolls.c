@@ -149,9 +149,9 @@ static enum status draw(struct node *node, struct drawn *list, size_t size)
     struct member_facts facts;
     struct change change;
     size_t count = 0;
-    enum status status = store_cursor_open(&node->turn->txn,
-                                           feeds_own(node)->stored.tier[TIER_FEDERATION].number,
-                                           TIERS_FEDERATION, 0, &cursor);
+    enum status status = store_cursor_open(
+        &node->turn->txn, feeds_own(node)->stored.tier[TIER_FEDERATION].generation,
+        TIERS_FEDERATION, 0, &cursor);
 
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
         struct roll_place *place = &list[count].place;

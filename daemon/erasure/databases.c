@@ -96,7 +96,7 @@ bool databases_is_awaited(struct store_txn *txn, const char *code,
     while (store_next_feed(txn, feed.origin, &feed) == OK) {
         const uint64_t horizon = databases_horizon(database, feed.origin);
 
-        if (feed.tier[TIER_FEDERATION].number != 0 &&
+        if (feed.tier[TIER_FEDERATION].generation != 0 &&
             horizon < feed.tier[TIER_FEDERATION].horizon &&
             store_get_purged(txn, code, feed.origin, &purged) == OK && horizon < purged.seq)
             return true;

@@ -39,7 +39,7 @@ static bool state_of_feed(const struct node *node, const struct node_feed *feed,
         const struct store_feed_tier *stored = &feed->stored.tier[tier];
         const struct feed_mark *mark = &feed->replica.feed.tier[tier];
 
-        if (stored->number == 0 || mark->seq == 0)
+        if (stored->generation == 0 || mark->seq == 0)
             continue;
         if (!held || stored->horizon < out->seq) {
             out->epoch = mark->epoch;
@@ -279,7 +279,7 @@ static bool is_fetching(const struct node *node, const struct store_staging *sta
     const uint32_t index = feeds_find(node, staging->origin);
     const struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
 
-    if (offers_fetch_under(node, staging->number))
+    if (offers_fetch_under(node, staging->generation))
         return true;
     return feed != NULL &&
            (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active);
@@ -301,7 +301,8 @@ static bool drop_stagings(struct node *node)
         if (is_fetching(node, &staging))
             continue;
         if (turn_write(node) == NULL ||
-            store_discard(&node->turn->txn, staging.origin, staging.number, TIERS_BOTH) != OK ||
+            store_discard(&node->turn->txn, staging.origin, staging.generation, TIERS_BOTH) !=
+                OK ||
             turn_check(node, store_delete_staging(&node->turn->txn, staging.origin,
                                                   staging.tiers)) != OK)
             return true;

@@ -200,14 +200,14 @@ static enum status drop_feed(struct node *node, uint32_t index)
     if ((status = census_flush(node)) != OK)
         return status;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        const uint32_t number = feed->stored.tier[tier].number;
+        const uint32_t generation = feed->stored.tier[tier].generation;
 
-        if (number == 0)
+        if (generation == 0)
             continue;
         if (tier == TIER_FEDERATION &&
-            (status = store_census_merge(&node->turn->txn, number, -1)) != OK)
+            (status = store_census_merge(&node->turn->txn, generation, -1)) != OK)
             return status;
-        status = store_discard(&node->turn->txn, feed->stored.origin, number, 1u << tier);
+        status = store_discard(&node->turn->txn, feed->stored.origin, generation, 1u << tier);
         if (status != OK)
             return status;
         memset(&feed->stored.tier[tier], 0, sizeof feed->stored.tier[tier]);

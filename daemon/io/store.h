@@ -129,7 +129,7 @@ enum status store_put_meta_uint(struct store_txn *txn, const char *name,
 /* --- feeds: one record an origin ---------------------------------------------------------- */
 enum feed_hold { FEED_OK = 0, FEED_FORKED = 1, FEED_DIVERGED = 2 }; /* why it is frozen */
 struct store_feed_tier {
-    uint32_t number; /* 0: this tier is not held (yet) */
+    uint32_t generation; /* 0: this tier is not held (yet) */
     struct signed_head head;
     uint64_t horizon; /* removals up to here are gone */
 };
@@ -148,7 +148,7 @@ enum status store_put_feed(struct store_txn *txn, const struct store_feed *feed)
 enum status store_next_feed(struct store_txn *txn, const char *after,
                             struct store_feed *out) MUST_CHECK;
 /* A number never used before in this environment, from 1. */
-enum status store_new_number(struct store_txn *txn, uint32_t *out_number) MUST_CHECK;
+enum status store_new_generation(struct store_txn *txn, uint32_t *out_generation) MUST_CHECK;
 
 /* --- rows --------------------------------------------------------------------------------- */
 /* The newest version of id in each held tier.  NOT_FOUND if no tier holds it. */
@@ -160,23 +160,23 @@ struct store_row {
     uint8_t salt[SALT_SIZE];
     struct slice value[TIERS_PUBLISHED];
 };
-enum status store_get_row(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status store_get_row(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                           struct store_row *out) MUST_CHECK;
 /* The lowest id above `after` that a row of the number has.  NOT_FOUND. */
-enum status store_next_id(struct store_txn *txn, uint32_t number, const uint8_t after[ID_SIZE],
-                          uint8_t out_id[ID_SIZE]) MUST_CHECK;
+enum status store_next_id(struct store_txn *txn, uint32_t generation,
+                          const uint8_t after[ID_SIZE], uint8_t out_id[ID_SIZE]) MUST_CHECK;
 /* Puts the tiers of change (change->tiers) as the newest version.  They leave the row at the
  * older seq, which goes when no tier is left in it, and stand at change->seq.  The list of
  * removals is kept; sums and census are the caller's. */
-enum status store_put_row(struct store_txn *txn, uint32_t number,
+enum status store_put_row(struct store_txn *txn, uint32_t generation,
                           const struct change *change) MUST_CHECK;
 /* How many rows this transaction has put so far; 0 if it does not write. */
 size_t store_rows_put(const struct store_txn *txn);
 /* Forgets the given tiers of id altogether (removals behind the horizon). */
-enum status store_drop_row(struct store_txn *txn, uint32_t number, unsigned tiers,
+enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned tiers,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Removals (value nil in any of tiers) with after < seq <= up_to, ascending: up to max ids. */
-enum status store_list_removals(struct store_txn *txn, uint32_t number, unsigned tiers,
+enum status store_list_removals(struct store_txn *txn, uint32_t generation, unsigned tiers,
                                 uint64_t after, uint64_t up_to, uint8_t (*out_ids)[ID_SIZE],
                                 size_t max, size_t *out_count) MUST_CHECK;
 
@@ -185,40 +185,40 @@ enum status store_list_removals(struct store_txn *txn, uint32_t number, unsigned
  * cursor before the transaction ends, and do not write while it is open. */
 struct store_cursor {
     void *handle;
-    uint32_t number;
+    uint32_t generation;
     unsigned tiers;
     uint64_t after;
     bool started;
 };
-enum status store_cursor_open(struct store_txn *txn, uint32_t number, unsigned tiers,
+enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsigned tiers,
                               uint64_t after, struct store_cursor *out) MUST_CHECK;
 /* NOT_FOUND at the end */
 enum status store_cursor_next(struct store_cursor *cursor,
                               struct change *out_change) MUST_CHECK;
 void store_cursor_close(struct store_cursor *cursor);
 /* Rows with seq > after (any tier), counted up to max. */
-enum status store_count_rows(struct store_txn *txn, uint32_t number, uint64_t after,
+enum status store_count_rows(struct store_txn *txn, uint32_t generation, uint64_t after,
                              uint64_t max, uint64_t *out_count) MUST_CHECK;
 
 /* Sum of one tier under a number; an absent one is empty. */
-enum status store_get_sum(struct store_txn *txn, uint32_t number, enum tier tier,
+enum status store_get_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
                           struct digest_sum *out) MUST_CHECK;
-enum status store_put_sum(struct store_txn *txn, uint32_t number, enum tier tier,
+enum status store_put_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
                           const struct digest_sum *sum) MUST_CHECK;
 
 /* --- census: counters under a number; number 0 is the whole view -------------------------- */
 #define CENSUS_KEY_SIZE 6 /* dimension, kind, status, value (3 bytes at most, NUL-padded) */
 /* A counter of zero is deleted. */
-enum status store_census_add(struct store_txn *txn, uint32_t number,
+enum status store_census_add(struct store_txn *txn, uint32_t generation,
                              const uint8_t key[CENSUS_KEY_SIZE], int64_t delta) MUST_CHECK;
 typedef enum status store_census_visit(void *context, const uint8_t key[CENSUS_KEY_SIZE],
                                        uint64_t count);
 /* Visits the counters whose key starts with prefix (prefix_size 0 to 6). */
-enum status store_census_scan(struct store_txn *txn, uint32_t number, const uint8_t *prefix,
+enum status store_census_scan(struct store_txn *txn, uint32_t generation, const uint8_t *prefix,
                               size_t prefix_size, store_census_visit *visit,
                               void *context) MUST_CHECK;
 /* Adds (or subtracts) all counters of number to those of number 0: part of a flip. */
-enum status store_census_merge(struct store_txn *txn, uint32_t number, int sign) MUST_CHECK;
+enum status store_census_merge(struct store_txn *txn, uint32_t generation, int sign) MUST_CHECK;
 
 /* --- persons (HQ): how many memberships share a normalised e-mail ------------------------- */
 #define PERSON_HASH_SIZE 16
@@ -326,7 +326,7 @@ enum status store_next_invite(struct store_txn *txn, const uint8_t after[HASH_SI
 struct store_staging {
     char origin[CODE_SIZE];
     unsigned tiers;
-    uint32_t number;        /* rows so far are under it */
+    uint32_t generation;    /* rows so far are under it */
     uint8_t peer[KEY_SIZE]; /* the one that serves */
     uint64_t epoch;
     uint64_t since;
@@ -351,7 +351,7 @@ struct store_retained {
     char origin[CODE_SIZE];
     uint64_t epoch;
     uint8_t hash[HASH_SIZE]; /* of the head */
-    uint32_t number;
+    uint32_t generation;
     unsigned tiers;
     unsigned flags; /* the caller's, none of TIERS_BOTH; stored in one byte with tiers */
     struct signed_head head;
@@ -384,7 +384,7 @@ enum status store_forget_offered(struct store_txn *txn, size_t max, bool *out_mo
 
 /* Marks the given tiers of a number for deletion: their rows, their sums and, with the last
  * tier or tier federation, the number's census.  store_sweep deletes them bit by bit. */
-enum status store_discard(struct store_txn *txn, const char *origin, uint32_t number,
+enum status store_discard(struct store_txn *txn, const char *origin, uint32_t generation,
                           unsigned tiers) MUST_CHECK;
 typedef enum status store_sweep_visit(void *context, const char *origin,
                                       const uint8_t id[ID_SIZE]);

@@ -83,7 +83,7 @@ static enum status scan(struct node *node, struct lapse_job *job, uint8_t (*out_
                         size_t *out_due, bool *out_more)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     struct store_txn *txn = turn_read(node);
     struct change change;
     size_t due = 0;
@@ -93,9 +93,9 @@ static enum status scan(struct node *node, struct lapse_job *job, uint8_t (*out_
     *out_due = 0;
     if (txn == NULL)
         return node->turn->error;
-    if (number == 0)
+    if (generation == 0)
         return OK;
-    status = store_cursor_open(txn, number, TIERS_BOTH, job->reached, &cursor);
+    status = store_cursor_open(txn, generation, TIERS_BOTH, job->reached, &cursor);
     for (size_t rows = 0; status == OK; rows++) {
         bool active;
 

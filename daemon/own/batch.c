@@ -31,7 +31,7 @@ void batch_forget(struct node *node)
 static enum status begin_above(struct node *node, struct own_batch *batch)
 {
     const struct node_feed *own = feeds_own(node);
-    const uint32_t number = own->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = own->stored.tier[TIER_FEDERATION].generation;
     struct feed_term term;
     uint64_t rows = 1;
 
@@ -44,7 +44,7 @@ static enum status begin_above(struct node *node, struct own_batch *batch)
         batch->seq = node->signing->proven_seq;
     for (uint64_t step = 1; rows != 0; step *= 2) {
         const enum status status =
-            store_count_rows(&node->turn->txn, number, batch->seq, 1, &rows);
+            store_count_rows(&node->turn->txn, generation, batch->seq, 1, &rows);
 
         if (status != OK)
             return status;
@@ -58,7 +58,7 @@ enum status batch_open(struct node *node)
 {
     struct node_feed *own = feeds_own(node);
     struct own_batch *batch = node->batch;
-    uint32_t number;
+    uint32_t generation;
     enum status status;
 
     if (batch == NULL) {
@@ -71,15 +71,15 @@ enum status batch_open(struct node *node)
         return node->turn->error;
     if (batch->open)
         return OK;
-    if (own->stored.tier[TIER_FEDERATION].number == 0) {
-        if ((status = store_new_number(&node->turn->txn, &number)) != OK)
+    if (own->stored.tier[TIER_FEDERATION].generation == 0) {
+        if ((status = store_new_generation(&node->turn->txn, &generation)) != OK)
             return status;
-        own->stored.tier[TIER_FEDERATION].number = number;
-        own->stored.tier[TIER_HQ].number = number;
+        own->stored.tier[TIER_FEDERATION].generation = generation;
+        own->stored.tier[TIER_HQ].generation = generation;
     }
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        status = store_get_sum(&node->turn->txn, own->stored.tier[tier].number, (enum tier)tier,
-                               &batch->sum[tier]);
+        status = store_get_sum(&node->turn->txn, own->stored.tier[tier].generation,
+                               (enum tier)tier, &batch->sum[tier]);
         if (status != OK)
             return status;
     }
@@ -127,7 +127,7 @@ static enum status write_event(struct node *node, struct mp_writer *writer, unsi
     struct change change;
     enum status status;
 
-    status = store_cursor_open(&node->turn->txn, feeds_own(node)->stored.tier[0].number,
+    status = store_cursor_open(&node->turn->txn, feeds_own(node)->stored.tier[0].generation,
                                TIERS_BOTH, since, &cursor);
     if (status != OK)
         return status;
@@ -144,8 +144,8 @@ static enum status send_events(struct node *node, uint64_t since, struct slice e
     struct mp_writer *writer;
     enum status status;
 
-    status = store_count_rows(&node->turn->txn, feeds_own(node)->stored.tier[0].number, since,
-                              UINT64_MAX, &count);
+    status = store_count_rows(&node->turn->txn, feeds_own(node)->stored.tier[0].generation,
+                              since, UINT64_MAX, &count);
     if (status != OK)
         return status;
     writer = turn_writer(node);
@@ -179,14 +179,15 @@ enum status batch_sign(struct node *node)
     enum status status;
 
     /* A batch begins with numbers for both tiers, unless a restored store is damaged. */
-    if (own->stored.tier[TIER_FEDERATION].number == 0 || own->stored.tier[TIER_HQ].number == 0)
+    if (own->stored.tier[TIER_FEDERATION].generation == 0 ||
+        own->stored.tier[TIER_HQ].generation == 0)
         return STORE_DAMAGED;
     leaves_done(&batch->leaves);
     fill_head(node, batch, &head);
     head_sign(&head, &node->self->identity.sign, &envelope);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        status = store_put_sum(&node->turn->txn, own->stored.tier[tier].number, (enum tier)tier,
-                               &batch->sum[tier]);
+        status = store_put_sum(&node->turn->txn, own->stored.tier[tier].generation,
+                               (enum tier)tier, &batch->sum[tier]);
         if (status != OK)
             return status;
     }

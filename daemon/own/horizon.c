@@ -131,12 +131,12 @@ static void ask_hq(struct node *node)
 
 /* --- moving it ---------------------------------------------------------------------------- */
 
-static enum status forget_row(struct node *node, uint32_t number, const uint8_t id[ID_SIZE])
+static enum status forget_row(struct node *node, uint32_t generation, const uint8_t id[ID_SIZE])
 {
     struct own_batch *batch = node->batch;
     struct change gone = { .tiers = TIERS_BOTH };
     struct store_row row;
-    enum status status = store_get_row(&node->turn->txn, number, id, &row);
+    enum status status = store_get_row(&node->turn->txn, generation, id, &row);
 
     if (status != OK)
         return status;
@@ -149,17 +149,17 @@ static enum status forget_row(struct node *node, uint32_t number, const uint8_t 
         if (row.tiers & (1u << tier))
             digest_subtract(&batch->sum[tier], node->self->code, (enum tier)tier, &gone);
     }
-    return store_drop_row(&node->turn->txn, number, row.tiers, id);
+    return store_drop_row(&node->turn->txn, generation, row.tiers, id);
 }
 
 static enum status sign_horizon(struct node *node, uint64_t horizon, uint8_t (*ids)[ID_SIZE],
                                 size_t count)
 {
-    const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     enum status status = batch_open(node);
 
     for (size_t i = 0; i < count && status == OK; i++)
-        status = forget_row(node, number, ids[i]);
+        status = forget_row(node, generation, ids[i]);
     if (status != OK)
         return status;
     node->batch->horizon = horizon;
@@ -171,19 +171,19 @@ static enum status sign_horizon(struct node *node, uint64_t horizon, uint8_t (*i
 static enum status choose(struct node *node, uint64_t after, uint64_t allowed,
                           uint8_t (*out_ids)[ID_SIZE], size_t *out_count, uint64_t *out_horizon)
 {
-    const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     struct store_row row;
     enum status status;
 
     *out_count = 0;
     *out_horizon = allowed;
-    if (number == 0)
+    if (generation == 0)
         return OK;
-    status = store_list_removals(&node->turn->txn, number, TIERS_FEDERATION, after, allowed,
+    status = store_list_removals(&node->turn->txn, generation, TIERS_FEDERATION, after, allowed,
                                  out_ids, HORIZON_REMOVALS_MAX, out_count);
     if (status != OK || *out_count < HORIZON_REMOVALS_MAX)
         return status;
-    status = store_get_row(&node->turn->txn, number, out_ids[*out_count - 1], &row);
+    status = store_get_row(&node->turn->txn, generation, out_ids[*out_count - 1], &row);
     if (status == OK)
         *out_horizon = row.seq[TIER_FEDERATION];
     return status;

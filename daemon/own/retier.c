@@ -37,7 +37,7 @@ static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
                                 size_t *out_count, uint64_t *out_reached, bool *out_more)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     struct store_txn *txn = turn_read(node);
     struct change change;
     enum status status;
@@ -47,9 +47,9 @@ static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
     *out_reached = node->tier_config->reached_plus_one - 1;
     if (txn == NULL)
         return node->turn->error;
-    if (number == 0)
+    if (generation == 0)
         return OK;
-    status = store_cursor_open(txn, number, TIERS_FEDERATION, *out_reached, &cursor);
+    status = store_cursor_open(txn, generation, TIERS_FEDERATION, *out_reached, &cursor);
     while (status == OK) {
         if (*out_count == REPUTS_PER_SLICE) {
             *out_more = true;

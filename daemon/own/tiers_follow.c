@@ -266,10 +266,10 @@ static enum status keep_unseen(struct follow *follow)
     return status;
 }
 
-static enum status follow_rows(struct follow *follow, uint32_t number, uint64_t from_seq,
+static enum status follow_rows(struct follow *follow, uint32_t generation, uint64_t from_seq,
                                uint64_t closed_seq)
 {
-    struct rows *rows = rows_open(follow->node, number, TIERS_BOTH, 0);
+    struct rows *rows = rows_open(follow->node, generation, TIERS_BOTH, 0);
     struct change row;
     enum status status = OK;
 
@@ -286,14 +286,14 @@ static enum status follow_rows(struct follow *follow, uint32_t number, uint64_t 
 enum status tiers_follow(struct node *node, uint64_t from_seq, uint64_t closed_seq)
 {
     const struct node_feed *own = feeds_own(node);
-    const uint32_t number = own->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = own->stored.tier[TIER_FEDERATION].generation;
     struct follow follow = { .node = node };
     enum status status;
 
-    if (number == 0 || number != own->stored.tier[TIER_HQ].number)
+    if (generation == 0 || generation != own->stored.tier[TIER_HQ].generation)
         return OK;
     if ((status = expect_all(&follow)) == OK)
-        status = follow_rows(&follow, number, from_seq, closed_seq);
+        status = follow_rows(&follow, generation, from_seq, closed_seq);
     if (status == OK && follow.fresh && follow.witness)
         status = keep_unseen(&follow);
     if (status == OK && follow.changed)

@@ -9,23 +9,23 @@
 
 #include <sodium.h>
 
-static uint32_t number_of(const struct node *node, uint32_t feed, enum tier tier)
+static uint32_t generation_of(const struct node *node, uint32_t feed, enum tier tier)
 {
-    return feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[tier].number;
+    return feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[tier].generation;
 }
 
 static enum status read_tier(struct node *node, uint32_t feed, enum tier tier,
                              struct change *record)
 {
-    const uint32_t number = number_of(node, feed, tier);
+    const uint32_t generation = generation_of(node, feed, tier);
     struct store_row row;
     enum status status;
 
-    if (number == 0)
+    if (generation == 0)
         return NOT_FOUND;
     if (turn_read(node) == NULL)
         return node->turn->error;
-    if ((status = store_get_row(&node->turn->txn, number, record->id, &row)) != OK)
+    if ((status = store_get_row(&node->turn->txn, generation, record->id, &row)) != OK)
         return status;
     if (row.type != record->type || !(row.tiers & (1u << tier)) ||
         value_is_removal(row.value[tier]))
@@ -69,12 +69,12 @@ struct typed_records typed_records_of(struct node *node, uint32_t feed, enum rec
 bool typed_records_next(struct typed_records *records, struct change *out_record)
 {
     struct node *node = records->node;
-    const uint32_t number = number_of(node, records->feed, TIER_FEDERATION);
-    struct store_txn *txn = number == 0 ? NULL : turn_read(node);
+    const uint32_t generation = generation_of(node, records->feed, TIER_FEDERATION);
+    struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
     uint8_t id[ID_SIZE];
 
     while (txn != NULL && !node->turn->failed && records->count < TYPED_RECORDS_MAX &&
-           store_next_id(txn, number, records->after, id) == OK &&
+           store_next_id(txn, generation, records->after, id) == OK &&
            memcmp(id, records->after, TYPED_RECORDS_PREFIX_SIZE) == 0) {
         memcpy(records->after, id, ID_SIZE);
         if (typed_records_get(node, records->feed, records->type, id, out_record)) {

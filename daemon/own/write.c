@@ -57,7 +57,7 @@ enum status write_put(struct node *node, struct change *change)
 {
     struct own_batch *batch = node->batch;
     struct node_feed *own = feeds_own(node);
-    const uint32_t number = own->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = own->stored.tier[TIER_FEDERATION].generation;
     struct census_delta deltas[CENSUS_DELTAS_MAX];
     size_t count = 0;
     enum status status;
@@ -71,10 +71,10 @@ enum status write_put(struct node *node, struct change *change)
         count = census_deltas(batch->scratch.exists ? batch->scratch.old[TIER_FEDERATION]
                                                     : SLICE_NONE,
                               change->value[TIER_FEDERATION], deltas);
-    if ((status = store_put_row(&node->turn->txn, number, change)) != OK)
+    if ((status = store_put_row(&node->turn->txn, generation, change)) != OK)
         return status;
     for (size_t i = BUG(OWN_CENSUS_LOST); i < count; i++)
-        if ((status = census_add(node, number, &deltas[i])) != OK ||
+        if ((status = census_add(node, generation, &deltas[i])) != OK ||
             (status = census_add(node, 0, &deltas[i])) != OK)
             return status;
     if (node->self->is_hq && (status = persons_state(node, node->feeds->own, change)) != OK)
@@ -99,7 +99,8 @@ enum status write_load(struct node *node, const uint8_t id[ID_SIZE])
     enum status status;
 
     fields_clear(scratch);
-    status = store_get_row(&node->turn->txn, feeds_own(node)->stored.tier[0].number, id, &row);
+    status =
+        store_get_row(&node->turn->txn, feeds_own(node)->stored.tier[0].generation, id, &row);
     if (status == OK && (row.tiers == TIERS_BOTH || feeds_own(node)->replica.feed.recovering)) {
         scratch->exists = true;
         scratch->type = row.type;
@@ -122,11 +123,12 @@ enum status write_load(struct node *node, const uint8_t id[ID_SIZE])
 bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
 {
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        const uint32_t number = node->feeds->list[i]->stored.tier[TIER_FEDERATION].number;
+        const uint32_t generation =
+            node->feeds->list[i]->stored.tier[TIER_FEDERATION].generation;
         struct store_row row;
 
-        if (i != node->feeds->own && number != 0 &&
-            store_get_row(&node->turn->txn, number, id, &row) == OK &&
+        if (i != node->feeds->own && generation != 0 &&
+            store_get_row(&node->turn->txn, generation, id, &row) == OK &&
             !value_is_removal(row.value[TIER_FEDERATION]))
             return true;
     }

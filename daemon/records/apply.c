@@ -32,16 +32,16 @@ static void version_of(const struct store_row *row, struct row_version *out_vers
 
 /* --- judging ------------------------------------------------------------------------------ */
 
-enum status apply_get_version(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
-                              struct row_version *out_version)
+enum status apply_get_version(struct store_txn *txn, uint32_t generation,
+                              const uint8_t id[ID_SIZE], struct row_version *out_version)
 {
     struct store_row row;
     enum status status;
 
     memset(out_version, 0, sizeof *out_version);
-    if (number == 0)
+    if (generation == 0)
         return OK;
-    status = store_get_row(txn, number, id, &row);
+    status = store_get_row(txn, generation, id, &row);
     if (status == NOT_FOUND)
         return OK;
     if (status == OK)
@@ -53,8 +53,8 @@ enum status apply_get_version(struct store_txn *txn, uint32_t number, const uint
 static enum status get_versions(struct node *node, const struct node_feed *feed,
                                 const uint8_t id[ID_SIZE], struct row_version *out_version)
 {
-    const uint32_t federation = feed->stored.tier[TIER_FEDERATION].number;
-    const uint32_t hq = feed->stored.tier[TIER_HQ].number;
+    const uint32_t federation = feed->stored.tier[TIER_FEDERATION].generation;
+    const uint32_t hq = feed->stored.tier[TIER_HQ].generation;
     struct row_version other;
     enum status status;
 
@@ -93,11 +93,11 @@ static enum status judge_horizon(struct node *node, const struct node_feed *feed
     uint64_t after = held->horizon;
     size_t count = HORIZON_BATCH;
 
-    if (held->number == 0)
+    if (held->generation == 0)
         return OK;
     while (count == HORIZON_BATCH && after < head->horizon) {
         enum status status =
-            store_list_removals(&node->turn->txn, held->number, 1u << tier, after,
+            store_list_removals(&node->turn->txn, held->generation, 1u << tier, after,
                                 head->horizon, ids, HORIZON_BATCH, &count);
 
         if (status != OK)
@@ -105,8 +105,8 @@ static enum status judge_horizon(struct node *node, const struct node_feed *feed
         for (size_t i = 0; i < count; i++) {
             struct row_version old;
 
-            if ((status = apply_get_version(&node->turn->txn, held->number, ids[i], &old)) !=
-                OK)
+            if ((status =
+                     apply_get_version(&node->turn->txn, held->generation, ids[i], &old)) != OK)
                 return status;
             after = old.seq[tier];
             if (!list_has(node, source, ids[i]))
@@ -118,27 +118,27 @@ static enum status judge_horizon(struct node *node, const struct node_feed *feed
 
 static bool tiers_apart(const struct node_feed *feed)
 {
-    return feed->stored.tier[0].number != 0 &&
-           feed->stored.tier[0].number == feed->stored.tier[1].number &&
+    return feed->stored.tier[0].generation != 0 &&
+           feed->stored.tier[0].generation == feed->stored.tier[1].generation &&
            feed->replica.feed.tier[0].seq != feed->replica.feed.tier[1].seq;
 }
 
 /* The tiers shared their rows until one of them was flipped.  The rows that this one left are
  * swept bit by bit, so some may still be there. */
-static bool numbers_apart(const struct node_feed *feed)
+static bool generations_apart(const struct node_feed *feed)
 {
-    return feed->stored.tier[0].number != 0 && feed->stored.tier[1].number != 0 &&
-           feed->stored.tier[0].number != feed->stored.tier[1].number;
+    return feed->stored.tier[0].generation != 0 && feed->stored.tier[1].generation != 0 &&
+           feed->stored.tier[0].generation != feed->stored.tier[1].generation;
 }
 
 /* Does another record stand at the change's seq? */
-static enum status is_taken(struct node *node, uint32_t number, const struct change *change,
+static enum status is_taken(struct node *node, uint32_t generation, const struct change *change,
                             bool *out_taken)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct change there;
     enum status status =
-        store_cursor_open(&node->turn->txn, number, TIERS_BOTH, change->seq - 1, &cursor);
+        store_cursor_open(&node->turn->txn, generation, TIERS_BOTH, change->seq - 1, &cursor);
 
     if (status == OK)
         status = store_cursor_next(&cursor, &there);
@@ -159,8 +159,8 @@ static enum status seq_is_taken(struct node *node, const struct node_feed *feed,
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK && !*out_taken; tier++)
         if ((judge->tiers & change->tiers & (1u << tier)) && change->seq > judge->from[tier] &&
-            feed->stored.tier[tier].number != 0)
-            status = is_taken(node, feed->stored.tier[tier].number, change, out_taken);
+            feed->stored.tier[tier].generation != 0)
+            status = is_taken(node, feed->stored.tier[tier].generation, change, out_taken);
     return status;
 }
 
@@ -186,14 +186,14 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
                               const struct head *head, struct change_source *source,
                               struct judge *judge)
 {
-    const bool other_history = crosses_epochs(feed, head) || numbers_apart(feed);
+    const bool other_history = crosses_epochs(feed, head) || generations_apart(feed);
     struct change change;
     size_t count = 0;
     bool taken = false;
     enum status status;
 
     FOR_TIERS (tier, tiers) {
-        status = store_get_sum(&node->turn->txn, feed->stored.tier[tier].number,
+        status = store_get_sum(&node->turn->txn, feed->stored.tier[tier].generation,
                                (enum tier)tier, &judge->sum[tier]);
         if (status != OK)
             return status;
@@ -252,8 +252,8 @@ static unsigned news_of(const struct judge *judge, unsigned tiers, const struct 
 static enum status put_tiers(struct node *node, const struct node_feed *feed, unsigned news,
                              const struct change *change)
 {
-    const uint32_t federation = feed->stored.tier[TIER_FEDERATION].number;
-    const uint32_t hq = feed->stored.tier[TIER_HQ].number;
+    const uint32_t federation = feed->stored.tier[TIER_FEDERATION].generation;
+    const uint32_t hq = feed->stored.tier[TIER_HQ].generation;
     struct change part = *change;
     enum status status = OK;
 
@@ -307,7 +307,7 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     if ((status = put_tiers(node, feed, news, change)) != OK)
         return status;
     for (size_t i = BUG(CENSUS_DELTA_LOST); i < count; i++) {
-        status = census_add(node, feed->stored.tier[TIER_FEDERATION].number, &deltas[i]);
+        status = census_add(node, feed->stored.tier[TIER_FEDERATION].generation, &deltas[i]);
         if (status == OK && !BUG(CENSUS_OF_ALL_LOST))
             status = census_add(node, 0, &deltas[i]);
         if (status != OK)
@@ -335,7 +335,7 @@ static enum status follow_horizon(struct node *node, const struct node_feed *fee
 
     if (!feed->replica.own || tier != TIER_FEDERATION)
         return OK;
-    status = store_get_row(&node->turn->txn, feed->stored.tier[tier].number, id, &row);
+    status = store_get_row(&node->turn->txn, feed->stored.tier[tier].generation, id, &row);
     if (status != OK || row.type != RECORD_MEMBER ||
         row.seq[TIER_FEDERATION] <= node->signing->own_epoch.from_seq)
         return status;
@@ -353,12 +353,13 @@ static enum status drop_behind_horizon(struct node *node, const struct node_feed
 
         while ((tiers & (1u << tier)) && count == HORIZON_BATCH && !BUG(FORGOTTEN_KEPT)) {
             enum status status =
-                store_list_removals(&node->turn->txn, held->number, 1u << tier, held->horizon,
-                                    head->horizon, ids, HORIZON_BATCH, &count);
+                store_list_removals(&node->turn->txn, held->generation, 1u << tier,
+                                    held->horizon, head->horizon, ids, HORIZON_BATCH, &count);
 
             for (size_t i = 0; status == OK && i < count; i++)
                 if ((status = follow_horizon(node, feed, tier, ids[i])) == OK)
-                    status = store_drop_row(&node->turn->txn, held->number, 1u << tier, ids[i]);
+                    status =
+                        store_drop_row(&node->turn->txn, held->generation, 1u << tier, ids[i]);
             if (status != OK)
                 return status;
         }
@@ -367,20 +368,21 @@ static enum status drop_behind_horizon(struct node *node, const struct node_feed
 }
 
 /* Tiers without a number get one; both share it when they are of one epoch. */
-static enum status give_numbers(struct node *node, struct node_feed *feed, unsigned tiers,
-                                const struct head *head)
+static enum status give_generations(struct node *node, struct node_feed *feed, unsigned tiers,
+                                    const struct head *head)
 {
-    uint32_t number = 0;
+    uint32_t generation = 0;
     enum status status;
 
     FOR_TIERS (tier, tiers) {
-        if (feed->stored.tier[tier].number != 0)
+        if (feed->stored.tier[tier].generation != 0)
             continue;
-        if (number == 0 && feed->replica.feed.tier[1 - tier].epoch == head->epoch)
-            number = feed->stored.tier[1 - tier].number;
-        if (number == 0 && (status = store_new_number(&node->turn->txn, &number)) != OK)
+        if (generation == 0 && feed->replica.feed.tier[1 - tier].epoch == head->epoch)
+            generation = feed->stored.tier[1 - tier].generation;
+        if (generation == 0 &&
+            (status = store_new_generation(&node->turn->txn, &generation)) != OK)
             return status;
-        feed->stored.tier[tier].number = number;
+        feed->stored.tier[tier].generation = generation;
     }
     return OK;
 }
@@ -393,7 +395,7 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
     struct change change;
     enum status status;
 
-    if ((status = give_numbers(node, feed, tiers, head)) != OK)
+    if ((status = give_generations(node, feed, tiers, head)) != OK)
         return status;
     source->rewind(source->context);
     while (source->next(source->context, &change)) {
@@ -413,7 +415,7 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
         return status;
     FOR_TIERS (tier, tiers)
         if (!BUG(SUM_NOT_STORED)) {
-            status = store_put_sum(&node->turn->txn, feed->stored.tier[tier].number,
+            status = store_put_sum(&node->turn->txn, feed->stored.tier[tier].generation,
                                    (enum tier)tier, &judge->sum[tier]);
             if (status != OK)
                 return status;
@@ -503,10 +505,10 @@ static void note_shrinking(struct node *node, uint32_t index, uint64_t before)
 }
 
 static enum status switch_tier_generation(struct node *node, uint32_t index, int tier,
-                                          uint32_t number, const struct head *head)
+                                          uint32_t generation, const struct head *head)
 {
     struct node_feed *feed = node->feeds->list[index];
-    const uint32_t former = feed->stored.tier[tier].number;
+    const uint32_t former = feed->stored.tier[tier].generation;
     bool retained = false;
     enum status status = OK;
 
@@ -517,18 +519,18 @@ static enum status switch_tier_generation(struct node *node, uint32_t index, int
     if (former != 0 && status == OK && !retained && !BUG(SWITCH_LEAVES_ROWS))
         status = store_discard(&node->turn->txn, feed->replica.feed.origin, former, 1u << tier);
     if (status == OK && tier == TIER_FEDERATION)
-        status = store_census_merge(&node->turn->txn, number, 1);
-    feed->stored.tier[tier].number = number;
+        status = store_census_merge(&node->turn->txn, generation, 1);
+    feed->stored.tier[tier].generation = generation;
     return status;
 }
 
 enum status apply_switch_generation(struct node *node, uint32_t index, unsigned tiers,
-                                    uint32_t number, const struct head *head,
+                                    uint32_t generation, const struct head *head,
                                     struct slice envelope)
 {
     struct node_feed *feed = node->feeds->list[index];
     const struct feed_mark was = feed->replica.feed.tier[TIER_FEDERATION];
-    const uint32_t former = feed->stored.tier[TIER_FEDERATION].number;
+    const uint32_t former = feed->stored.tier[TIER_FEDERATION].generation;
     uint64_t members;
     enum status status;
 
@@ -539,7 +541,7 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
     members = census_members(node, feed, MEMBER_NONE);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (tiers & (1u << tier))
-            status = switch_tier_generation(node, index, tier, number, head);
+            status = switch_tier_generation(node, index, tier, generation, head);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
         note_shrinking(node, index, members);
     /* If tier hq came in the same list, it has just been replaced, too. */

@@ -34,13 +34,14 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
 /* The feed's rows were built under a fresh number: from here on they count, and the former ones
  * go, or are kept (kept.h). */
 enum status apply_switch_generation(struct node *node, uint32_t index, unsigned tiers,
-                                    uint32_t number, const struct head *head,
+                                    uint32_t generation, const struct head *head,
                                     struct slice envelope) MUST_CHECK;
 /* The tiers stand at head now: all that follows the feed is told. */
 enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
                           const struct head *head, struct slice envelope) MUST_CHECK;
 /* The version under that number; tiers 0 if there is none. */
-enum status apply_get_version(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status apply_get_version(struct store_txn *txn, uint32_t generation,
+                              const uint8_t id[ID_SIZE],
                               struct row_version *out_version) MUST_CHECK;
 
 #endif

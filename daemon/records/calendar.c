@@ -96,17 +96,17 @@ static void read_change(struct node *node, const struct change *change)
 enum status calendar_load(struct node *node, struct store_txn *txn)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t number =
-        node->feeds->list[feeds_find(node, "hq")]->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation =
+        node->feeds->list[feeds_find(node, "hq")]->stored.tier[TIER_FEDERATION].generation;
     struct change change;
     enum status status;
 
     node->calendar->count = 0;
     node->calendar->newest = 0;
     node->pending_work->calendar_changed = false;
-    if (number == 0)
+    if (generation == 0)
         return OK;
-    status = store_cursor_open(txn, number, TIERS_FEDERATION, 0, &cursor);
+    status = store_cursor_open(txn, generation, TIERS_FEDERATION, 0, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK)
         read_change(node, &change);
     node->pending_work->tallies_due = node->calendar->newest != 0;
@@ -136,15 +136,15 @@ enum status calendar_get_row(struct node *node, enum record_type type, const cha
                              const char *code, int32_t date, struct store_row *out)
 {
     const uint32_t feed = feeds_find(node, origin);
-    const uint32_t number =
-        feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation =
+        feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
     uint8_t id[ID_SIZE];
     enum status status;
 
-    if (number == 0 || turn_read(node) == NULL)
+    if (generation == 0 || turn_read(node) == NULL)
         return NOT_FOUND;
     day_id_of(node->self->federation, type, origin, code, date, id);
-    if ((status = store_get_row(&node->turn->txn, number, id, out)) != OK)
+    if ((status = store_get_row(&node->turn->txn, generation, id, out)) != OK)
         return status;
     return out->type == type && (out->tiers & TIERS_FEDERATION) &&
                    !value_is_removal(out->value[TIER_FEDERATION])

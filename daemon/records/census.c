@@ -21,8 +21,8 @@ static int compare_slots(const void *left, const void *right)
     const struct census_slot *a = left;
     const struct census_slot *b = right;
 
-    if (a->number != b->number)
-        return a->number < b->number ? -1 : 1;
+    if (a->generation != b->generation)
+        return a->generation < b->generation ? -1 : 1;
     return memcmp(a->key, b->key, CENSUS_KEY_SIZE);
 }
 
@@ -37,16 +37,17 @@ enum status census_flush(struct node *node)
         const struct census_slot *slot = &node->census->slots[i];
 
         if (slot->delta != 0)
-            status = store_census_add(&node->turn->txn, slot->number, slot->key, slot->delta);
+            status =
+                store_census_add(&node->turn->txn, slot->generation, slot->key, slot->delta);
     }
     census_drop(node);
     return status;
 }
 
-enum status census_add(struct node *node, uint32_t number, const struct census_delta *delta)
+enum status census_add(struct node *node, uint32_t generation, const struct census_delta *delta)
 {
     struct census *census = node->census;
-    uint32_t hash = number * 2654435761u;
+    uint32_t hash = generation * 2654435761u;
     enum status status;
 
     if (census->used == CENSUS_SLOTS && (status = census_flush(node)) != OK)
@@ -58,12 +59,13 @@ enum status census_add(struct node *node, uint32_t number, const struct census_d
 
         if (census->places[place] == 0) {
             slot = &census->slots[census->used++];
-            *slot = (struct census_slot){ .number = number, .place = place };
+            *slot = (struct census_slot){ .generation = generation, .place = place };
             memcpy(slot->key, delta->key, CENSUS_KEY_SIZE);
             census->places[place] = (uint16_t)census->used;
         }
         slot = &census->slots[census->places[place] - 1];
-        if (slot->number == number && memcmp(slot->key, delta->key, CENSUS_KEY_SIZE) == 0) {
+        if (slot->generation == generation &&
+            memcmp(slot->key, delta->key, CENSUS_KEY_SIZE) == 0) {
             slot->delta += delta->delta;
             return OK;
         }
@@ -86,12 +88,12 @@ uint64_t census_members(struct node *node, const struct node_feed *feed,
                         enum member_status status)
 {
     static const uint8_t dimension = CENSUS_COUNTRY;
-    const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
-    struct store_txn *txn = number == 0 ? NULL : turn_read(node);
+    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
+    struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
     uint64_t by_status[MEMBER_STATUS_COUNT] = { 0 };
 
     if (txn == NULL || turn_check(node, census_flush(node)) != OK ||
-        store_census_scan(txn, number, &dimension, 1, add_up, by_status) != OK)
+        store_census_scan(txn, generation, &dimension, 1, add_up, by_status) != OK)
         return 0;
     return by_status[status];
 }

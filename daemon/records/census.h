@@ -10,7 +10,7 @@ struct node;
 struct node_feed;
 
 struct census_slot {
-    uint32_t number;
+    uint32_t generation;
     uint8_t key[CENSUS_KEY_SIZE];
     uint16_t place; /* that leads to it */
     int64_t delta;
@@ -27,7 +27,7 @@ struct census {
 };
 
 /* Lets a counter go up or down; number 0: that of all feeds. */
-enum status census_add(struct node *node, uint32_t number,
+enum status census_add(struct node *node, uint32_t generation,
                        const struct census_delta *delta) MUST_CHECK;
 /* Puts what was gathered. */
 enum status census_flush(struct node *node) MUST_CHECK;

@@ -64,7 +64,7 @@ bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE])
 static enum status value_of_tier(struct node *node, const struct node_feed *feed, int tier,
                                  const struct change *change, struct slice *out_value)
 {
-    const uint32_t number = feed->stored.tier[tier].number;
+    const uint32_t generation = feed->stored.tier[tier].generation;
     struct slice value = change->value[tier];
     enum record_type type = change->type;
     struct store_row row;
@@ -72,8 +72,8 @@ static enum status value_of_tier(struct node *node, const struct node_feed *feed
 
     *out_value = SLICE_NONE;
     if (!(change->tiers & (1u << tier))) {
-        if (number != 0)
-            status = store_get_row(&node->turn->txn, number, change->id, &row);
+        if (generation != 0)
+            status = store_get_row(&node->turn->txn, generation, change->id, &row);
         if (status == NOT_FOUND || (status == OK && !(row.tiers & (1u << tier))))
             return OK;
         if (status != OK)
@@ -226,9 +226,9 @@ static enum status gather(struct node *node, const struct node_feed *feed, int t
 
     *out_count = 0;
     *out_reached = feed->persons_reached;
-    if (feed->stored.tier[tier].number == 0)
+    if (feed->stored.tier[tier].generation == 0)
         return OK;
-    status = store_cursor_open(&node->turn->txn, feed->stored.tier[tier].number, 1u << tier,
+    status = store_cursor_open(&node->turn->txn, feed->stored.tier[tier].generation, 1u << tier,
                                feed->persons_reached, &cursor);
     while (status == OK && *out_count < slice_max(node) &&
            (status = store_cursor_next(&cursor, &change)) == OK) {
@@ -257,7 +257,8 @@ static enum status refresh_slice(struct node *node, uint32_t index)
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         size_t count = 0;
 
-        if (tier == TIER_HQ && feed->stored.tier[0].number == feed->stored.tier[1].number)
+        if (tier == TIER_HQ &&
+            feed->stored.tier[0].generation == feed->stored.tier[1].generation)
             continue; /* one row holds both */
         if ((status = gather(node, feed, tier, statements, &count, &reached)) != OK)
             return status;

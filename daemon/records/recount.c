@@ -107,11 +107,13 @@ static enum status check_group(void *context, const uint8_t key[CENSUS_KEY_SIZE]
     return OK;
 }
 
-static enum status census_differs(struct recount *recount, uint32_t number, bool *out_differs)
+static enum status census_differs(struct recount *recount, uint32_t generation,
+                                  bool *out_differs)
 {
     static const uint8_t any[CENSUS_KEY_SIZE] = { 0 };
     struct census_check check = { recount, 0, false };
-    enum status status = store_census_scan(&recount->txn, number, any, 0, check_group, &check);
+    enum status status =
+        store_census_scan(&recount->txn, generation, any, 0, check_group, &check);
 
     *out_differs = check.wrong || check.groups != recount->group_count;
     return status;
@@ -141,7 +143,7 @@ enum status recount_open(struct store *store, const char *origin, bool next, uns
         const struct store_feed_tier *held = &recount->record.tier[tier];
 
         digest_sum_clear(&recount->sum[tier]);
-        if (held->number == 0 || held->head.size == 0)
+        if (held->generation == 0 || held->head.size == 0)
             recount->tiers &= ~(1u << tier);
     }
     if (depth == RECOUNT_STORED)
@@ -176,27 +178,27 @@ uint64_t recount_rows(const struct recount *recount)
 
 /* A pass goes through one number's rows.  The next one is for the first tier that is left, and
  * for the other one if they share their rows. */
-static unsigned next_pass(const struct recount *recount, uint32_t *out_number)
+static unsigned next_pass(const struct recount *recount, uint32_t *out_generation)
 {
     const unsigned left = recount->tiers & ~recount->done;
     unsigned pass = 0;
 
     FOR_TIERS (tier, left) {
-        const uint32_t number = recount->record.tier[tier].number;
+        const uint32_t generation = recount->record.tier[tier].generation;
 
         if (pass == 0)
-            *out_number = number;
-        if (number == *out_number)
+            *out_generation = generation;
+        if (generation == *out_generation)
             pass |= 1u << tier;
     }
     return pass;
 }
 
-static enum status check_index(struct recount *recount, uint32_t number,
+static enum status check_index(struct recount *recount, uint32_t generation,
                                const struct change *change)
 {
     struct store_row row;
-    enum status status = store_get_row(&recount->txn, number, change->id, &row);
+    enum status status = store_get_row(&recount->txn, generation, change->id, &row);
 
     if (status == NOT_FOUND) {
         recount->index_wrong = true;
@@ -209,7 +211,7 @@ static enum status check_index(struct recount *recount, uint32_t number,
     return status;
 }
 
-static enum status count_row(struct recount *recount, uint32_t number,
+static enum status count_row(struct recount *recount, uint32_t generation,
                              const struct change *change)
 {
     enum status status = OK;
@@ -220,27 +222,27 @@ static enum status count_row(struct recount *recount, uint32_t number,
         return OK;
     if ((change->tiers & TIERS_FEDERATION) && change->type == RECORD_MEMBER)
         status = count_member(recount, change->value[TIER_FEDERATION]);
-    return status == OK ? check_index(recount, number, change) : status;
+    return status == OK ? check_index(recount, generation, change) : status;
 }
 
 enum status recount_slice(struct recount *recount, size_t max, bool *out_done)
 {
-    uint32_t number = 0;
+    uint32_t generation = 0;
     unsigned pass;
     size_t rows = 0;
 
-    while ((pass = next_pass(recount, &number)) != 0) {
+    while ((pass = next_pass(recount, &generation)) != 0) {
         CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
         struct change change;
         enum status status =
-            store_cursor_open(&recount->txn, number, pass, recount->reached, &cursor);
+            store_cursor_open(&recount->txn, generation, pass, recount->reached, &cursor);
 
         while (status == OK && rows < max &&
                (status = store_cursor_next(&cursor, &change)) == OK) {
             recount->reached = change.seq;
             rows++;
             recount->rows++;
-            status = count_row(recount, number, &change);
+            status = count_row(recount, generation, &change);
         }
         if (status == OK) {
             *out_done = false;
@@ -280,12 +282,12 @@ static enum status judge_tier(struct recount *recount, int tier,
 
     if (head_read(signed_head_bytes(&held->head), &head) != OK)
         return STORE_DAMAGED;
-    status = store_get_sum(&recount->txn, held->number, (enum tier)tier, &stored);
+    status = store_get_sum(&recount->txn, held->generation, (enum tier)tier, &stored);
     if (status != OK)
         return status;
     if (recount->depth == RECOUNT_STORED)
         counted = &stored;
-    verdict->number[tier] = held->number;
+    verdict->generation[tier] = held->generation;
     memcpy(verdict->expected[tier], head.digest[tier], HASH_SIZE);
     digest_of(counted, (enum tier)tier, verdict->actual[tier]);
     if (counted->count != head.count[tier] ||
@@ -310,7 +312,7 @@ static enum status add_members(void *context, const uint8_t key[CENSUS_KEY_SIZE]
 enum status recount_judge(struct recount *recount, struct recount_verdict *out)
 {
     static const uint8_t by_country[] = { CENSUS_COUNTRY };
-    const uint32_t number = recount->record.tier[TIER_FEDERATION].number;
+    const uint32_t generation = recount->record.tier[TIER_FEDERATION].generation;
     bool differs = false;
     enum status status = OK;
 
@@ -324,12 +326,12 @@ enum status recount_judge(struct recount *recount, struct recount_verdict *out)
     if (recount->index_wrong)
         is_wrong(out, TIER_FEDERATION, "the index of ids does not lead to the rows");
     if (recount->depth == RECOUNT_ALL &&
-        (status = census_differs(recount, number, &differs)) != OK)
+        (status = census_differs(recount, generation, &differs)) != OK)
         return status;
     if (differs)
         is_wrong(out, TIER_FEDERATION, "the counters are not those of the rows");
-    return store_census_scan(&recount->txn, number, by_country, sizeof by_country, add_members,
-                             &out->members);
+    return store_census_scan(&recount->txn, generation, by_country, sizeof by_country,
+                             add_members, &out->members);
 }
 
 bool recount_rows_clean(struct node *node, uint32_t feed, unsigned tiers)

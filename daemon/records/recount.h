@@ -13,7 +13,7 @@ struct store;
 struct recount_verdict {
     unsigned held;  /* tiers that have a head */
     unsigned wrong; /* of those */
-    uint32_t number[TIERS_PUBLISHED];
+    uint32_t generation[TIERS_PUBLISHED];
     uint8_t expected[TIERS_PUBLISHED][HASH_SIZE];
     uint8_t actual[TIERS_PUBLISHED][HASH_SIZE];
     const char *reason; /* of the first wrong tier; static */

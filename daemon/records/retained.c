@@ -72,7 +72,8 @@ static bool is_alone(const struct node_feed *feed, int tier)
     const struct feed_mark *marks = feed->replica.feed.tier;
 
     return tier == TIER_HQ &&
-           (feed->stored.tier[TIER_FEDERATION].number != feed->stored.tier[TIER_HQ].number ||
+           (feed->stored.tier[TIER_FEDERATION].generation !=
+                feed->stored.tier[TIER_HQ].generation ||
             memcmp(marks[TIER_FEDERATION].hash, marks[TIER_HQ].hash, HASH_SIZE) != 0);
 }
 
@@ -120,7 +121,7 @@ static enum status kept_rule(struct node *node, const struct node_feed *feed, in
         return OK;
     status = store_get_retained(txn, origin, mark->epoch, mark->hash, out_retained);
     if (status == OK)
-        *out_rule = out_retained->number == feed->stored.tier[tier].number
+        *out_rule = out_retained->generation == feed->stored.tier[tier].generation
                         ? KEPT_WITH_OTHER_TIER
                         : GOES_KEPT_BEFORE;
     if (status != NOT_FOUND)
@@ -146,7 +147,7 @@ static void kept_entry(const struct node *node, const struct node_feed *feed, in
     memcpy(out_retained->origin, feed->stored.origin, CODE_SIZE);
     out_retained->epoch = mark->epoch;
     memcpy(out_retained->hash, mark->hash, HASH_SIZE);
-    out_retained->number = feed->stored.tier[tier].number;
+    out_retained->generation = feed->stored.tier[tier].generation;
     out_retained->flags = retained_flags(node, feed);
     out_retained->head = feed->stored.tier[tier].head;
 }
@@ -187,10 +188,10 @@ enum status retained_leave_hq(struct node *node, uint32_t index, const struct he
     bool retained = false;
     enum status status = OK;
 
-    if (hq->number == 0)
+    if (hq->generation == 0)
         return OK;
     if ((status = retained_add(node, index, TIER_HQ, head, &retained)) == OK && !retained)
-        status = store_discard(&node->turn->txn, feed->stored.origin, hq->number, TIERS_HQ);
+        status = store_discard(&node->turn->txn, feed->stored.origin, hq->generation, TIERS_HQ);
     memset(hq, 0, sizeof *hq);
     memset(&feed->replica.feed.tier[TIER_HQ], 0, sizeof feed->replica.feed.tier[TIER_HQ]);
     feed->replica.tier[TIER_HQ].snapshot = false;
@@ -202,7 +203,7 @@ enum status retained_drop(struct node *node, const struct store_retained *retain
     enum status status = store_delete_retained(&node->turn->txn, retained);
 
     if (status == OK)
-        status = store_discard(&node->turn->txn, retained->origin, retained->number,
+        status = store_discard(&node->turn->txn, retained->origin, retained->generation,
                                retained->tiers);
     node->pending_work->sweep_more = true;
     pending_work_compact(node);
@@ -210,11 +211,11 @@ enum status retained_drop(struct node *node, const struct store_retained *retain
 }
 
 /* R21.19: does the new state, under the feed's number, lack something of the old one? */
-static enum status lacks(struct node *node, const struct node_feed *feed, uint32_t number,
+static enum status lacks(struct node *node, const struct node_feed *feed, uint32_t generation,
                          uint64_t closed_seq, bool *out_lacks)
 {
     const struct store_feed_tier *now = &feed->stored.tier[TIER_FEDERATION];
-    struct rows *rows = rows_open(node, number, TIERS_FEDERATION, now->horizon);
+    struct rows *rows = rows_open(node, generation, TIERS_FEDERATION, now->horizon);
     struct change old;
     enum status status = OK;
 
@@ -223,7 +224,7 @@ static enum status lacks(struct node *node, const struct node_feed *feed, uint32
     while (status == OK && !*out_lacks && rows_next(rows, &old)) {
         struct store_row row;
 
-        status = store_get_row(&node->turn->txn, now->number, old.id, &row);
+        status = store_get_row(&node->turn->txn, now->generation, old.id, &row);
         if (status == NOT_FOUND) {
             *out_lacks = true;
             status = OK;
@@ -242,7 +243,7 @@ static enum status lacks(struct node *node, const struct node_feed *feed, uint32
     return status;
 }
 
-enum status retained_review(struct node *node, uint32_t index, uint32_t number,
+enum status retained_review(struct node *node, uint32_t index, uint32_t generation,
                             const struct feed_mark *was)
 {
     const struct node_feed *feed = node->feeds->list[index];
@@ -252,11 +253,11 @@ enum status retained_review(struct node *node, uint32_t index, uint32_t number,
     enum status status = store_get_retained(&node->turn->txn, feed->stored.origin, was->epoch,
                                             was->hash, &retained);
 
-    if (status != OK || retained.number != number)
+    if (status != OK || retained.generation != generation)
         return status == NOT_FOUND ? OK : status;
     roster_term_of(node, feed->stored.origin, &term);
     if (!feed->replica.own)
-        status = lacks(node, feed, number, term.closed_seq, &lacking);
+        status = lacks(node, feed, generation, term.closed_seq, &lacking);
     if (feed->replica.own) /* R21.27: it is looked at when the next epoch has begun */
         return status;
     if (status != OK || lacking) {
@@ -271,11 +272,11 @@ enum status retained_review(struct node *node, uint32_t index, uint32_t number,
 }
 
 /* The last record that both have: if two histories share one, they share all before it. */
-static enum status last_shared(struct node *node, uint32_t number,
+static enum status last_shared(struct node *node, uint32_t generation,
                                const struct store_retained *was, uint64_t was_seq,
                                uint64_t *out_seq)
 {
-    struct rows *rows = rows_open(node, number, TIERS_FEDERATION, 0);
+    struct rows *rows = rows_open(node, generation, TIERS_FEDERATION, 0);
     struct change now;
     enum status status = OK;
 
@@ -285,7 +286,7 @@ static enum status last_shared(struct node *node, uint32_t number,
     while (status == OK && rows_next(rows, &now) && now.seq <= was_seq) {
         struct store_row row;
 
-        status = store_get_row(&node->turn->txn, was->number, now.id, &row);
+        status = store_get_row(&node->turn->txn, was->generation, now.id, &row);
         if (status == OK && (row.tiers & TIERS_FEDERATION) &&
             row.seq[TIER_FEDERATION] == now.seq &&
             slice_equal(row.value[TIER_FEDERATION], now.value[TIER_FEDERATION]))
@@ -299,7 +300,7 @@ static enum status last_shared(struct node *node, uint32_t number,
     return status;
 }
 
-enum status retained_known(struct node *node, uint32_t number, uint64_t *out_seq)
+enum status retained_known(struct node *node, uint32_t generation, uint64_t *out_seq)
 {
     uint64_t known = UINT64_MAX;
     struct store_retained retained;
@@ -315,10 +316,10 @@ enum status retained_known(struct node *node, uint32_t number, uint64_t *out_seq
             continue;
         if (head_read(signed_head_bytes(&retained.head), &head) != OK)
             return STORE_DAMAGED;
-        if (number != 0 &&
-            (status = last_shared(node, number, &retained, head.seq, &seq)) != OK)
+        if (generation != 0 &&
+            (status = last_shared(node, generation, &retained, head.seq, &seq)) != OK)
             return status;
-        if (number != 0 && seq < known)
+        if (generation != 0 && seq < known)
             known = seq;
     }
     *out_seq = known != UINT64_MAX ? known : node->signing->own_epoch.from_seq;
@@ -344,11 +345,11 @@ bool retained_find(struct node *node, const char *origin, uint64_t epoch,
     memcpy(out->origin, own->stored.origin, CODE_SIZE);
     out->epoch = marks[TIER_FEDERATION].epoch;
     memcpy(out->hash, hash, HASH_SIZE);
-    out->number = own->stored.tier[TIER_FEDERATION].number;
+    out->generation = own->stored.tier[TIER_FEDERATION].generation;
     out->head = own->stored.tier[TIER_FEDERATION].head;
     out->tiers = TIERS_FEDERATION;
     if (memcmp(marks[TIER_HQ].hash, hash, HASH_SIZE) == 0 &&
-        own->stored.tier[TIER_HQ].number == out->number)
+        own->stored.tier[TIER_HQ].generation == out->generation)
         out->tiers = TIERS_BOTH;
     return true;
 }

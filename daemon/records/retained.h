@@ -34,12 +34,13 @@ enum status retained_leave_hq(struct node *node, uint32_t index,
                               const struct head *head) MUST_CHECK;
 /* After tier federation has left that number: if the new rows lack nothing of the kept state,
  * it goes (R21.19). */
-enum status retained_review(struct node *node, uint32_t index, uint32_t number,
+enum status retained_review(struct node *node, uint32_t index, uint32_t generation,
                             const struct feed_mark *was) MUST_CHECK;
 /* Tier federation of the own feed was fetched back, under that number.  *out_seq: up to there
  * it is what this directory itself had.  Above, what the directory has beside the feed may be
  * older. */
-enum status retained_known(struct node *node, uint32_t number, uint64_t *out_seq) MUST_CHECK;
+enum status retained_known(struct node *node, uint32_t generation,
+                           uint64_t *out_seq) MUST_CHECK;
 /* The state of that origin at that head; false if it is not kept. */
 bool retained_find(struct node *node, const char *origin, uint64_t epoch,
                    const uint8_t hash[HASH_SIZE], struct store_retained *out);

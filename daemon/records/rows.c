@@ -11,7 +11,7 @@
 
 struct rows {
     struct node *node;
-    uint32_t number;
+    uint32_t generation;
     unsigned tiers;
     uint64_t reached;
     size_t count;
@@ -21,14 +21,14 @@ struct rows {
     uint8_t arena[(size_t)ROWS_BATCH * TIERS_PUBLISHED * RECORD_SIZE_MAX];
 };
 
-struct rows *rows_open(struct node *node, uint32_t number, unsigned tiers, uint64_t after)
+struct rows *rows_open(struct node *node, uint32_t generation, unsigned tiers, uint64_t after)
 {
     struct rows *rows = malloc(sizeof *rows);
 
     if (rows == NULL)
         return NULL;
     rows->node = node;
-    rows->number = number;
+    rows->generation = generation;
     rows->tiers = tiers;
     rows->reached = after;
     rows->count = rows->next = 0;
@@ -44,8 +44,8 @@ static void refill(struct rows *rows)
 
     rows->count = 0;
     rows->next = 0;
-    status = store_cursor_open(&rows->node->turn->txn, rows->number, rows->tiers, rows->reached,
-                               &cursor);
+    status = store_cursor_open(&rows->node->turn->txn, rows->generation, rows->tiers,
+                               rows->reached, &cursor);
     while (status == OK && rows->count < ROWS_BATCH) {
         struct change *change = &rows->batch[rows->count];
 

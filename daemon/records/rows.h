@@ -14,7 +14,7 @@ struct rows;
 
 /* Rows of number that hold any of tiers, ascending from the first after seq `after`, in the
  * turn's transaction.  NULL: no memory. */
-struct rows *rows_open(struct node *node, uint32_t number, unsigned tiers, uint64_t after);
+struct rows *rows_open(struct node *node, uint32_t generation, unsigned tiers, uint64_t after);
 /* False at the end, and after a failure: see rows_status.  Values live until the next call. */
 bool rows_next(struct rows *rows, struct change *out_change);
 void rows_rewind(struct rows *rows); /* to the first of all */

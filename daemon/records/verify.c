@@ -31,7 +31,7 @@ static unsigned still_there(const struct node_feed *feed, unsigned tiers,
                             const struct recount_verdict *verdict)
 {
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
-        if (feed->stored.tier[tier].number != verdict->number[tier])
+        if (feed->stored.tier[tier].generation != verdict->generation[tier])
             tiers &= ~(1u << tier);
     return tiers;
 }

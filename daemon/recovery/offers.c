@@ -54,7 +54,7 @@ static enum status discard_staging(struct node *node, const char *origin, unsign
         return node->turn->error;
     status = store_get_staging(&node->turn->txn, origin, tiers | STAGING_OF_OFFER, &staging);
     if (status == OK)
-        status = store_discard(&node->turn->txn, origin, staging.number, TIERS_BOTH);
+        status = store_discard(&node->turn->txn, origin, staging.generation, TIERS_BOTH);
     if (status == OK)
         status = store_delete_staging(&node->turn->txn, origin, tiers | STAGING_OF_OFFER);
     node->pending_work->sweep_more = true;
@@ -115,7 +115,7 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
         return status;
     memcpy(staging.origin, origin, CODE_SIZE);
     memcpy(staging.peer, link->key, KEY_SIZE);
-    if ((status = store_new_number(&node->turn->txn, &staging.number)) != OK ||
+    if ((status = store_new_generation(&node->turn->txn, &staging.generation)) != OK ||
         (status = store_put_staging(&node->turn->txn, &staging)) != OK)
         return status;
     memset(fetch, 0, sizeof *fetch);
@@ -127,7 +127,7 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
     fetch->feed = index;
     fetch->tiers = tiers;
     fetch->head = *head;
-    fetch->number = staging.number;
+    fetch->generation = staging.generation;
     fetch->request = ++node->feeds->replica.next_request;
     fetch->begun_ms = turn_now(node);
     fetch->deadline_ms = fetch->begun_ms + WANT_TIMEOUT_MS;
@@ -231,7 +231,7 @@ static enum status take_rows(struct node *node, const struct wire_changes *chunk
 
         if (change.seq <= fetch->last_seq || change.seq > fetch->head.seq)
             return REFUSED;
-        status = store_get_row(&node->turn->txn, fetch->number, change.id, &known);
+        status = store_get_row(&node->turn->txn, fetch->generation, change.id, &known);
         if (status == OK)
             return REFUSED; /* a state that nobody changes has each id once */
         if (status != NOT_FOUND)
@@ -240,7 +240,7 @@ static enum status take_rows(struct node *node, const struct wire_changes *chunk
         fetch->rows++;
         FOR_TIERS (tier, fetch->tiers)
             digest_add(&fetch->sum[tier], chunk->origin, (enum tier)tier, &change);
-        if ((status = store_put_row(&node->turn->txn, fetch->number, &change)) != OK)
+        if ((status = store_put_row(&node->turn->txn, fetch->generation, &change)) != OK)
             return status;
     }
     return OK;
@@ -263,7 +263,7 @@ static enum status keep_for_origin(struct node *node)
     const char *origin = node->feeds->list[fetch->feed]->stored.origin;
     struct store_retained former;
     struct store_retained retained = { .epoch = fetch->head.epoch,
-                                       .number = fetch->number,
+                                       .generation = fetch->generation,
                                        .tiers = fetch->tiers,
                                        .head = fetch->envelope };
     enum status status;
@@ -287,7 +287,7 @@ static enum status reissue(struct node *node)
     const struct offer_fetch *fetch = &node->offers->fetch;
     bool manual = false;
     enum status status =
-        reissue_state(node, fetch->number, fetch->tiers, &fetch->head, &manual);
+        reissue_state(node, fetch->generation, fetch->tiers, &fetch->head, &manual);
 
     if (status != OK || !manual)
         return status == OK ? discard_staging(node, node->self->code, fetch->tiers) : status;
@@ -356,9 +356,9 @@ void offers_refused(struct node *node, uint64_t request)
         fetch_failed(node, false);
 }
 
-bool offers_fetch_under(const struct node *node, uint32_t number)
+bool offers_fetch_under(const struct node *node, uint32_t generation)
 {
-    return node->offers->fetch.active && node->offers->fetch.number == number;
+    return node->offers->fetch.active && node->offers->fetch.generation == generation;
 }
 
 /* Drops what is left of a fetch that a stop or a failed turn ended: the state is offered again.
@@ -373,7 +373,8 @@ static void sweep(struct node *node)
     if (txn == NULL)
         return;
     while ((status = store_next_staging(txn, staging.origin, staging.tiers, &staging)) == OK)
-        if ((staging.tiers & STAGING_OF_OFFER) && !offers_fetch_under(node, staging.number)) {
+        if ((staging.tiers & STAGING_OF_OFFER) &&
+            !offers_fetch_under(node, staging.generation)) {
             status = discard_staging(node, staging.origin, staging.tiers & TIERS_BOTH);
             txn = &node->turn->txn;
             if (status != OK)

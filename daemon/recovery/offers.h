@@ -28,7 +28,7 @@ struct offer_fetch {
     uint64_t last_seq;
     uint64_t rows;
     uint64_t bytes;
-    uint32_t number;
+    uint32_t generation;
     int64_t begun_ms;
     int64_t deadline_ms;
     struct head head;
@@ -60,7 +60,7 @@ bool offers_take(struct node *node, const struct link *link, const struct wire_c
 /* The peer does not serve what this want asked for. */
 void offers_refused(struct node *node, uint64_t request);
 /* Is an offered state being fetched under that number?  Then its build must stay. */
-bool offers_fetch_under(const struct node *node, uint32_t number);
+bool offers_fetch_under(const struct node *node, uint32_t generation);
 /* After a turn failed: forgets the fetch that was under way; what it left in the store is
  * swept. */
 void offers_forget(struct node *node);

@@ -101,8 +101,8 @@ static enum status drop_private(struct node *node, const struct change *row)
 
     if (status != OK)
         return status;
-    status = store_get_row(&node->turn->txn, own->stored.tier[TIER_FEDERATION].number, row->id,
-                           &held);
+    status = store_get_row(&node->turn->txn, own->stored.tier[TIER_FEDERATION].generation,
+                           row->id, &held);
     if (status != OK && status != NOT_FOUND)
         return status;
     /* A move that is over, and forgotten, had the member's fields there. */
@@ -202,7 +202,7 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     /* R21.24 a */
     if (out->erased && !value_is_removal(row->value[TIER_FEDERATION]))
         return OK;
-    status = store_get_row(&node->turn->txn, mine->number, row->id, &out->row);
+    status = store_get_row(&node->turn->txn, mine->generation, row->id, &out->row);
     if (status != OK && status != NOT_FOUND)
         return status;
     out->held = status == OK;
@@ -282,7 +282,7 @@ static enum status look_through(struct node *node, const struct store_retained *
         return node->turn->error;
     /* The horizon of what is offered says nothing of what it has, but of what it has not. */
     rows =
-        rows_open(node, state->number, state->tiers,
+        rows_open(node, state->generation, state->tiers,
                   state->flags & RETAINED_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon);
     if (rows == NULL)
         return NO_MEMORY;
@@ -299,11 +299,11 @@ static enum status look_through(struct node *node, const struct store_retained *
     return status;
 }
 
-enum status reissue_state(struct node *node, uint32_t number, unsigned tiers,
+enum status reissue_state(struct node *node, uint32_t generation, unsigned tiers,
                           const struct head *head, bool *out_manual)
 {
     const struct store_retained state = { .epoch = head->epoch,
-                                          .number = number,
+                                          .generation = generation,
                                           .tiers = tiers };
 
     return look_through(node, &state, head, out_manual);
@@ -352,7 +352,7 @@ typedef enum status manual_visit(void *context, const struct change *row,
 static enum status visit_manual(struct node *node, const struct store_retained *retained,
                                 manual_visit *visit, void *context)
 {
-    struct rows *rows = rows_open(node, retained->number, retained->tiers, 0);
+    struct rows *rows = rows_open(node, retained->generation, retained->tiers, 0);
     struct outlook outlook;
     struct change row;
     enum status status = OK;

@@ -33,7 +33,7 @@ enum status reissue_decide(struct node *node, const uint8_t *id, bool adopt, uin
                            uint64_t *out_left) MUST_CHECK;
 /* Issues again what the rows of number, at that head of a closed epoch, have and the own feed
  * lacks.  It is what a replica offered.  *out_manual: the operator must decide. */
-enum status reissue_state(struct node *node, uint32_t number, unsigned tiers,
+enum status reissue_state(struct node *node, uint32_t generation, unsigned tiers,
                           const struct head *head, bool *out_manual) MUST_CHECK;
 /* What this directory itself held beyond or beside the closed head, or before a recovery. */
 void reissue_own(struct node *node);

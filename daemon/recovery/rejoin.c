@@ -191,14 +191,14 @@ static enum status unite(struct rejoin *rejoin)
     if (rejoin->hq == rejoin->federation &&
         memcmp(feed->tier[TIER_HQ].hash, feed->tier[TIER_FEDERATION].hash, HASH_SIZE) == 0)
         return look_at_rows(rejoin); /* it has both already */
-    if ((status = store_new_number(&node->turn->txn, &rejoin->fresh)) != OK ||
+    if ((status = store_new_generation(&node->turn->txn, &rejoin->fresh)) != OK ||
         (status = store_get_sum(&node->turn->txn, rejoin->federation, TIER_FEDERATION, &sum)) !=
             OK ||
         (status = store_put_sum(&node->turn->txn, rejoin->fresh, TIER_FEDERATION, &sum)) !=
             OK ||
         (status = look_at_rows(rejoin)) != OK || (status = leave_former(rejoin)) != OK)
         return status;
-    tiers[TIER_FEDERATION].number = rejoin->fresh;
+    tiers[TIER_FEDERATION].generation = rejoin->fresh;
     tiers[TIER_HQ] = tiers[TIER_FEDERATION];
     feed->tier[TIER_HQ] = feed->tier[TIER_FEDERATION];
     return store_put_sum(&node->turn->txn, rejoin->fresh, TIER_HQ, &rejoin->hq_sum);
@@ -307,7 +307,7 @@ static enum status leave_hq(struct rejoin *rejoin)
     if (rejoin->hq == 0)
         return OK;
     node->pending_work->sweep_more = true;
-    stored->tier[TIER_HQ].number = 0;
+    stored->tier[TIER_HQ].generation = 0;
     return store_discard(&node->turn->txn, stored->origin, rejoin->hq, TIERS_HQ);
 }
 
@@ -345,8 +345,8 @@ enum status rejoin_begin(struct node *node)
 
     if (turn_write(node) == NULL)
         return node->turn->error;
-    rejoin.federation = rejoin.feed->stored.tier[TIER_FEDERATION].number;
-    rejoin.hq = rejoin.feed->stored.tier[TIER_HQ].number;
+    rejoin.federation = rejoin.feed->stored.tier[TIER_FEDERATION].generation;
+    rejoin.hq = rejoin.feed->stored.tier[TIER_HQ].generation;
     rejoin.closed_seq = rejoin.feed->replica.feed.tier[TIER_FEDERATION].seq;
     digest_sum_clear(&rejoin.hq_sum);
     if ((status = see_forgotten(&rejoin)) == OK)

@@ -85,7 +85,7 @@ void surplus_on_settled(struct node *node, struct link *link, struct slice messa
     const char *code = node->feeds->peers[link->peer]->code;
     struct wire_settled settled;
     struct store_retained retained;
-    struct store_retained found = { .number = 0 };
+    struct store_retained found = { .generation = 0 };
     struct store_txn *txn;
     enum status status;
 
@@ -100,6 +100,6 @@ void surplus_on_settled(struct node *node, struct link *link, struct slice messa
         if (strcmp(retained.origin, code) == 0 &&
             memcmp(retained.hash, settled.hash, HASH_SIZE) == 0)
             found = retained;
-    if (found.number != 0 && turn_write(node) != NULL)
+    if (found.generation != 0 && turn_write(node) != NULL)
         (void)turn_check(node, retained_drop(node, &found));
 }

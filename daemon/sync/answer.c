@@ -25,7 +25,7 @@ enum status answer_drop_staging(struct node *node, const struct store_staging *s
 
     if (turn_write(node) == NULL)
         return node->turn->error;
-    status = store_discard(&node->turn->txn, staging->origin, staging->number, TIERS_BOTH);
+    status = store_discard(&node->turn->txn, staging->origin, staging->generation, TIERS_BOTH);
     if (status == OK)
         status = store_delete_staging(&node->turn->txn, staging->origin, staging->tiers);
     node->pending_work->sweep_more = true;

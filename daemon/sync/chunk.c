@@ -8,7 +8,7 @@
 #include "proto/bug.h"
 
 /* Packs rows after *reached until the chunk is full.  *out_more: the rows did not end. */
-static enum status fill(struct node *node, struct mp_writer *rows, uint32_t number,
+static enum status fill(struct node *node, struct mp_writer *rows, uint32_t generation,
                         unsigned tiers, uint64_t *reached, size_t *out_count, bool *out_more)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -19,7 +19,7 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t numb
 
     if (txn == NULL)
         return node->turn->error;
-    if ((status = store_cursor_open(txn, number, tiers, *reached, &cursor)) != OK)
+    if ((status = store_cursor_open(txn, generation, tiers, *reached, &cursor)) != OK)
         return status;
     *out_more = true;
     while (count < node->self->config.chunk_changes_max && rows->size < SERVE_FILL_SIZE) {
@@ -41,7 +41,7 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t numb
 
 /* The rows are packed apart, since their count stands before them in the message. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
-                        const struct wire_changes *about, uint32_t number,
+                        const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, uint64_t *reached, bool *out_more)
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
@@ -49,7 +49,7 @@ enum status chunk_write(struct node *node, struct mp_writer *writer,
     enum status status;
 
     mp_writer_init_heap(&rows, EVENT_SIZE_MAX);
-    status = fill(node, &rows, number, about->tiers, reached, &count, out_more);
+    status = fill(node, &rows, generation, about->tiers, reached, &count, out_more);
     if (status != OK)
         return status;
     wire_write_changes_begin(writer, about, count);

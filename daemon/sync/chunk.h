@@ -12,7 +12,7 @@ struct node;
  * all that it says before them.  Where the rows end, it ends with head, and *out_more is
  * false. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
-                        const struct wire_changes *about, uint32_t number,
+                        const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, uint64_t *reached,
                         bool *out_more) MUST_CHECK;
 

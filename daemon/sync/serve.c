@@ -30,7 +30,7 @@ struct walk {
     uint32_t feed;
     uint64_t request;
     unsigned tiers;
-    uint32_t number[TIERS_PUBLISHED];
+    uint32_t generation[TIERS_PUBLISHED];
     uint64_t epoch;
     uint64_t since;
     uint64_t base;
@@ -71,12 +71,13 @@ static bool holds(const struct node_feed *feed, unsigned tiers)
     const struct feed_mark *marks = feed->replica.feed.tier;
 
     FOR_TIERS (tier, tiers)
-        if ((feed->stored.tier[tier].number == 0 || marks[tier].seq == 0 ||
+        if ((feed->stored.tier[tier].generation == 0 || marks[tier].seq == 0 ||
              feed->replica.tier[tier].damaged))
             return false;
-    return tiers != TIERS_BOTH || (marks[0].seq == marks[1].seq &&
-                                   memcmp(marks[0].hash, marks[1].hash, HASH_SIZE) == 0 &&
-                                   feed->stored.tier[0].number == feed->stored.tier[1].number);
+    return tiers != TIERS_BOTH ||
+           (marks[0].seq == marks[1].seq &&
+            memcmp(marks[0].hash, marks[1].hash, HASH_SIZE) == 0 &&
+            feed->stored.tier[0].generation == feed->stored.tier[1].generation);
 }
 
 /* Tier hq goes to HQ and to the origin alone. */
@@ -165,7 +166,7 @@ static void walk_retained(struct node *node, const struct link *link, uint32_t i
         return;
     walk->retained = true;
     walk->state = retained;
-    walk->number[0] = walk->number[1] = retained.number;
+    walk->generation[0] = walk->generation[1] = retained.generation;
     walk->epoch = retained.epoch;
     walk->base = head.seq;
 }
@@ -195,8 +196,8 @@ static void walk_begin(struct node *node, const struct link *link, uint32_t inde
 
     if (walk == NULL)
         return;
-    walk->number[0] = feed->stored.tier[0].number;
-    walk->number[1] = feed->stored.tier[1].number;
+    walk->generation[0] = feed->stored.tier[0].generation;
+    walk->generation[1] = feed->stored.tier[1].generation;
     walk->epoch = mine->epoch;
     /* R12.2: unless a delta leads on, the list begins at 0. */
     if (want->since != 0 && leads_on(node, want, mine) && want->since >= mine->horizon)
@@ -294,12 +295,12 @@ static bool still_the_same(struct node *node, const struct node_feed *feed,
     if (walk->retained)
         return retained_find(node, feed->stored.origin, walk->epoch, walk->state.hash,
                              &retained) &&
-               retained.number == walk->number[0];
+               retained.generation == walk->generation[0];
     return holds(feed, walk->tiers) && mine->epoch == walk->epoch &&
            (feed->replica.feed.freeze == FREEZE_NONE || stands_at_closed_head(node, feed) ||
             BUG(FROZEN_SERVED)) &&
-           walk->number[0] == feed->stored.tier[0].number &&
-           walk->number[1] == feed->stored.tier[1].number &&
+           walk->generation[0] == feed->stored.tier[0].generation &&
+           walk->generation[1] == feed->stored.tier[1].generation &&
            mine->horizon <= (walk->since != 0 ? walk->since : walk->base);
 }
 
@@ -321,8 +322,8 @@ static enum status write_chunk(struct node *node, struct walk *walk, struct mp_w
     enum status status;
 
     memcpy(chunk.origin, feed->replica.feed.origin, CODE_SIZE);
-    status =
-        chunk_write(node, writer, &chunk, walk->number[tier], head, &walk->reached, out_more);
+    status = chunk_write(node, writer, &chunk, walk->generation[tier], head, &walk->reached,
+                         out_more);
     if (status != OK)
         return status;
     walk->reached += BUG(WALK_SKIPS_A_ROW);
@@ -375,14 +376,14 @@ enum status serve_page(struct node *node, uint32_t index, enum tier tier,
         (feed->replica.feed.freeze != FREEZE_NONE && !stands_at_closed_head(node, feed)))
         return NOT_FOUND;
     if (place->index == 0)
-        *place = (struct serve_place){ .number = feed->stored.tier[tier].number,
+        *place = (struct serve_place){ .number = feed->stored.tier[tier].generation,
                                        .epoch = mine->epoch,
                                        .base = mine->seq };
-    walk.number[0] = walk.number[1] = place->number;
+    walk.generation[0] = walk.generation[1] = place->number;
     if (tier == TIER_FEDERATION)
-        walk.number[1] = feed->stored.tier[1].number;
+        walk.generation[1] = feed->stored.tier[1].generation;
     else
-        walk.number[0] = feed->stored.tier[0].number;
+        walk.generation[0] = feed->stored.tier[0].generation;
     walk.epoch = place->epoch;
     walk.base = place->base;
     walk.reached = place->reached;

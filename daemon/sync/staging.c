@@ -33,7 +33,8 @@ static enum status stage_one(struct node *node, struct store_staging *staging,
     struct row_version old;
     struct change gone = { 0 };
     size_t count = 0;
-    enum status status = apply_get_version(&node->turn->txn, staging->number, change->id, &old);
+    enum status status =
+        apply_get_version(&node->turn->txn, staging->generation, change->id, &old);
 
     if (status != OK)
         return status;
@@ -61,9 +62,9 @@ static enum status stage_one(struct node *node, struct store_staging *staging,
                               change->type == RECORD_MEMBER ? change->value[TIER_FEDERATION]
                                                             : SLICE_NONE,
                               deltas);
-    status = store_put_row(&node->turn->txn, staging->number, change);
+    status = store_put_row(&node->turn->txn, staging->generation, change);
     for (size_t i = 0; i < count && status == OK; i++)
-        status = census_add(node, staging->number, &deltas[i]);
+        status = census_add(node, staging->generation, &deltas[i]);
     return status;
 }
 
@@ -74,8 +75,8 @@ static enum status load_sums(struct node *node, const struct store_staging *stag
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (staging->tiers & (1u << tier))
-            status =
-                store_get_sum(&node->turn->txn, staging->number, (enum tier)tier, &sums[tier]);
+            status = store_get_sum(&node->turn->txn, staging->generation, (enum tier)tier,
+                                   &sums[tier]);
     return status;
 }
 
@@ -86,8 +87,8 @@ static enum status save_sums(struct node *node, const struct store_staging *stag
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (staging->tiers & (1u << tier))
-            status =
-                store_put_sum(&node->turn->txn, staging->number, (enum tier)tier, &sums[tier]);
+            status = store_put_sum(&node->turn->txn, staging->generation, (enum tier)tier,
+                                   &sums[tier]);
     return status;
 }
 
@@ -109,7 +110,7 @@ static enum status open_staging(struct node *node, uint32_t peer,
     out_staging->epoch = answer->epoch;
     out_staging->since = answer->since;
     out_staging->base = answer->base;
-    return store_new_number(&node->turn->txn, &out_staging->number);
+    return store_new_generation(&node->turn->txn, &out_staging->generation);
 }
 
 static enum status stage_chunk(struct node *node, uint32_t peer,
@@ -147,7 +148,7 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
 struct staging_source {
     struct rows *rows;
     struct node *node;
-    uint32_t number;
+    uint32_t generation;
 };
 
 static bool source_next(void *context, struct change *out_change)
@@ -169,15 +170,15 @@ static bool source_has(void *context, const uint8_t id[ID_SIZE])
     struct staging_source *source = context;
     struct store_row row;
 
-    return store_get_row(&source->node->turn->txn, source->number, id, &row) == OK;
+    return store_get_row(&source->node->turn->txn, source->generation, id, &row) == OK;
 }
 
 static enum status apply_staging(struct node *node, uint32_t index, unsigned tiers,
                                  const struct store_staging *staging, const struct head *head,
                                  unsigned *out_applied, unsigned *out_paused)
 {
-    struct rows *rows = rows_open(node, staging->number, staging->tiers, 0);
-    struct staging_source source = { rows, node, staging->number };
+    struct rows *rows = rows_open(node, staging->generation, staging->tiers, 0);
+    struct staging_source source = { rows, node, staging->generation };
     struct change_source list = { source_next, source_rewind, source_has, &source };
     enum status status;
 
@@ -269,16 +270,18 @@ static enum status drop_forgotten(struct node *node, const struct store_staging 
         size_t count = HORIZON_BATCH;
 
         while (status == OK && count == HORIZON_BATCH) {
-            status = store_list_removals(&node->turn->txn, staging->number, 1u << tier, 0,
+            status = store_list_removals(&node->turn->txn, staging->generation, 1u << tier, 0,
                                          head->horizon, ids, HORIZON_BATCH, &count);
             for (size_t i = 0; status == OK && i < count; i++) {
                 struct row_version gone;
 
-                status = apply_get_version(&node->turn->txn, staging->number, ids[i], &gone);
+                status =
+                    apply_get_version(&node->turn->txn, staging->generation, ids[i], &gone);
                 if (status != OK)
                     break;
                 judge_drop(&judge, 1u << tier, ids[i], &gone);
-                status = store_drop_row(&node->turn->txn, staging->number, 1u << tier, ids[i]);
+                status =
+                    store_drop_row(&node->turn->txn, staging->generation, 1u << tier, ids[i]);
             }
         }
     }
@@ -290,12 +293,12 @@ static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
 {
     const unsigned rest = staging->tiers & ~tiers;
 
-    if (apply_switch_generation(node, index, tiers, staging->number, head,
+    if (apply_switch_generation(node, index, tiers, staging->generation, head,
                                 signed_head_bytes(&staging->head)) != OK)
         return;
     if (rest != 0)
         (void)turn_check(
-            node, store_discard(&node->turn->txn, staging->origin, staging->number, rest));
+            node, store_discard(&node->turn->txn, staging->origin, staging->generation, rest));
     (void)turn_check(node,
                      store_delete_staging(&node->turn->txn, staging->origin, staging->tiers));
 }
@@ -307,7 +310,8 @@ static bool must_merge(const struct node *node, const struct node_feed *feed,
 {
     return staging->rows > node->self->config.delta_one_turn_max && staging->since != 0 &&
            tiers == staging->tiers &&
-           (tiers != TIERS_BOTH || feed->stored.tier[0].number == feed->stored.tier[1].number);
+           (tiers != TIERS_BOTH ||
+            feed->stored.tier[0].generation == feed->stored.tier[1].generation);
 }
 
 /* A list since 0 replaces my rows, as far as it verifies by itself. */
@@ -463,7 +467,8 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
 
     if (head_read(signed_head_bytes(&staging->head), &head) != OK)
         return STORE_DAMAGED;
-    own = rows_open(node, feed->stored.tier[tier].number, staging->tiers, staging->copied_to);
+    own =
+        rows_open(node, feed->stored.tier[tier].generation, staging->tiers, staging->copied_to);
     if (own == NULL)
         return NO_MEMORY;
     status = load_sums(node, staging, sums);

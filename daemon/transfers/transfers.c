@@ -247,7 +247,7 @@ static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
 /* EXISTS if a member has the e-mail of these fields, in any tier.  Only HQ has an index. */
 static enum status check_email(struct node *node, struct slice fields, uint8_t out_id[ID_SIZE])
 {
-    const uint32_t number = feeds_own(node)->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct store_txn *txn = &node->turn->txn;
     uint8_t wanted[PERSON_HASH_SIZE];
@@ -256,7 +256,7 @@ static enum status check_email(struct node *node, struct slice fields, uint8_t o
 
     if (!hash_email(fields, wanted))
         return OK;
-    status = store_cursor_open(txn, number, TIERS_BOTH, 0, &cursor);
+    status = store_cursor_open(txn, generation, TIERS_BOTH, 0, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
         uint8_t hash[PERSON_HASH_SIZE];
         struct slice kept;

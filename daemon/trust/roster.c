@@ -135,13 +135,13 @@ static enum status add_known(struct node *node)
     return OK;
 }
 
-static enum status read_entries(struct node *node, struct store_txn *txn, uint32_t number)
+static enum status read_entries(struct node *node, struct store_txn *txn, uint32_t generation)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct change change;
     enum status status;
 
-    status = store_cursor_open(txn, number, TIERS_FEDERATION, 0, &cursor);
+    status = store_cursor_open(txn, generation, TIERS_FEDERATION, 0, &cursor);
     if (status != OK)
         return status;
     while ((status = store_cursor_next(&cursor, &change)) == OK) {
@@ -174,11 +174,11 @@ enum status roster_load(struct node *node)
     list_admitted(node, &before);
     roster_clear(node);
     ASSERT(hq != NO_PEER);
-    if (node->feeds->list[hq]->stored.tier[TIER_FEDERATION].number != 0) {
+    if (node->feeds->list[hq]->stored.tier[TIER_FEDERATION].generation != 0) {
         if ((status = store_begin_read(node->turn->store, &txn)) != OK)
             return status;
         status = read_entries(node, &txn,
-                              node->feeds->list[hq]->stored.tier[TIER_FEDERATION].number);
+                              node->feeds->list[hq]->stored.tier[TIER_FEDERATION].generation);
         if (status != OK)
             return status;
     }

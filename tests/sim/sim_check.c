@@ -214,7 +214,7 @@ static void check_tier(struct sim_node *sim, struct store_txn *txn,
     struct head head;
 
     if (head_read(signed_head_bytes(&record->tier[tier].head), &head) != OK ||
-        store_get_sum(txn, record->tier[tier].number, (enum tier)tier, &sum) != OK) {
+        store_get_sum(txn, record->tier[tier].generation, (enum tier)tier, &sum) != OK) {
         sim_fail("%s: feed of %s is unreadable", sim->code, record->origin);
         return;
     }
@@ -223,7 +223,7 @@ static void check_tier(struct sim_node *sim, struct store_txn *txn,
         sim_fail("%s shows %llu of %s, but its store has %llu, tier %d", sim->code,
                  (unsigned long long)seen->mark[tier].seq, record->origin,
                  (unsigned long long)mark.seq, tier);
-    if (seen->damaged != 0 && seen->damaged == record->tier[0].number)
+    if (seen->damaged != 0 && seen->damaged == record->tier[0].generation)
         return;
     seen->damaged = 0;
     digest_of(&sum, (enum tier)tier, digest);
@@ -303,10 +303,10 @@ static enum status take_counter(void *context, const uint8_t key[CENSUS_KEY_SIZE
     return OK;
 }
 
-static void check_census(const struct sim_node *sim, struct store_txn *txn, uint32_t number,
+static void check_census(const struct sim_node *sim, struct store_txn *txn, uint32_t generation,
                          struct recount *recount, const char *what)
 {
-    if (store_census_scan(txn, number, NULL, 0, take_counter, recount) != OK)
+    if (store_census_scan(txn, generation, NULL, 0, take_counter, recount) != OK)
         sim_fail("the census of %s at %s cannot be read", what, sim->code);
     for (size_t i = 0; i < recount->delta_count; i++)
         if (recount->deltas[i].delta != 0)
@@ -324,7 +324,7 @@ static void recount_tier(struct sim_node *sim, struct store_txn *txn,
 
     digest_sum_clear(&recount.sum);
     recount.delta_count = 0;
-    sim_must(store_cursor_open(txn, record->tier[tier].number, 1u << tier, 0, &cursor),
+    sim_must(store_cursor_open(txn, record->tier[tier].generation, 1u << tier, 0, &cursor),
              "cursor");
     while (!sim_failed() && store_cursor_next(&cursor, &change) == OK) {
         digest_add(&recount.sum, record->origin, (enum tier)tier, &change);
@@ -336,13 +336,14 @@ static void recount_tier(struct sim_node *sim, struct store_txn *txn,
             strcmp(sim->code, record->origin) != 0)
             sim_fail("%s holds tier hq of %s", sim->code, record->origin);
     }
-    sim_must(store_get_sum(txn, record->tier[tier].number, (enum tier)tier, &stored), "sum");
+    sim_must(store_get_sum(txn, record->tier[tier].generation, (enum tier)tier, &stored),
+             "sum");
     if (memcmp(&stored, &recount.sum, sizeof stored) != 0 &&
-        sim->seen[sim_node_of(record->origin)].damaged != record->tier[tier].number)
+        sim->seen[sim_node_of(record->origin)].damaged != record->tier[tier].generation)
         sim_fail("the rows of %s at %s, tier %d, do not make its sum", record->origin,
                  sim->code, tier);
     if (tier == TIER_FEDERATION)
-        check_census(sim, txn, record->tier[tier].number, &recount, record->origin);
+        check_census(sim, txn, record->tier[tier].generation, &recount, record->origin);
 }
 
 void sim_check_rows(int index)

@@ -165,12 +165,12 @@ void sim_days_act(const struct sim_action *action)
 static void count_truth(struct node *node, int32_t date, struct figures *out)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t number = feeds_own(node)->stored.tier[0].number;
+    const uint32_t generation = feeds_own(node)->stored.tier[0].generation;
     struct change change;
 
     memset(out, 0, sizeof *out);
-    if (number == 0 ||
-        store_cursor_open(turn_read(node), number, TIERS_FEDERATION, 0, &cursor) != OK)
+    if (generation == 0 ||
+        store_cursor_open(turn_read(node), generation, TIERS_FEDERATION, 0, &cursor) != OK)
         return;
     while (store_cursor_next(&cursor, &change) == OK) {
         struct member_facts facts;

@@ -208,7 +208,8 @@ static void count_persons(struct store_txn *txn, const struct node_feed *feed,
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct change change;
 
-    if (store_cursor_open(txn, feed->stored.tier[0].number, TIERS_FEDERATION, 0, &cursor) != OK)
+    if (store_cursor_open(txn, feed->stored.tier[0].generation, TIERS_FEDERATION, 0, &cursor) !=
+        OK)
         return;
     while (store_cursor_next(&cursor, &change) == OK) {
         struct member_facts facts;
@@ -223,7 +224,7 @@ static void count_persons(struct store_txn *txn, const struct node_feed *feed,
         member_facts_of(change.value[0], &facts);
         if (facts.status != MEMBER_ACTIVE || facts.kind != KIND_INDIVIDUAL)
             continue;
-        found = store_get_row(txn, feed->stored.tier[1].number, change.id, &row) == OK;
+        found = store_get_row(txn, feed->stored.tier[1].generation, change.id, &row) == OK;
         if (!mp_map_get_text(change.value[0], "email", &email) && found &&
             !mp_map_get_text(row.value[1], "email", &email) && may_lack_email(feed)) {
             ++*anonymous;
@@ -252,7 +253,7 @@ static void check_persons(void)
     if (store_begin_read(hq->turn->store, &txn) != OK)
         return;
     for (size_t i = 0; i < hq->feeds->replica.feed_count; i++)
-        if (hq->feeds->list[i]->stored.tier[0].number != 0)
+        if (hq->feeds->list[i]->stored.tier[0].generation != 0)
             count_persons(&txn, hq->feeds->list[i], seen, &expected);
     for (int i = 0; i < ADDRESSES; i++)
         expected += seen[i];
@@ -276,27 +277,27 @@ static void check_leftovers(int index)
         return;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
-            if (node->feeds->list[i]->stored.tier[tier].number > highest)
-                highest = node->feeds->list[i]->stored.tier[tier].number;
-    for (uint32_t number = 1; number < highest + 32; number++) {
+            if (node->feeds->list[i]->stored.tier[tier].generation > highest)
+                highest = node->feeds->list[i]->stored.tier[tier].generation;
+    for (uint32_t generation = 1; generation < highest + 32; generation++) {
         struct store_retained retained = { .origin = "" };
         struct store_staging staging;
         uint64_t rows = 0;
         bool known = false;
 
-        if (store_count_rows(&txn, number, 0, 1, &rows) != OK || rows == 0)
+        if (store_count_rows(&txn, generation, 0, 1, &rows) != OK || rows == 0)
             continue;
         for (size_t i = 0; i < node->feeds->replica.feed_count && !known; i++) {
             const struct node_feed *feed = node->feeds->list[i];
 
-            known =
-                feed->stored.tier[0].number == number || feed->stored.tier[1].number == number;
+            known = feed->stored.tier[0].generation == generation ||
+                    feed->stored.tier[1].generation == generation;
             for (unsigned tiers = 1; tiers <= TIERS_BOTH && !known; tiers++)
                 known = store_get_staging(&txn, feed->stored.origin, tiers, &staging) == OK &&
-                        staging.number == number;
+                        staging.generation == generation;
         }
         while (!known && store_next_retained(&txn, &retained, &retained) == OK)
-            known = retained.number == number; /* until its origin has taken it back */
+            known = retained.generation == generation; /* until its origin has taken it back */
         if (!known)
             sim_fail("%s keeps rows that belong to nothing", node->self->code);
     }

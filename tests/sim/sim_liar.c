@@ -169,7 +169,7 @@ static bool sign_other_event(const struct lie *lie, const struct wire_event *eve
         list.count == 0 || store_begin_read(lie->node->turn->store, &txn) != OK ||
         store_get_feed(&txn, head->origin, &record) != OK ||
         !slice_equal(signed_head_bytes(&record.tier[0].head), event->head) ||
-        store_get_sum(&txn, record.tier[0].number, TIER_FEDERATION, &sum) != OK)
+        store_get_sum(&txn, record.tier[0].generation, TIER_FEDERATION, &sum) != OK)
         return false;
     at = draw(lie, list.count);
     digest_subtract(&sum, head->origin, TIER_FEDERATION, &list.changes[at]);

@@ -220,7 +220,7 @@ void sim_take_replies(void)
 /* --- promises ----------------------------------------------------------------------------- */
 
 /* "WORD NUMBER" in a field; 0 if it is something else. */
-static uint32_t number_in(struct slice map, const char *field, const char *word)
+static uint32_t generation_in(struct slice map, const char *field, const char *word)
 {
     struct slice found;
     char text[64];
@@ -243,17 +243,17 @@ static uint32_t stored_value(const struct node *node, struct store_txn *txn,
 
     *out_note = 0;
     if (store_get_private(txn, op->id, &private_map) == OK)
-        *out_note = number_in(private_map, "notes", "note ");
-    if (store_get_feed(txn, node->self->code, &feed) != OK || feed.tier[0].number == 0 ||
-        store_get_row(txn, feed.tier[0].number, op->id, &row) != OK)
+        *out_note = generation_in(private_map, "notes", "note ");
+    if (store_get_feed(txn, node->self->code, &feed) != OK || feed.tier[0].generation == 0 ||
+        store_get_row(txn, feed.tier[0].generation, op->id, &row) != OK)
         return 0;
     for (int tier = 0; tier < TIERS_PUBLISHED && value == 0; tier++)
         if ((row.tiers & (1u << tier)) && !value_is_removal(row.value[tier])) {
-            value = number_in(row.value[tier], "name", "name ");
+            value = generation_in(row.value[tier], "name", "name ");
             live = true;
         }
     /* After a lost disk a field may go nowhere, until its chapter has set how far. */
-    return value == 0 && live ? number_in(private_map, "name", "name ") : value;
+    return value == 0 && live ? generation_in(private_map, "name", "name ") : value;
 }
 
 static bool retained(const struct sim_op *op, uint32_t value, size_t from)
@@ -301,7 +301,7 @@ void sim_doubt_promises(int origin, uint64_t seq)
 
         if (op->origin == origin)
             op->unsure |= store_get_feed(&txn, world.nodes[origin].code, &feed) != OK ||
-                          store_get_row(&txn, feed.tier[0].number, op->id, &row) != OK ||
+                          store_get_row(&txn, feed.tier[0].generation, op->id, &row) != OK ||
                           row.seq[0] > seq || row.seq[1] > seq;
     }
     store_abort(&txn);

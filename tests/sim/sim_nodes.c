@@ -484,24 +484,24 @@ void sim_damage(int index, int origin)
     struct store_txn txn = { 0 };
     struct digest_sum sum;
     uint32_t feed;
-    uint32_t number;
+    uint32_t generation;
 
     /* Nor the one copy that is left of what its origin loses. */
     if (sim->node == NULL || index == origin || sim_lies(index) || is_copied(index) ||
         loses_all(origin) ||
         (feed = feeds_find(sim->node, world.nodes[origin].code)) == NO_PEER ||
-        (number = sim->node->feeds->list[feed]->stored.tier[0].number) == 0 ||
+        (generation = sim->node->feeds->list[feed]->stored.tier[0].generation) == 0 ||
         sim->node->feeds->list[feed]->building)
         return;
     sim_must(store_begin_write(sim->node->turn->store, &txn), "begin");
-    sim_must(store_get_sum(&txn, number, TIER_FEDERATION, &sum), "sum");
+    sim_must(store_get_sum(&txn, generation, TIER_FEDERATION, &sum), "sum");
     sum.lanes[7] ^= 1;
-    if (store_put_sum(&txn, number, TIER_FEDERATION, &sum) != OK) {
+    if (store_put_sum(&txn, generation, TIER_FEDERATION, &sum) != OK) {
         store_abort(&txn); /* no room for it */
         return;
     }
     world.active = SIM_NODES_MAX; /* nobody: this commit is not the node's */
     sim_must(store_commit_turn(&txn), "commit");
-    sim->seen[origin].damaged = number;
+    sim->seen[origin].damaged = generation;
     world.hits[FAULT_ROT]++;
 }

@@ -237,7 +237,7 @@ static bool write_theft(struct mp_writer *writer, int a, const struct node_feed 
     struct head head;
 
     if (head_read(signed_head_bytes(&held->stored.tier[0].head), &head) != OK ||
-        store_get_sum(txn, held->stored.tier[0].number, TIER_FEDERATION, &sum) != OK)
+        store_get_sum(txn, held->stored.tier[0].generation, TIER_FEDERATION, &sum) != OK)
         return false;
     head.prev_seq = head.seq++;
     memcpy(head.prev_hash, held->replica.feed.tier[0].hash, HASH_SIZE);

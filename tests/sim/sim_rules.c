@@ -120,12 +120,13 @@ static bool is_of_longer_name(const uint8_t *bytes, const uint8_t *name, size_t 
            ((size_t)(name - bytes) < size || memcmp(name - size, key, size) != 0);
 }
 
-static bool file_tells_name(const uint8_t *bytes, size_t size, uint32_t number)
+static bool file_tells_name(const uint8_t *bytes, size_t size, uint32_t generation)
 {
     const uint8_t *end = bytes + size;
     const uint8_t *at = bytes;
     char name[32];
-    const size_t length = 1 + (size_t)snprintf(name + 1, sizeof name - 1, "name %u", number);
+    const size_t length =
+        1 + (size_t)snprintf(name + 1, sizeof name - 1, "name %u", generation);
 
     name[0] = (char)(0xa0 | (length - 1)); /* else it begins that of another */
     while ((at = memmem(at, (size_t)(end - at), name, length)) != NULL) {
@@ -202,8 +203,8 @@ static void check_rows_of_erased(const struct sim_node *sim, const struct node_f
             const struct store_feed_tier *stored = &held->stored.tier[tier];
             const bool forgotten = stored->horizon >= op->erased_at;
 
-            if (stored->number == 0 || held->replica.feed.tier[tier].seq < op->erased_at ||
-                store_get_row(&txn, stored->number, op->id, &row) != OK ||
+            if (stored->generation == 0 || held->replica.feed.tier[tier].seq < op->erased_at ||
+                store_get_row(&txn, stored->generation, op->id, &row) != OK ||
                 !(row.tiers & (1u << tier)))
                 continue;
             if (forgotten || !value_is_removal(row.value[tier]))
@@ -241,7 +242,7 @@ static void check_fetched_offer(const struct sim_node *sim)
         return;
     if (store_get_staging(&txn, node->feeds->list[fetch->feed]->stored.origin,
                           fetch->tiers | STAGING_OF_OFFER, &staging) != OK ||
-        staging.number != fetch->number)
+        staging.generation != fetch->generation)
         sim_fail("%s lost its place for what it fetches of an offer", sim->code);
 }
 
@@ -414,11 +415,11 @@ static void check_tiers_of(const struct sim_node *sim, struct store_txn *txn,
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const int origin = sim_node_of(held->replica.feed.origin);
-    const uint32_t number = held->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = held->stored.tier[TIER_FEDERATION].generation;
     struct change change;
 
-    if (number == 0 || !is_sound(origin) ||
-        store_cursor_open(txn, number, TIERS_BOTH, 0, &cursor) != OK)
+    if (generation == 0 || !is_sound(origin) ||
+        store_cursor_open(txn, generation, TIERS_BOTH, 0, &cursor) != OK)
         return;
     while (!sim_failed() && store_cursor_next(&cursor, &change) == OK)
         for (int field = 0; field < SIM_FIELDS && change.type == RECORD_MEMBER; field++) {

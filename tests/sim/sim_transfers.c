@@ -241,7 +241,7 @@ static void look(struct mover *mover, enum side side)
 
     if (store_begin_read(sim->node->turn->store, &txn) != OK ||
         store_get_feed(&txn, sim->code, &feed) != OK ||
-        store_cursor_open(&txn, feed.tier[0].number, TIERS_BOTH, 0, &cursor) != OK)
+        store_cursor_open(&txn, feed.tier[0].generation, TIERS_BOTH, 0, &cursor) != OK)
         return;
     mover->here[side] = 0;
     mover->state[side] = TRANSFER_NONE;

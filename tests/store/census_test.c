@@ -21,18 +21,18 @@ static enum status append(void *context, const uint8_t key[CENSUS_KEY_SIZE], uin
     return line->answer;
 }
 
-static void add(struct place *place, uint32_t number, const char *key, int64_t delta)
+static void add(struct place *place, uint32_t generation, const char *key, int64_t delta)
 {
-    assert_ok(store_census_add(&place->txn, number, (const uint8_t *)key, delta));
+    assert_ok(store_census_add(&place->txn, generation, (const uint8_t *)key, delta));
 }
 
-static void assert_census(struct place *place, uint32_t number, const char *prefix,
+static void assert_census(struct place *place, uint32_t generation, const char *prefix,
                           const char *expected)
 {
     struct census_line line = { .text = "", .answer = OK };
 
-    assert_ok(store_census_scan(&place->txn, number, (const uint8_t *)prefix, strlen(prefix),
-                                append, &line));
+    assert_ok(store_census_scan(&place->txn, generation, (const uint8_t *)prefix,
+                                strlen(prefix), append, &line));
     assert_string_equal(line.text, expected);
 }
 
@@ -53,7 +53,7 @@ static void counters_rise_and_fall(void **state)
     assert_census(place, 5, "", "c11FR0 2");
 }
 
-static void a_scan_takes_one_prefix_of_one_number(void **state)
+static void a_scan_takes_one_prefix_of_one_generation(void **state)
 {
     struct place *place = *state;
     struct census_line line = { .text = "", .answer = AGAIN };
@@ -202,7 +202,7 @@ int main(void)
 #define OPEN(test) cmocka_unit_test_setup_teardown(test, place_make, place_free)
     const struct CMUnitTest tests[] = {
         OPEN(counters_rise_and_fall),
-        OPEN(a_scan_takes_one_prefix_of_one_number),
+        OPEN(a_scan_takes_one_prefix_of_one_generation),
         OPEN(a_switch_replaces_one_generations_part_of_the_view),
         OPEN(a_large_census_is_merged_whole),
         OPEN(two_memberships_may_be_one_person),

@@ -89,8 +89,8 @@ static void fill(struct place *place)
     }
     assert_ok(store_commit_turn(&place->txn));
     assert_ok(store_begin_write(place->store, &place->txn));
-    for (uint32_t number = 1; number <= 40; number++)
-        assert_ok(store_put_sum(&place->txn, number, TIER_HQ, &sum));
+    for (uint32_t generation = 1; generation <= 40; generation++)
+        assert_ok(store_put_sum(&place->txn, generation, TIER_HQ, &sum));
     for (uint64_t n = 7; n <= ROWS; n += 7) {
         uint8_t id[ID_SIZE];
 

@@ -147,7 +147,8 @@ static void test_a_field_in_two_tiers_counts_once(void **state)
     assert_text(member, "notes", "n");
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
     assert_ok(store_get_row(
-        &txn, hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].number,
+        &txn,
+        hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].generation,
         id, &row));
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         assert_true(mp_valid(row.value[tier]));

@@ -52,35 +52,37 @@ static enum status count_one(void *context, const uint8_t key[CENSUS_KEY_SIZE], 
     return OK;
 }
 
-static uint64_t census_of(struct place *place, uint32_t number)
+static uint64_t census_of(struct place *place, uint32_t generation)
 {
     uint64_t total = 0;
 
-    assert_ok(store_census_scan(&place->txn, number, NULL, 0, count_one, &total));
+    assert_ok(store_census_scan(&place->txn, generation, NULL, 0, count_one, &total));
     return total;
 }
 
-static uint64_t sum_of(struct place *place, uint32_t number, enum tier tier)
+static uint64_t sum_of(struct place *place, uint32_t generation, enum tier tier)
 {
     struct digest_sum sum;
 
-    assert_ok(store_get_sum(&place->txn, number, tier, &sum));
+    assert_ok(store_get_sum(&place->txn, generation, tier, &sum));
     return sum.count;
 }
 
 /* Rows 1 to count in both tiers, with sums and census. */
-static void fill(struct place *place, uint32_t number, uint64_t count)
+static void fill(struct place *place, uint32_t generation, uint64_t count)
 {
     struct digest_sum sum;
 
     for (uint64_t i = 1; i <= count; i++)
-        assert_ok(put(place, number, i, i, i % 3 == 0 ? NIL : "f", "h"));
+        assert_ok(put(place, generation, i, i, i % 3 == 0 ? NIL : "f", "h"));
     digest_sum_clear(&sum);
     sum.count = count;
-    assert_ok(store_put_sum(&place->txn, number, TIER_FEDERATION, &sum));
-    assert_ok(store_put_sum(&place->txn, number, TIER_HQ, &sum));
-    assert_ok(store_census_add(&place->txn, number, (const uint8_t *)"c11FR0", (int64_t)count));
-    assert_ok(store_census_add(&place->txn, number, (const uint8_t *)"m11FR0", (int64_t)count));
+    assert_ok(store_put_sum(&place->txn, generation, TIER_FEDERATION, &sum));
+    assert_ok(store_put_sum(&place->txn, generation, TIER_HQ, &sum));
+    assert_ok(
+        store_census_add(&place->txn, generation, (const uint8_t *)"c11FR0", (int64_t)count));
+    assert_ok(
+        store_census_add(&place->txn, generation, (const uint8_t *)"m11FR0", (int64_t)count));
 }
 
 static void nothing_to_sweep(void **state)
@@ -93,7 +95,7 @@ static void nothing_to_sweep(void **state)
     assert_rows(place, 5, TIERS_BOTH, 0, "1@1 fh, 2@2 fh");
 }
 
-static void a_number_goes_in_slices(void **state)
+static void a_generation_goes_in_slices(void **state)
 {
     struct place *place = *state;
     struct gone gone = { .answer = OK };
@@ -119,10 +121,10 @@ static void a_number_goes_in_slices(void **state)
     assert_int_equal(census_of(place, 5), 0);
     assert_ok(store_list_removals(&place->txn, 5, TIERS_BOTH, 0, 99, ids, 8, &removals));
     assert_int_equal(removals, 0);
-    for (uint32_t number = 4; number <= 6; number += 2) {
-        assert_rows(place, number, TIERS_BOTH, 0, "1@1 fh, 2@2 fh, 3@3 fh");
-        assert_int_equal(sum_of(place, number, TIER_HQ), 3);
-        assert_int_equal(census_of(place, number), 6);
+    for (uint32_t generation = 4; generation <= 6; generation += 2) {
+        assert_rows(place, generation, TIERS_BOTH, 0, "1@1 fh, 2@2 fh, 3@3 fh");
+        assert_int_equal(sum_of(place, generation, TIER_HQ), 3);
+        assert_int_equal(census_of(place, generation), 6);
     }
 }
 
@@ -179,7 +181,7 @@ static void a_tier_discarded_later_is_swept_from_the_start(void **state)
     assert_int_equal(sum_of(place, 5, TIER_HQ), 0);
 }
 
-static void several_numbers_go_one_after_the_other(void **state)
+static void several_generations_go_one_after_the_other(void **state)
 {
     struct place *place = *state;
     struct gone gone = { .answer = OK };
@@ -221,11 +223,11 @@ int main(void)
 #define OPEN(test) cmocka_unit_test_setup_teardown(test, place_make, place_free)
     const struct CMUnitTest tests[] = {
         OPEN(nothing_to_sweep),
-        OPEN(a_number_goes_in_slices),
+        OPEN(a_generation_goes_in_slices),
         OPEN(one_tier_goes_and_the_other_lives),
         OPEN(the_census_stays_with_tier_federation),
         OPEN(a_tier_discarded_later_is_swept_from_the_start),
-        OPEN(several_numbers_go_one_after_the_other),
+        OPEN(several_generations_go_one_after_the_other),
         OPEN(the_visitor_may_write_and_may_fail),
     };
 

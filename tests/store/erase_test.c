@@ -19,13 +19,13 @@ static const struct feed_mark *own(const struct hq *hq)
 
 static uint64_t own_rows(struct hq *hq)
 {
-    const uint32_t number =
-        hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation =
+        hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].generation;
     struct store_txn txn;
     uint64_t count = 0;
 
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
-    assert_ok(store_count_rows(&txn, number, 0, UINT64_MAX, &count));
+    assert_ok(store_count_rows(&txn, generation, 0, UINT64_MAX, &count));
     store_abort(&txn);
     return count;
 }
@@ -339,8 +339,8 @@ static void keep_state_with(struct hq *hq, const char *text)
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         change.value[tier] = slice_of(value, sizeof value);
     assert_ok(store_begin_write(hq->node->turn->store, &txn));
-    assert_ok(store_new_number(&txn, &kept.number));
-    assert_ok(store_put_row(&txn, kept.number, &change));
+    assert_ok(store_new_generation(&txn, &kept.generation));
+    assert_ok(store_put_row(&txn, kept.generation, &change));
     assert_ok(store_put_retained(&txn, &kept));
     assert_ok(store_commit_turn(&txn));
     hq->node->retained->any = true;

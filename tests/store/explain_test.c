@@ -199,7 +199,8 @@ static void test_a_record_from_the_future(void **state)
 
     put_members(hq, &member, 1);
     /* fr's newest row: HQ's own stands in for it */
-    feed->stored.tier[TIER_FEDERATION].number = own->stored.tier[TIER_FEDERATION].number;
+    feed->stored.tier[TIER_FEDERATION].generation =
+        own->stored.tier[TIER_FEDERATION].generation;
     feed->replica.feed.tier[TIER_FEDERATION].seq = own->replica.feed.tier[TIER_FEDERATION].seq;
     feed->replica.feed.tier[TIER_HQ] = feed->replica.feed.tier[TIER_FEDERATION];
     feed->replica.beat.seq = feed->replica.feed.tier[TIER_FEDERATION].seq;

@@ -32,10 +32,10 @@ static void a_feed_is_read_as_it_was_put(void **state)
     memcpy(feed.origin, "fr", 3);
     feed.hold = FEED_FORKED;
     feed.hold_epoch = 3;
-    feed.tier[0].number = 4;
+    feed.tier[0].generation = 4;
     feed.tier[0].horizon = UINT64_MAX;
     feed.tier[0].head = envelope_of("a head");
-    feed.tier[1].number = UINT32_MAX;
+    feed.tier[1].generation = UINT32_MAX;
     feed.tier[1].head.size = SIGNED_HEAD_SIZE_MAX;
     memset(feed.tier[1].head.bytes, 7, SIGNED_HEAD_SIZE_MAX);
     feed.beat.size = SIGNED_BEAT_SIZE_MAX;
@@ -166,7 +166,7 @@ static void a_transfer_is_remembered(void **state)
     memset(&staging, 0, sizeof staging);
     memcpy(staging.origin, "fr", 3);
     staging.tiers = TIERS_BOTH;
-    staging.number = 6;
+    staging.generation = 6;
     staging.epoch = 1;
     staging.since = 2;
     staging.base = 3;
@@ -203,7 +203,7 @@ static void transfers_come_in_order(void **state)
         memset(&staging, 0, sizeof staging);
         memcpy(staging.origin, sorted[i].origin, strlen(sorted[i].origin));
         staging.tiers = sorted[i].tiers;
-        staging.number = (uint32_t)i + 1;
+        staging.generation = (uint32_t)i + 1;
         assert_ok(store_put_staging(&place->txn, &staging));
     }
     memset(&staging, 0, sizeof staging);
@@ -211,7 +211,7 @@ static void transfers_come_in_order(void **state)
         assert_ok(store_next_staging(&place->txn, staging.origin, staging.tiers, &staging));
         assert_string_equal(staging.origin, sorted[i].origin);
         assert_int_equal(staging.tiers, sorted[i].tiers);
-        assert_int_equal(staging.number, i + 1);
+        assert_int_equal(staging.generation, i + 1);
     }
     assert_status(store_next_staging(&place->txn, staging.origin, staging.tiers, &staging),
                   NOT_FOUND);

@@ -126,7 +126,7 @@ static void feeds(void **state)
     struct place *place = *state;
     struct store_feed feed = { .origin = "fr" };
 
-    feed.tier[0].number = 5;
+    feed.tier[0].generation = 5;
     feed.tier[0].horizon = 2;
     assert_ok(signed_head_set(&feed.tier[0].head, slice_of_text("\xaa\xbb\xcc")));
     feed.beat.size = 2;
@@ -212,7 +212,7 @@ static void builds_and_discards(void **state)
     struct place *place = *state;
     struct store_staging staging = { .origin = "fr",
                                      .tiers = TIERS_BOTH,
-                                     .number = 6,
+                                     .generation = 6,
                                      .epoch = 1,
                                      .base = 9,
                                      .reached = 4,
@@ -238,7 +238,9 @@ static void kept_and_offered(void **state)
     static const char *const ones =
         "0101010101010101010101010101010101010101010101010101010101010101";
     struct place *place = *state;
-    struct store_retained retained = { .origin = "fr", .epoch = 1, .number = 7, .tiers = 1 };
+    struct store_retained retained = {
+        .origin = "fr", .epoch = 1, .generation = 7, .tiers = 1
+    };
     const struct store_offered offered = { .epoch = 1, .seq = 5, .put_seq = 9 };
     struct store_offered found;
     struct store_retained next;

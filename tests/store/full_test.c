@@ -152,7 +152,7 @@ static void nothing_else_is_written_to_the_reserve(void **state)
     assert_status(put(place, NUMBER, 2, last + 2, "f", "h"), NO_SPACE);
 }
 
-static void a_discarded_number_is_swept_from_a_full_store(void **state)
+static void a_discarded_generation_is_swept_from_a_full_store(void **state)
 {
     struct place *place = *state;
     const uint64_t last = write_until_full(place, 1, 7);
@@ -252,7 +252,7 @@ int main(void)
         TINY(a_full_store_is_read_and_emptied),
         TINY(members_are_erased_in_a_full_store),
         TINY(nothing_else_is_written_to_the_reserve),
-        TINY(a_discarded_number_is_swept_from_a_full_store),
+        TINY(a_discarded_generation_is_swept_from_a_full_store),
         TINY(a_discarded_tier_is_swept_from_a_full_store),
         TINY(a_larger_map_is_all_it_takes),
         TINY(one_large_transaction_is_dropped_whole),

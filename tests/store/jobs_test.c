@@ -28,9 +28,9 @@ static struct slice verify_shallow(struct hq *hq)
     return ask_ok(hq, "verify", NULL, NULL, NULL, NULL);
 }
 
-static uint32_t own_number(const struct hq *hq)
+static uint32_t own_generation(const struct hq *hq)
 {
-    return hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].number;
+    return hq->node->feeds->list[hq->node->feeds->own]->stored.tier[TIER_FEDERATION].generation;
 }
 
 /* Damages the store behind the node's back, between two turns. */
@@ -74,7 +74,7 @@ static void test_a_changed_row_is_found(void **state)
     memset(change.id, 7, ID_SIZE);
     change.value[TIER_FEDERATION] = slice_of(value, sizeof value);
     change.seq = 100000;
-    assert_ok(store_put_row(&txn, own_number(hq), &change));
+    assert_ok(store_put_row(&txn, own_generation(hq), &change));
     assert_ok(store_commit_turn(&txn));
     assert_int_equal(uint_of(verify_shallow(hq), "ok"), 1); /* the sums are as they were */
     assert_int_equal(uint_of(verify_deep(hq), "ok"), 0);
@@ -91,9 +91,9 @@ static void test_a_changed_sum_is_found(void **state)
 
     put_many(hq, 10, NULL);
     txn = damage_begin(hq);
-    assert_ok(store_get_sum(&txn, own_number(hq), TIER_HQ, &sum));
+    assert_ok(store_get_sum(&txn, own_generation(hq), TIER_HQ, &sum));
     sum.lanes[17]++;
-    assert_ok(store_put_sum(&txn, own_number(hq), TIER_HQ, &sum));
+    assert_ok(store_put_sum(&txn, own_generation(hq), TIER_HQ, &sum));
     assert_ok(store_commit_turn(&txn));
     assert_int_equal(uint_of(verify_shallow(hq), "ok"), 0);
     assert_text(element_of(verify_deep(hq), "differences", 0), "reason",
@@ -109,7 +109,7 @@ static void test_a_changed_counter_is_found(void **state)
 
     put_many(hq, 10, NULL);
     txn = damage_begin(hq);
-    assert_ok(store_census_add(&txn, own_number(hq), key, 1));
+    assert_ok(store_census_add(&txn, own_generation(hq), key, 1));
     assert_ok(store_commit_turn(&txn));
     assert_text(element_of(verify_deep(hq), "differences", 0), "reason",
                 "the counters are not those of the rows");
@@ -128,9 +128,9 @@ static void test_the_replica_is_told(void **state)
     turns(hq, 3);
     assert_true(feed->tier[TIER_FEDERATION].counted && feed->tier[TIER_HQ].counted);
     txn = damage_begin(hq);
-    assert_ok(store_get_sum(&txn, own_number(hq), TIER_HQ, &sum));
+    assert_ok(store_get_sum(&txn, own_generation(hq), TIER_HQ, &sum));
     sum.lanes[17]++;
-    assert_ok(store_put_sum(&txn, own_number(hq), TIER_HQ, &sum));
+    assert_ok(store_put_sum(&txn, own_generation(hq), TIER_HQ, &sum));
     assert_ok(store_commit_turn(&txn));
     assert_ok(verify_recount(hq->node, hq->node->feeds->own, TIERS_BOTH));
     turns(hq, 3);
@@ -256,27 +256,27 @@ static void test_discarded_rows_go(void **state)
     struct hq *hq = *state;
     struct store_txn txn = damage_begin(hq);
     uint64_t left = 0;
-    uint32_t number;
+    uint32_t generation;
 
-    assert_ok(store_new_number(&txn, &number));
+    assert_ok(store_new_generation(&txn, &generation));
     for (uint64_t seq = 1; seq <= 3 * ROWS_PER_SLICE; seq++) {
         struct change change = { .type = RECORD_MEMBER, .tiers = TIERS_FEDERATION, .seq = seq };
 
         memcpy(change.id, &seq, sizeof seq);
         change.value[TIER_FEDERATION] = slice_of(value, sizeof value);
-        assert_ok(store_put_row(&txn, number, &change));
+        assert_ok(store_put_row(&txn, generation, &change));
     }
-    assert_ok(store_discard(&txn, "hq", number, TIERS_BOTH));
+    assert_ok(store_discard(&txn, "hq", generation, TIERS_BOTH));
     assert_ok(store_commit_turn(&txn));
     hq->node->pending_work->sweep_more = true;
     turns(hq, 1);
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
-    assert_ok(store_count_rows(&txn, number, 0, UINT64_MAX, &left));
+    assert_ok(store_count_rows(&txn, generation, 0, UINT64_MAX, &left));
     store_abort(&txn);
     assert_int_equal(left, 2 * ROWS_PER_SLICE); /* a slice a turn */
     turns(hq, 6);
     assert_ok(store_begin_read(hq->node->turn->store, &txn));
-    assert_ok(store_count_rows(&txn, number, 0, UINT64_MAX, &left));
+    assert_ok(store_count_rows(&txn, generation, 0, UINT64_MAX, &left));
     store_abort(&txn);
     assert_int_equal(left, 0);
     assert_false(hq->node->pending_work->sweep_more);

@@ -270,18 +270,18 @@ static void meta_is_kept(void **state)
     assert_true(number == UINT64_MAX);
 }
 
-static void numbers_are_given_out_once(void **state)
+static void generations_are_given_out_once(void **state)
 {
     struct place *place = *state;
-    uint32_t number = 0;
+    uint32_t generation = 0;
 
     for (uint32_t i = 1; i <= 3; i++) {
-        assert_ok(store_new_number(&place->txn, &number));
-        assert_int_equal(number, i);
+        assert_ok(store_new_generation(&place->txn, &generation));
+        assert_int_equal(generation, i);
     }
     reopen(place);
-    assert_ok(store_new_number(&place->txn, &number));
-    assert_int_equal(number, 4);
+    assert_ok(store_new_generation(&place->txn, &generation));
+    assert_int_equal(generation, 4);
 }
 
 static void a_dropped_transaction_wrote_nothing(void **state)
@@ -378,7 +378,7 @@ int main(void)
         EMPTY(damaged_files_are_refused),
         EMPTY(a_smaller_map_is_tried),
         OPEN(meta_is_kept),
-        OPEN(numbers_are_given_out_once),
+        OPEN(generations_are_given_out_once),
         OPEN(a_dropped_transaction_wrote_nothing),
         OPEN(fault_before_the_commit),
         OPEN(fault_after_the_commit),

@@ -269,7 +269,7 @@ static void dropping_forgets_tiers(void **state)
     assert_rows(place, NUMBER, TIERS_BOTH, 0, "2@2 fh");
 }
 
-static void cursors_see_one_number_and_its_tiers(void **state)
+static void cursors_see_one_generation_and_its_tiers(void **state)
 {
     struct place *place = *state;
     struct store_cursor cursor = { 0 };
@@ -377,7 +377,7 @@ int main(void)
         OPEN(values_may_come_from_the_map),
         OPEN(removals_are_listed),
         OPEN(dropping_forgets_tiers),
-        OPEN(cursors_see_one_number_and_its_tiers),
+        OPEN(cursors_see_one_generation_and_its_tiers),
         OPEN(rows_are_counted),
         OPEN(readers_see_committed_rows),
         OPEN(sums_are_kept_for_each_tier),

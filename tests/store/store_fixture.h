@@ -128,16 +128,16 @@ static inline struct change change_of(uint64_t id, uint64_t seq, const char *fed
     return change;
 }
 
-static inline enum status put(struct place *place, uint32_t number, uint64_t id, uint64_t seq,
-                              const char *federation, const char *hq)
+static inline enum status put(struct place *place, uint32_t generation, uint64_t id,
+                              uint64_t seq, const char *federation, const char *hq)
 {
     const struct change change = change_of(id, seq, federation, hq);
 
-    return store_put_row(&place->txn, number, &change);
+    return store_put_row(&place->txn, generation, &change);
 }
 
 /* The rows of a number as one line: "id@seq fh" with the tiers that stand there. */
-static inline void assert_rows(struct place *place, uint32_t number, unsigned tiers,
+static inline void assert_rows(struct place *place, uint32_t generation, unsigned tiers,
                                uint64_t after, const char *expected)
 {
     char line[1024] = "";
@@ -146,7 +146,7 @@ static inline void assert_rows(struct place *place, uint32_t number, unsigned ti
     struct change row;
     enum status status;
 
-    assert_ok(store_cursor_open(&place->txn, number, tiers, after, &cursor));
+    assert_ok(store_cursor_open(&place->txn, generation, tiers, after, &cursor));
     while ((status = store_cursor_next(&cursor, &row)) == OK) {
         used += (size_t)snprintf(line + used, sizeof line - used, "%s%u@%u %s%s",
                                  used == 0 ? "" : ", ", (unsigned)row.id[ID_SIZE - 1],

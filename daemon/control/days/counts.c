@@ -134,11 +134,11 @@ static enum status visit(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint
     return count_value(dimension, (uint16_t)(key[3] << 8 | key[4]), group.kind, count);
 }
 
-static enum status scan(struct request *request, uint32_t number, uint8_t letter,
+static enum status scan(struct request *request, uint32_t generation, uint8_t letter,
                         struct dimension *out)
 {
     const enum status status =
-        store_census_scan(&request->node->turn->txn, number, &letter, 1, visit, out);
+        store_census_scan(&request->node->turn->txn, generation, &letter, 1, visit, out);
 
     return status == OK || status == NO_MEMORY ? status : request_store_error(request, status);
 }
@@ -184,13 +184,14 @@ static enum status rows_by_chapter(struct request *request, const struct kinds *
 
     for (size_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
         const char *origin = node->feeds->list[i]->replica.feed.origin;
-        const uint32_t number = node->feeds->list[i]->stored.tier[TIER_FEDERATION].number;
+        const uint32_t generation =
+            node->feeds->list[i]->stored.tier[TIER_FEDERATION].generation;
         struct dimension dimension = { 0 };
 
         if (past != NULL)
             dimension.by_status[MEMBER_ACTIVE] = past[i];
-        else if (number != 0)
-            status = scan(request, number, CENSUS_COUNTRY, &dimension);
+        else if (generation != 0)
+            status = scan(request, generation, CENSUS_COUNTRY, &dimension);
         if (status == OK)
             status = add_row(rows, origin, roster_name_of(node, origin),
                              &dimension.by_status[MEMBER_ACTIVE]);
@@ -314,11 +315,12 @@ static enum status gather(struct request *request, struct counts *counts)
     if ((status = scan(request, 0, CENSUS_COUNTRY, &counts->whole)) != OK)
         return status;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        const uint32_t number = node->feeds->list[i]->stored.tier[TIER_FEDERATION].number;
+        const uint32_t generation =
+            node->feeds->list[i]->stored.tier[TIER_FEDERATION].generation;
         struct dimension feed = { 0 };
 
-        if (number != 0 && node->feeds->list[i]->replica.revoked &&
-            (status = scan(request, number, CENSUS_COUNTRY, &feed)) != OK)
+        if (generation != 0 && node->feeds->list[i]->replica.revoked &&
+            (status = scan(request, generation, CENSUS_COUNTRY, &feed)) != OK)
             return status;
         counts->revoked += sum_of(&feed.by_status[MEMBER_ACTIVE]);
     }

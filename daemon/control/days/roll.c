@@ -93,9 +93,9 @@ static enum status write_place(struct node *node, const struct roll_place *place
 {
     struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
     struct store_row row;
-    enum status status =
-        store_get_row(&node->turn->txn, feeds_own(node)->stored.tier[TIER_FEDERATION].number,
-                      place->id, &row);
+    enum status status = store_get_row(&node->turn->txn,
+                                       feeds_own(node)->stored.tier[TIER_FEDERATION].generation,
+                                       place->id, &row);
 
     if (status != OK || place->kind == KIND_NONE || place->kind >= KIND_COUNT ||
         value_is_removal(row.value[TIER_FEDERATION])) {

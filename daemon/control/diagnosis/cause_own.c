@@ -52,8 +52,8 @@ static int64_t ahead_s(struct node *node, const struct node_feed *feed)
     struct change change;
     uint64_t updated;
 
-    if (txn == NULL || seq == 0 || feed->stored.tier[TIER_FEDERATION].number == 0 ||
-        store_cursor_open(txn, feed->stored.tier[TIER_FEDERATION].number, TIERS_FEDERATION,
+    if (txn == NULL || seq == 0 || feed->stored.tier[TIER_FEDERATION].generation == 0 ||
+        store_cursor_open(txn, feed->stored.tier[TIER_FEDERATION].generation, TIERS_FEDERATION,
                           seq - 1, &cursor) != OK ||
         store_cursor_next(&cursor, &change) != OK ||
         !mp_map_get_uint(change.value[TIER_FEDERATION], "updated", &updated) ||

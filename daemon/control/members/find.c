@@ -128,7 +128,7 @@ static enum status write_hit(struct node *node, struct store_txn *txn, struct hi
     struct store_row row;
     struct change change;
     enum status status =
-        store_get_row(txn, feed->stored.tier[TIER_FEDERATION].number, hit.item->id, &row);
+        store_get_row(txn, feed->stored.tier[TIER_FEDERATION].generation, hit.item->id, &row);
 
     if (status != OK)
         return status;

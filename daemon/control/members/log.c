@@ -97,12 +97,13 @@ static enum status take(struct log *log, const struct node_feed *feed,
 /* --- where to begin ----------------------------------------------------------------------- */
 
 /* The time of the first row after seq that has one; UINT64_MAX if none of the next ones has. */
-static enum status time_after(struct log *log, uint32_t number, uint64_t seq,
+static enum status time_after(struct log *log, uint32_t generation, uint64_t seq,
                               uint64_t *out_time)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct change change;
-    enum status status = store_cursor_open(log->txn, number, TIERS_FEDERATION, seq, &cursor);
+    enum status status =
+        store_cursor_open(log->txn, generation, TIERS_FEDERATION, seq, &cursor);
 
     *out_time = UINT64_MAX;
     for (int i = 0; i < STEPS_MAX && status == OK; i++) {
@@ -115,8 +116,8 @@ static enum status time_after(struct log *log, uint32_t number, uint64_t seq,
 
 /* Seqs ascend in time, as the origin's clock does: a search by halves finds where `since`
  * begins. */
-static enum status seek_since(struct log *log, uint32_t number, uint64_t since, uint64_t last,
-                              uint64_t *out_after)
+static enum status seek_since(struct log *log, uint32_t generation, uint64_t since,
+                              uint64_t last, uint64_t *out_after)
 {
     uint64_t low = 0;
     uint64_t high = last;
@@ -124,7 +125,7 @@ static enum status seek_since(struct log *log, uint32_t number, uint64_t since, 
     while (low < high) {
         const uint64_t middle = low + (high - low) / 2;
         uint64_t time;
-        const enum status status = time_after(log, number, middle, &time);
+        const enum status status = time_after(log, generation, middle, &time);
 
         if (status != OK)
             return status;
@@ -139,7 +140,7 @@ static enum status seek_since(struct log *log, uint32_t number, uint64_t since, 
 
 /* Finds the seq after which the last `limit` rows come: a window doubles until it holds as
  * many. */
-static enum status seek_newest(struct log *log, uint32_t number, uint64_t last,
+static enum status seek_newest(struct log *log, uint32_t generation, uint64_t last,
                                uint64_t *out_after)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -151,13 +152,13 @@ static enum status seek_newest(struct log *log, uint32_t number, uint64_t last,
 
     for (;; span *= 2) {
         after = span < last ? last - span : 0;
-        status = store_count_rows(log->txn, number, after, CONTROL_VISITS_MAX, &count);
+        status = store_count_rows(log->txn, generation, after, CONTROL_VISITS_MAX, &count);
         if (status != OK)
             return status;
         if (count >= log->limit || after == 0)
             break;
     }
-    status = store_cursor_open(log->txn, number, TIERS_FEDERATION, after, &cursor);
+    status = store_cursor_open(log->txn, generation, TIERS_FEDERATION, after, &cursor);
     for (; status == OK && count > log->limit; count--)
         if ((status = store_cursor_next(&cursor, &change)) == OK)
             after = change.seq;
@@ -168,16 +169,16 @@ static enum status seek_newest(struct log *log, uint32_t number, uint64_t last,
 static enum status find_start(struct log *log, uint32_t index)
 {
     const struct node_feed *feed = log->node->feeds->list[index];
-    const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
     const uint64_t last = feed->replica.feed.tier[TIER_FEDERATION].seq;
     const struct argument *since = ARGUMENT(log->request, since);
 
     if (log->given[index] || last == 0)
         return OK;
     if (log->newest)
-        return seek_newest(log, number, last, &log->after[index]);
+        return seek_newest(log, generation, last, &log->after[index]);
     if (since->given)
-        return seek_since(log, number, since->number, last, &log->after[index]);
+        return seek_since(log, generation, since->number, last, &log->after[index]);
     return OK;
 }
 
@@ -210,8 +211,8 @@ static enum status walk_feed(struct log *log, uint32_t index)
     bool recent = true;
     enum status status;
 
-    status = store_cursor_open(log->txn, feed->stored.tier[TIER_FEDERATION].number, TIERS_BOTH,
-                               log->after[index], &cursor);
+    status = store_cursor_open(log->txn, feed->stored.tier[TIER_FEDERATION].generation,
+                               TIERS_BOTH, log->after[index], &cursor);
     while (status == OK) {
         if (is_full(log)) {
             log->more = true;
@@ -238,7 +239,7 @@ static enum status take_member(struct log *log, uint32_t index)
     bool recent = true;
     enum status status;
 
-    status = store_get_row(log->txn, feed->stored.tier[TIER_FEDERATION].number,
+    status = store_get_row(log->txn, feed->stored.tier[TIER_FEDERATION].generation,
                            ARGUMENT(log->request, member)->id, &row);
     if (status == OK && (row.tiers & TIERS_FEDERATION) &&
         row.seq[TIER_FEDERATION] > log->after[index]) {
@@ -291,7 +292,7 @@ static enum status read_after(struct log *log)
 static bool is_wanted(const struct log *log, uint32_t index)
 {
     return (log->only == NO_PEER || log->only == index) &&
-           log->node->feeds->list[index]->stored.tier[TIER_FEDERATION].number != 0;
+           log->node->feeds->list[index]->stored.tier[TIER_FEDERATION].generation != 0;
 }
 
 /* Did any feed advance beyond where the client stands? */

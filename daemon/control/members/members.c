@@ -224,13 +224,13 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
 static enum status walk_feed(struct page *page, const struct node_feed *feed, bool *out_full)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
+    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
     struct change change;
     enum status status;
 
-    if (number == 0)
+    if (generation == 0)
         return OK;
-    status = store_cursor_open(page->txn, number, TIERS_BOTH, page->reached, &cursor);
+    status = store_cursor_open(page->txn, generation, TIERS_BOTH, page->reached, &cursor);
     while (status == OK) {
         if (page_full(page)) {
             *out_full = true;
@@ -387,11 +387,11 @@ enum status members_find(struct request *request, struct store_txn *txn,
 
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct node_feed *feed = node->feeds->list[i];
-        const uint32_t number = feed->stored.tier[TIER_FEDERATION].number;
+        const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
         enum status status = NOT_FOUND;
 
-        if (number != 0)
-            status = store_get_row(txn, number, id, out_row);
+        if (generation != 0)
+            status = store_get_row(txn, generation, id, out_row);
         if (status != OK && status != NOT_FOUND)
             return request_store_error(request, status);
         if (status == OK && out_row->type == RECORD_MEMBER &&

@@ -11,8 +11,8 @@
 
 static enum status look_up_hq(struct record_view *view)
 {
-    const uint32_t federation = view->feed->stored.tier[TIER_FEDERATION].number;
-    const uint32_t hq = view->feed->stored.tier[TIER_HQ].number;
+    const uint32_t federation = view->feed->stored.tier[TIER_FEDERATION].generation;
+    const uint32_t hq = view->feed->stored.tier[TIER_HQ].generation;
     struct store_row row;
     enum status status;
 

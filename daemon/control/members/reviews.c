@@ -72,7 +72,8 @@ static enum status write_member(struct node *node, struct store_txn *txn,
     struct record_view view;
     struct store_row row;
     struct change change;
-    enum status status = store_get_row(txn, own->stored.tier[TIER_FEDERATION].number, id, &row);
+    enum status status =
+        store_get_row(txn, own->stored.tier[TIER_FEDERATION].generation, id, &row);
 
     if (status == NOT_FOUND ||
         (status == OK &&

@@ -63,7 +63,7 @@ static enum status take_id(struct reading *reading, const uint8_t id[ID_SIZE])
     struct store_row row;
     struct change change;
     const enum status status = store_get_row(
-        reading->txn, reading->feed_index->tier[TIER_FEDERATION].number, id, &row);
+        reading->txn, reading->feed_index->tier[TIER_FEDERATION].generation, id, &row);
 
     if (status != OK || !(row.tiers & TIERS_FEDERATION))
         return status == NOT_FOUND ? OK : status;
@@ -81,9 +81,10 @@ static enum status read_rows(struct reading *reading, enum tier tier)
     struct change change;
     enum status status;
 
-    if (held->number == 0)
+    if (held->generation == 0)
         return OK;
-    status = store_cursor_open(reading->txn, held->number, TIERS_BOTH, held->reached, &cursor);
+    status =
+        store_cursor_open(reading->txn, held->generation, TIERS_BOTH, held->reached, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &change)) == OK) {
         if (!(change.tiers & (1u << tier)))
             continue;
@@ -146,7 +147,7 @@ static bool still_holds(const struct node *node, uint32_t index)
         const struct feed_mark *mark = feeds_mark(node, index, (enum tier)tier);
         const struct indexed_tier *held = &feed_index->tier[tier];
 
-        if (held->number != node->feeds->list[index]->stored.tier[tier].number ||
+        if (held->generation != node->feeds->list[index]->stored.tier[tier].generation ||
             held->epoch != mark->epoch ||
             (mark->horizon != held->horizon && mark->horizon > held->reached))
             return false;
@@ -166,7 +167,8 @@ static enum status open_drawer(struct reading *reading, uint32_t index)
              calloc(1, sizeof *feed_index)) == NULL)
         return NO_MEMORY;
     FOR_TIERS (tier, TIERS_BOTH) {
-        feed_index->tier[tier].number = node->feeds->list[index]->stored.tier[tier].number;
+        feed_index->tier[tier].generation =
+            node->feeds->list[index]->stored.tier[tier].generation;
         feed_index->tier[tier].epoch = feeds_mark(node, index, (enum tier)tier)->epoch;
         feed_index->tier[tier].horizon = feeds_mark(node, index, (enum tier)tier)->horizon;
     }

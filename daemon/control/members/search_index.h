@@ -17,7 +17,7 @@ struct node;
 struct feed_index {
     struct search_table table;
     struct indexed_tier {
-        uint32_t number;
+        uint32_t generation;
         uint64_t epoch;
         uint64_t horizon;
         uint64_t reached; /* rows up to this seq were read */

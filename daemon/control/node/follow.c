@@ -130,10 +130,10 @@ static enum status read_tier(struct request *request, uint32_t index, enum tier 
 }
 
 /* May the list that the program is in go on?  As R12.8 has it for peers. */
-static bool goes_on(const struct position *position, uint32_t number,
+static bool goes_on(const struct position *position, uint32_t generation,
                     const struct feed_mark *mine)
 {
-    return position->number == number && position->epoch == mine->epoch &&
+    return position->number == generation && position->epoch == mine->epoch &&
            position->seq <= mine->seq && position->base <= mine->seq &&
            mine->horizon <= (position->since != 0 ? position->since : position->base);
 }
@@ -151,11 +151,11 @@ static bool leads_on(const struct position *position, const struct feed *feed,
 static bool find_list(const struct node_feed *feed, enum tier tier, struct position *position)
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[tier];
-    const uint32_t number = feed->stored.tier[tier].number;
+    const uint32_t generation = feed->stored.tier[tier].generation;
 
-    if (number == 0 || mine->seq == 0 || feed->replica.tier[tier].damaged)
+    if (generation == 0 || mine->seq == 0 || feed->replica.tier[tier].damaged)
         return false;
-    if (position->number != 0 && goes_on(position, number, mine))
+    if (position->number != 0 && goes_on(position, generation, mine))
         return true;
     if (position->number == 0 && position->epoch == mine->epoch && position->seq == mine->seq &&
         memcmp(position->hash, mine->hash, HASH_SIZE) == 0)
@@ -164,7 +164,7 @@ static bool find_list(const struct node_feed *feed, enum tier tier, struct posit
         position->seq = 0;
     memset(position->hash, 0, HASH_SIZE);
     position->epoch = mine->epoch;
-    position->number = number;
+    position->number = generation;
     position->since = position->seq;
     position->base = mine->seq;
     position->index = 0;

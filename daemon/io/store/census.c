@@ -15,12 +15,12 @@
 
 #define COUNTER_KEY_SIZE (4 + CENSUS_KEY_SIZE)
 
-static struct slice counter_key(uint8_t buffer[COUNTER_KEY_SIZE], uint32_t number,
+static struct slice counter_key(uint8_t buffer[COUNTER_KEY_SIZE], uint32_t generation,
                                 const uint8_t *key, size_t size)
 {
     struct packer packer = { buffer };
 
-    pack_u32(&packer, number);
+    pack_u32(&packer, generation);
     pack_bytes(&packer, key, size);
     return slice_of(buffer, 4 + size);
 }
@@ -36,11 +36,11 @@ static enum status count_decode(struct slice value, uint64_t *out_count)
     return OK;
 }
 
-enum status store_census_add(struct store_txn *txn, uint32_t number,
+enum status store_census_add(struct store_txn *txn, uint32_t generation,
                              const uint8_t key[CENSUS_KEY_SIZE], int64_t delta)
 {
     uint8_t buffer[COUNTER_KEY_SIZE];
-    const struct slice counter = counter_key(buffer, number, key, CENSUS_KEY_SIZE);
+    const struct slice counter = counter_key(buffer, generation, key, CENSUS_KEY_SIZE);
     const uint64_t size = delta < 0 ? 0 - (uint64_t)delta : (uint64_t)delta;
     uint8_t bytes[8];
     struct packer packer = { bytes };
@@ -61,7 +61,7 @@ enum status store_census_add(struct store_txn *txn, uint32_t number,
     return table_put(txn, TABLE_CENSUS, counter, slice_of(bytes, sizeof bytes));
 }
 
-enum status store_census_scan(struct store_txn *txn, uint32_t number, const uint8_t *prefix,
+enum status store_census_scan(struct store_txn *txn, uint32_t generation, const uint8_t *prefix,
                               size_t prefix_size, store_census_visit *visit, void *context)
 {
     CLEANUP(table_scan_close) struct table_scan scan = { 0 };
@@ -72,7 +72,7 @@ enum status store_census_scan(struct store_txn *txn, uint32_t number, const uint
     enum status status;
 
     ASSERT(prefix_size <= CENSUS_KEY_SIZE);
-    from = counter_key(buffer, number, prefix, prefix_size);
+    from = counter_key(buffer, generation, prefix, prefix_size);
     status = table_scan_open(txn, TABLE_CENSUS, from, &scan);
     while (status == OK && (status = table_scan_next(&scan, &key, &value)) == OK &&
            slice_begins(key, from)) {
@@ -86,12 +86,12 @@ enum status store_census_scan(struct store_txn *txn, uint32_t number, const uint
 }
 
 /* The first counter of number at or after `from`. */
-static enum status next_counter(struct store_txn *txn, uint32_t number,
+static enum status next_counter(struct store_txn *txn, uint32_t generation,
                                 const uint8_t from[CENSUS_KEY_SIZE],
                                 uint8_t out_key[CENSUS_KEY_SIZE], uint64_t *out_count)
 {
     uint8_t buffer[COUNTER_KEY_SIZE];
-    struct slice key = counter_key(buffer, number, from, CENSUS_KEY_SIZE);
+    struct slice key = counter_key(buffer, generation, from, CENSUS_KEY_SIZE);
     struct slice found;
     struct slice value;
     enum status status = table_seek(txn, TABLE_CENSUS, key, &found, &value);
@@ -116,14 +116,14 @@ static bool step_key(uint8_t key[CENSUS_KEY_SIZE])
     return false;
 }
 
-enum status store_census_merge(struct store_txn *txn, uint32_t number, int sign)
+enum status store_census_merge(struct store_txn *txn, uint32_t generation, int sign)
 {
     uint8_t key[CENSUS_KEY_SIZE] = { 0 };
     uint64_t count = 0;
     enum status status;
 
-    ASSERT(number != 0 && (sign == 1 || sign == -1));
-    while ((status = next_counter(txn, number, key, key, &count)) == OK) {
+    ASSERT(generation != 0 && (sign == 1 || sign == -1));
+    while ((status = next_counter(txn, generation, key, key, &count)) == OK) {
         if (count > INT64_MAX)
             return STORE_DAMAGED;
         status = store_census_add(txn, 0, key, sign * (int64_t)count);
@@ -133,16 +133,16 @@ enum status store_census_merge(struct store_txn *txn, uint32_t number, int sign)
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status census_forget(struct store_txn *txn, uint32_t number)
+enum status census_forget(struct store_txn *txn, uint32_t generation)
 {
     uint8_t key[CENSUS_KEY_SIZE] = { 0 };
     uint8_t buffer[COUNTER_KEY_SIZE];
     uint64_t count = 0;
     enum status status;
 
-    while ((status = next_counter(txn, number, key, key, &count)) == OK) {
-        status =
-            table_delete(txn, TABLE_CENSUS, counter_key(buffer, number, key, CENSUS_KEY_SIZE));
+    while ((status = next_counter(txn, generation, key, key, &count)) == OK) {
+        status = table_delete(txn, TABLE_CENSUS,
+                              counter_key(buffer, generation, key, CENSUS_KEY_SIZE));
         if (status != OK)
             return status;
     }

@@ -5,6 +5,6 @@
 
 #include "daemon/io/store.h"
 
-enum status census_forget(struct store_txn *txn, uint32_t number) MUST_CHECK;
+enum status census_forget(struct store_txn *txn, uint32_t generation) MUST_CHECK;
 
 #endif

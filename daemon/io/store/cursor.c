@@ -7,14 +7,14 @@
 
 #include <string.h>
 
-enum status store_cursor_open(struct store_txn *txn, uint32_t number, unsigned tiers,
+enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsigned tiers,
                               uint64_t after, struct store_cursor *out)
 {
     struct table_scan scan = { 0 };
     enum status status = table_scan_open(txn, TABLE_RECORDS, SLICE_NONE, &scan);
 
     if (status == OK)
-        *out = (struct store_cursor){ scan.cursor, number, tiers, after, false };
+        *out = (struct store_cursor){ scan.cursor, generation, tiers, after, false };
     return status;
 }
 
@@ -24,18 +24,18 @@ static enum status next_row(struct store_cursor *cursor, struct change *out_chan
     struct table_scan scan = { cursor->handle, SLICE_NONE, cursor->started };
     struct slice key;
     struct slice value;
-    uint32_t number;
+    uint32_t generation;
     enum status status;
 
     if (!cursor->started && cursor->after == UINT64_MAX)
         return NOT_FOUND; /* no seq is higher */
     if (!cursor->started)
-        scan.from = row_key(buffer, cursor->number, cursor->after + 1);
+        scan.from = row_key(buffer, cursor->generation, cursor->after + 1);
     cursor->started = true;
     if ((status = table_scan_next(&scan, &key, &value)) != OK ||
-        (status = row_decode(key, value, &number, out_change)) != OK)
+        (status = row_decode(key, value, &generation, out_change)) != OK)
         return status;
-    return number == cursor->number ? OK : NOT_FOUND;
+    return generation == cursor->generation ? OK : NOT_FOUND;
 }
 
 enum status store_cursor_next(struct store_cursor *cursor, struct change *out_change)
@@ -65,13 +65,13 @@ void store_cursor_close(struct store_cursor *cursor)
     cursor->handle = NULL;
 }
 
-enum status store_count_rows(struct store_txn *txn, uint32_t number, uint64_t after,
+enum status store_count_rows(struct store_txn *txn, uint32_t generation, uint64_t after,
                              uint64_t max, uint64_t *out_count)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct change row;
     uint64_t count = 0;
-    enum status status = store_cursor_open(txn, number, TIERS_BOTH, after, &cursor);
+    enum status status = store_cursor_open(txn, generation, TIERS_BOTH, after, &cursor);
 
     while (status == OK && count < max && (status = next_row(&cursor, &row)) == OK)
         count++;

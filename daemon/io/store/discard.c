@@ -23,17 +23,17 @@
 #define DISCARD_SIZE (1 + ORIGIN_KEY_SIZE + 8)
 
 struct discard {
-    uint32_t number;
+    uint32_t generation;
     unsigned tiers;
     char origin[CODE_SIZE];
     uint64_t reached;
 };
 
-static struct slice discard_key(uint8_t buffer[DISCARD_KEY_SIZE], uint32_t number)
+static struct slice discard_key(uint8_t buffer[DISCARD_KEY_SIZE], uint32_t generation)
 {
     struct packer packer = { buffer };
 
-    pack_u32(&packer, number);
+    pack_u32(&packer, generation);
     return slice_of(buffer, DISCARD_KEY_SIZE);
 }
 
@@ -44,7 +44,7 @@ static enum status discard_decode(struct slice key, struct slice value, struct d
     bool good;
 
     memset(out, 0, sizeof *out);
-    out->number = unpack_u32(&place);
+    out->generation = unpack_u32(&place);
     out->tiers = unpack_u8(&unpacker);
     good = unpack_origin(&unpacker, out->origin);
     out->reached = unpack_u64(&unpacker);
@@ -60,20 +60,20 @@ static enum status put_discard(struct store_txn *txn, const struct discard *disc
     pack_u8(&packer, discard->tiers);
     pack_origin(&packer, discard->origin);
     pack_u64(&packer, discard->reached);
-    return table_put(txn, TABLE_DISCARDS, discard_key(key, discard->number),
+    return table_put(txn, TABLE_DISCARDS, discard_key(key, discard->generation),
                      slice_of(value, sizeof value));
 }
 
-enum status store_discard(struct store_txn *txn, const char *origin, uint32_t number,
+enum status store_discard(struct store_txn *txn, const char *origin, uint32_t generation,
                           unsigned tiers)
 {
-    struct discard discard = { .number = number };
+    struct discard discard = { .generation = generation };
     uint8_t buffer[DISCARD_KEY_SIZE];
-    const struct slice key = discard_key(buffer, number);
+    const struct slice key = discard_key(buffer, generation);
     struct slice value;
     enum status status;
 
-    ASSERT(number != 0 && tiers != 0 && (tiers & ~TIERS_BOTH) == 0);
+    ASSERT(generation != 0 && tiers != 0 && (tiers & ~TIERS_BOTH) == 0);
     ASSERT(strnlen(origin, CODE_SIZE) < CODE_SIZE);
     status = table_get(txn, TABLE_DISCARDS, key, &value);
     if (status == OK)
@@ -104,7 +104,7 @@ static enum status next_row(struct store_txn *txn, const struct discard *discard
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     enum status status =
-        store_cursor_open(txn, discard->number, TIERS_BOTH, discard->reached, &cursor);
+        store_cursor_open(txn, discard->generation, TIERS_BOTH, discard->reached, &cursor);
 
     return status != OK ? status : store_cursor_next(&cursor, out_row);
 }
@@ -118,13 +118,13 @@ static enum status finish(struct store_txn *txn, const struct discard *discard)
 
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (discard->tiers & (1u << tier))
-            status = sum_forget(txn, discard->number, (enum tier)tier);
+            status = sum_forget(txn, discard->generation, (enum tier)tier);
     if (status == OK && !(discard->tiers & TIERS_FEDERATION))
-        status = store_count_rows(txn, discard->number, 0, 1, &left);
+        status = store_count_rows(txn, discard->generation, 0, 1, &left);
     if (status == OK && left == 0)
-        status = census_forget(txn, discard->number);
+        status = census_forget(txn, discard->generation);
     if (status == OK)
-        status = table_delete(txn, TABLE_DISCARDS, discard_key(key, discard->number));
+        status = table_delete(txn, TABLE_DISCARDS, discard_key(key, discard->generation));
     return status;
 }
 
@@ -142,7 +142,7 @@ static enum status sweep_rows(struct store_txn *txn, struct discard *discard, si
         discard->reached = row.seq;
         if ((tiers = row.tiers & discard->tiers) == 0)
             continue;
-        if ((status = row_drop(txn, discard->number, row.seq, tiers, row.id)) != OK)
+        if ((status = row_drop(txn, discard->generation, row.seq, tiers, row.id)) != OK)
             return status;
         if (visit != NULL && (status = visit(context, discard->origin, row.id)) != OK)
             return status;

@@ -49,7 +49,7 @@ static enum status feed_decode(struct slice key, struct slice value, struct stor
     if (!unpack_origin(&place, out->origin) || !unpacked_all(&place))
         return STORE_DAMAGED;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        out->tier[tier].number = unpack_u32(&unpacker);
+        out->tier[tier].generation = unpack_u32(&unpacker);
         out->tier[tier].horizon = unpack_u64(&unpacker);
         unpack_signed_head(&unpacker, &out->tier[tier].head);
     }
@@ -90,7 +90,7 @@ enum status store_put_feed(struct store_txn *txn, const struct store_feed *feed)
 
     ASSERT(feed->origin[0] != '\0' && feed->beat.size <= sizeof feed->beat.bytes);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-        pack_u32(&packer, feed->tier[tier].number);
+        pack_u32(&packer, feed->tier[tier].generation);
         pack_u64(&packer, feed->tier[tier].horizon);
         pack_signed_head(&packer, &feed->tier[tier].head);
     }

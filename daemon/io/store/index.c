@@ -19,17 +19,17 @@
 #define INDEX_SIZE_MAX (1 + 8 * TIERS_PUBLISHED)
 #define FORM_SPLIT (4u | TIERS_BOTH)
 
-static struct slice index_key(uint8_t buffer[INDEX_KEY_SIZE], uint32_t number,
+static struct slice index_key(uint8_t buffer[INDEX_KEY_SIZE], uint32_t generation,
                               const uint8_t id[ID_SIZE])
 {
     struct packer packer = { buffer };
 
-    pack_u32(&packer, number);
+    pack_u32(&packer, generation);
     pack_bytes(&packer, id, ID_SIZE);
     return slice_of(buffer, INDEX_KEY_SIZE);
 }
 
-enum status index_get(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                       struct row_index *out_index)
 {
     uint8_t key[INDEX_KEY_SIZE];
@@ -37,7 +37,7 @@ enum status index_get(struct store_txn *txn, uint32_t number, const uint8_t id[I
     struct unpacker unpacker;
     struct row_index index = { 0 };
     unsigned form;
-    enum status status = table_get(txn, TABLE_BY_ID, index_key(key, number, id), &value);
+    enum status status = table_get(txn, TABLE_BY_ID, index_key(key, generation, id), &value);
 
     if (status == NOT_FOUND) {
         *out_index = index;
@@ -57,7 +57,7 @@ enum status index_get(struct store_txn *txn, uint32_t number, const uint8_t id[I
     return OK;
 }
 
-enum status index_put(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                       const struct row_index *index)
 {
     uint8_t key[INDEX_KEY_SIZE];
@@ -65,7 +65,7 @@ enum status index_put(struct store_txn *txn, uint32_t number, const uint8_t id[I
     struct packer packer = { value };
 
     if (index->tiers == 0)
-        return table_delete(txn, TABLE_BY_ID, index_key(key, number, id));
+        return table_delete(txn, TABLE_BY_ID, index_key(key, generation, id));
     if (index->tiers == TIERS_BOTH && index->seq[0] != index->seq[1]) {
         pack_u8(&packer, FORM_SPLIT);
         pack_u64(&packer, index->seq[0]);
@@ -74,12 +74,12 @@ enum status index_put(struct store_txn *txn, uint32_t number, const uint8_t id[I
         pack_u8(&packer, index->tiers);
         pack_u64(&packer, index->seq[index->tiers & TIERS_FEDERATION ? 0 : 1]);
     }
-    return table_put(txn, TABLE_BY_ID, index_key(key, number, id),
+    return table_put(txn, TABLE_BY_ID, index_key(key, generation, id),
                      slice_of(value, (size_t)(packer.at - value)));
 }
 
-enum status store_next_id(struct store_txn *txn, uint32_t number, const uint8_t after[ID_SIZE],
-                          uint8_t out_id[ID_SIZE])
+enum status store_next_id(struct store_txn *txn, uint32_t generation,
+                          const uint8_t after[ID_SIZE], uint8_t out_id[ID_SIZE])
 {
     uint8_t from[INDEX_KEY_SIZE + 1] = { 0 }; /* the first key after a key has a NUL more */
     struct unpacker unpacker;
@@ -87,12 +87,12 @@ enum status store_next_id(struct store_txn *txn, uint32_t number, const uint8_t 
     struct slice value;
     enum status status;
 
-    (void)index_key(from, number, after);
+    (void)index_key(from, generation, after);
     if ((status = table_seek(txn, TABLE_BY_ID, slice_of(from, sizeof from), &key, &value)) !=
         OK)
         return status;
     unpacker = unpacker_of(key);
-    if (unpack_u32(&unpacker) != number)
+    if (unpack_u32(&unpacker) != generation)
         return NOT_FOUND;
     unpack_bytes(&unpacker, out_id, ID_SIZE);
     return unpacked_all(&unpacker) && memcmp(out_id, after, ID_SIZE) > 0 ? OK : STORE_DAMAGED;

@@ -10,10 +10,10 @@ struct row_index {
     uint64_t seq[TIERS_PUBLISHED];
 };
 /* OK and an empty index if there is no entry. */
-enum status index_get(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status index_get(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                       struct row_index *out_index) MUST_CHECK;
 /* An empty index deletes the entry. */
-enum status index_put(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                       const struct row_index *index) MUST_CHECK;
 /* The tiers that stand at seq. */
 unsigned index_tiers_at(const struct row_index *index, uint64_t seq);

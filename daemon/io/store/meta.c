@@ -103,17 +103,17 @@ enum status meta_put_own(struct store_txn *txn, const char *name, uint64_t value
     return put_uint(txn, slice_of_text(name), value);
 }
 
-enum status store_new_number(struct store_txn *txn, uint32_t *out_number)
+enum status store_new_generation(struct store_txn *txn, uint32_t *out_generation)
 {
     uint64_t number;
-    enum status status = meta_get_own(txn, META_NUMBER, &number);
+    enum status status = meta_get_own(txn, META_GENERATION, &number);
 
     if (status != OK)
         return status;
     if (number >= UINT32_MAX)
         return TOO_LARGE;
-    if ((status = meta_put_own(txn, META_NUMBER, number + 1)) != OK)
+    if ((status = meta_put_own(txn, META_GENERATION, number + 1)) != OK)
         return status;
-    *out_number = (uint32_t)(number + 1);
+    *out_generation = (uint32_t)(number + 1);
     return OK;
 }

@@ -7,7 +7,7 @@
 
 #define META_OWN "store." /* they all begin with this, and no caller's does */
 #define META_FORMAT META_OWN "format"
-#define META_NUMBER META_OWN "number"       /* the newest number given out */
+#define META_GENERATION META_OWN "number"   /* the newest number given out */
 #define META_MARKER META_OWN "marker"       /* which run wrote last: marker.c */
 #define META_DISK META_OWN "disk"           /* on which file system: marker.c */
 #define META_HISTORY META_OWN "history"     /* the newest entry's number */

@@ -47,7 +47,7 @@ static enum status retained_decode(struct slice key, struct slice value,
         return STORE_DAMAGED;
     retained.epoch = unpack_u64(&place);
     unpack_bytes(&place, retained.hash, HASH_SIZE);
-    retained.number = unpack_u32(&unpacker);
+    retained.generation = unpack_u32(&unpacker);
     tiers_and_flags = unpack_u8(&unpacker);
     retained.tiers = tiers_and_flags & TIERS_BOTH;
     retained.flags = tiers_and_flags & ~TIERS_BOTH;
@@ -75,7 +75,7 @@ enum status store_put_retained(struct store_txn *txn, const struct store_retaine
     uint8_t value[4 + 1 + 2 + SIGNED_HEAD_SIZE_MAX];
     struct packer packer = { value };
 
-    pack_u32(&packer, retained->number);
+    pack_u32(&packer, retained->generation);
     pack_u8(&packer, retained->tiers | retained->flags);
     pack_signed_head(&packer, &retained->head);
     return table_put(txn, TABLE_RETAINED,

@@ -35,11 +35,11 @@
 
 /* --- bytes ------------------------------------------------------------------------------- */
 
-struct slice row_key(uint8_t buffer[ROW_KEY_SIZE], uint32_t number, uint64_t seq)
+struct slice row_key(uint8_t buffer[ROW_KEY_SIZE], uint32_t generation, uint64_t seq)
 {
     struct packer packer = { buffer };
 
-    pack_u32(&packer, number);
+    pack_u32(&packer, generation);
     pack_u64(&packer, seq);
     return slice_of(buffer, ROW_KEY_SIZE);
 }
@@ -64,16 +64,16 @@ static struct slice row_encode(const struct change *row, uint8_t buffer[STORED_R
     return slice_of(buffer, (size_t)(packer.at - buffer));
 }
 
-enum status row_decode(struct slice key, struct slice value, uint32_t *out_number,
+enum status row_decode(struct slice key, struct slice value, uint32_t *out_generation,
                        struct change *out_row)
 {
     struct unpacker place = unpacker_of(key);
     struct unpacker unpacker = unpacker_of(value);
     struct change row;
-    uint32_t number;
+    uint32_t generation;
 
     memset(&row, 0, sizeof row);
-    number = unpack_u32(&place);
+    generation = unpack_u32(&place);
     row.seq = unpack_u64(&place);
     row.tiers = unpack_u8(&unpacker);
     row.type = (enum record_type)unpack_u8(&unpacker);
@@ -87,17 +87,17 @@ enum status row_decode(struct slice key, struct slice value, uint32_t *out_numbe
     if (!unpacked_all(&place) || !unpacked_all(&unpacker) || row.tiers == 0 ||
         row.tiers > TIERS_BOTH)
         return STORE_DAMAGED;
-    *out_number = number;
+    *out_generation = generation;
     *out_row = row;
     return OK;
 }
 
 /* The row that the index says is there. */
-static enum status row_get(struct store_txn *txn, uint32_t number, uint64_t seq, unsigned tiers,
-                           const uint8_t id[ID_SIZE], struct change *out_row)
+static enum status row_get(struct store_txn *txn, uint32_t generation, uint64_t seq,
+                           unsigned tiers, const uint8_t id[ID_SIZE], struct change *out_row)
 {
     uint8_t buffer[ROW_KEY_SIZE];
-    const struct slice key = row_key(buffer, number, seq);
+    const struct slice key = row_key(buffer, generation, seq);
     struct slice value;
     uint32_t same;
     enum status status = table_get(txn, TABLE_RECORDS, key, &value);
@@ -137,7 +137,7 @@ static enum status removal_put(struct store_txn *txn, struct slice key, unsigned
     return table_put(txn, TABLE_REMOVALS, key, slice_of(value, sizeof value));
 }
 
-enum status store_list_removals(struct store_txn *txn, uint32_t number, unsigned tiers,
+enum status store_list_removals(struct store_txn *txn, uint32_t generation, unsigned tiers,
                                 uint64_t after, uint64_t up_to, uint8_t (*out_ids)[ID_SIZE],
                                 size_t max, size_t *out_count)
 {
@@ -150,12 +150,12 @@ enum status store_list_removals(struct store_txn *txn, uint32_t number, unsigned
 
     if (after < up_to)
         status =
-            table_scan_open(txn, TABLE_REMOVALS, row_key(buffer, number, after + 1), &scan);
+            table_scan_open(txn, TABLE_REMOVALS, row_key(buffer, generation, after + 1), &scan);
     while (status == OK && after < up_to && count < max &&
            (status = table_scan_next(&scan, &key, &value)) == OK) {
         struct unpacker place = unpacker_of(key);
         struct unpacker unpacker = unpacker_of(value);
-        const bool here = unpack_u32(&place) == number;
+        const bool here = unpack_u32(&place) == generation;
         const uint64_t seq = unpack_u64(&place);
         const bool wanted = unpack_u8(&unpacker) & tiers;
         const struct slice id = unpack_slice(&unpacker, ID_SIZE);
@@ -175,12 +175,12 @@ enum status store_list_removals(struct store_txn *txn, uint32_t number, unsigned
 
 /* --- reading ----------------------------------------------------------------------------- */
 
-enum status store_get_row(struct store_txn *txn, uint32_t number, const uint8_t id[ID_SIZE],
+enum status store_get_row(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                           struct store_row *out)
 {
     struct row_index index;
     struct store_row found;
-    enum status status = index_get(txn, number, id, &index);
+    enum status status = index_get(txn, generation, id, &index);
 
     if (status != OK)
         return status;
@@ -196,7 +196,7 @@ enum status store_get_row(struct store_txn *txn, uint32_t number, const uint8_t 
         /* The row of both was read with the first. */
         if (!(index.tiers & (1u << tier)) || (tier > 0 && here == TIERS_BOTH))
             continue;
-        if ((status = row_get(txn, number, index.seq[tier], here, id, &row)) != OK)
+        if ((status = row_get(txn, generation, index.seq[tier], here, id, &row)) != OK)
             return status;
         found.type = row.type;
         for (int other = 0; other < TIERS_PUBLISHED; other++)
@@ -214,16 +214,16 @@ enum status store_get_row(struct store_txn *txn, uint32_t number, const uint8_t 
 /* --- writing ----------------------------------------------------------------------------- */
 
 /* Takes tiers out of a row: what is left of it stays at its seq. */
-static enum status row_reduce(struct store_txn *txn, uint32_t number, uint64_t seq,
+static enum status row_reduce(struct store_txn *txn, uint32_t generation, uint64_t seq,
                               unsigned tiers, const uint8_t id[ID_SIZE])
 {
     uint8_t buffer[ROW_KEY_SIZE];
-    const struct slice key = row_key(buffer, number, seq);
+    const struct slice key = row_key(buffer, generation, seq);
     struct change row;
     unsigned nil;
     enum status status;
 
-    if ((status = row_get(txn, number, seq, tiers, id, &row)) != OK)
+    if ((status = row_get(txn, generation, seq, tiers, id, &row)) != OK)
         return status;
     nil = tiers_nil(&row);
     row.tiers &= ~tiers;
@@ -236,42 +236,42 @@ static enum status row_reduce(struct store_txn *txn, uint32_t number, uint64_t s
     return status;
 }
 
-enum status row_drop(struct store_txn *txn, uint32_t number, uint64_t seq, unsigned tiers,
+enum status row_drop(struct store_txn *txn, uint32_t generation, uint64_t seq, unsigned tiers,
                      const uint8_t id[ID_SIZE])
 {
     struct row_index index;
-    enum status status = index_get(txn, number, id, &index);
+    enum status status = index_get(txn, generation, id, &index);
 
     if (status != OK)
         return status;
     if (tiers & ~index_tiers_at(&index, seq))
         return STORE_DAMAGED;
-    if ((status = row_reduce(txn, number, seq, tiers, id)) != OK)
+    if ((status = row_reduce(txn, generation, seq, tiers, id)) != OK)
         return status;
     index.tiers &= ~tiers;
-    return index_put(txn, number, id, &index);
+    return index_put(txn, generation, id, &index);
 }
 
-enum status store_drop_row(struct store_txn *txn, uint32_t number, unsigned tiers,
+enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned tiers,
                            const uint8_t id[ID_SIZE])
 {
     struct row_index index;
-    enum status status = index_get(txn, number, id, &index);
+    enum status status = index_get(txn, generation, id, &index);
 
     tiers &= index.tiers;
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (tiers & (1u << tier)) {
             const unsigned here = index_tiers_at(&index, index.seq[tier]) & tiers;
 
-            status = row_drop(txn, number, index.seq[tier], here, id);
+            status = row_drop(txn, generation, index.seq[tier], here, id);
             tiers &= ~here;
         }
     return status;
 }
 
 /* What the new row is to hold: the change, and the other tier if that waited at its seq. */
-static enum status row_join(struct store_txn *txn, uint32_t number, const struct change *change,
-                            unsigned waiting, struct change *row)
+static enum status row_join(struct store_txn *txn, uint32_t generation,
+                            const struct change *change, unsigned waiting, struct change *row)
 {
     struct change there;
     enum status status;
@@ -279,7 +279,7 @@ static enum status row_join(struct store_txn *txn, uint32_t number, const struct
     *row = *change;
     if (waiting == 0)
         return OK;
-    if ((status = row_get(txn, number, change->seq, waiting, change->id, &there)) != OK)
+    if ((status = row_get(txn, generation, change->seq, waiting, change->id, &there)) != OK)
         return status;
     if (there.type != change->type)
         return INVALID;
@@ -292,7 +292,7 @@ static enum status row_join(struct store_txn *txn, uint32_t number, const struct
 }
 
 /* Takes the tiers of the change from where they were. */
-static enum status leave_old(struct store_txn *txn, uint32_t number,
+static enum status leave_old(struct store_txn *txn, uint32_t generation,
                              const struct change *change, const struct row_index *index)
 {
     unsigned left = change->tiers & index->tiers & ~index_tiers_at(index, change->seq);
@@ -305,7 +305,7 @@ static enum status leave_old(struct store_txn *txn, uint32_t number,
 
         if (!(here & (1u << tier)))
             continue;
-        status = row_reduce(txn, number, index->seq[tier], here, change->id);
+        status = row_reduce(txn, generation, index->seq[tier], here, change->id);
         if (status != OK)
             return status;
         left &= ~here;
@@ -328,10 +328,11 @@ size_t store_rows_put(const struct store_txn *txn)
     return txn->handle != NULL && txn->writing ? txn->store->writer.rows : 0;
 }
 
-enum status store_put_row(struct store_txn *txn, uint32_t number, const struct change *change)
+enum status store_put_row(struct store_txn *txn, uint32_t generation,
+                          const struct change *change)
 {
     uint8_t buffer[ROW_KEY_SIZE];
-    const struct slice key = row_key(buffer, number, change->seq);
+    const struct slice key = row_key(buffer, generation, change->seq);
     struct row_index index;
     struct change row;
     struct slice value;
@@ -339,13 +340,13 @@ enum status store_put_row(struct store_txn *txn, uint32_t number, const struct c
     unsigned nil;
     enum status status;
 
-    ASSERT(number != 0);
+    ASSERT(generation != 0);
     if ((status = check_change(txn, change)) != OK ||
-        (status = index_get(txn, number, change->id, &index)) != OK)
+        (status = index_get(txn, generation, change->id, &index)) != OK)
         return status;
     txn->store->writer.rows++;
     here = index_tiers_at(&index, change->seq);
-    if ((status = row_join(txn, number, change, here & ~change->tiers, &row)) != OK)
+    if ((status = row_join(txn, generation, change, here & ~change->tiers, &row)) != OK)
         return status;
     nil = tiers_nil(&row);
     /* The change's own bytes may lie in the map: no more is needed of them after this. */
@@ -356,10 +357,10 @@ enum status store_put_row(struct store_txn *txn, uint32_t number, const struct c
         return status == EXISTS ? INVALID : status; /* another id at this seq */
     if (nil != 0 || here != 0)
         status = removal_put(txn, key, nil, row.id);
-    if (status != OK || (status = leave_old(txn, number, &row, &index)) != OK)
+    if (status != OK || (status = leave_old(txn, generation, &row, &index)) != OK)
         return status;
     FOR_TIERS (tier, change->tiers)
         index.seq[tier] = change->seq;
     index.tiers |= change->tiers;
-    return index_put(txn, number, row.id, &index);
+    return index_put(txn, generation, row.id, &index);
 }

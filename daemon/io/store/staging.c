@@ -39,7 +39,7 @@ static enum status staging_decode(struct slice key, struct slice value,
     if (!unpack_origin(&place, out->origin))
         return STORE_DAMAGED;
     out->tiers = unpack_u8(&place);
-    out->number = unpack_u32(&unpacker);
+    out->generation = unpack_u32(&unpacker);
     unpack_bytes(&unpacker, out->peer, KEY_SIZE);
     out->epoch = unpack_u64(&unpacker);
     out->since = unpack_u64(&unpacker);
@@ -80,7 +80,7 @@ enum status store_put_staging(struct store_txn *txn, const struct store_staging 
     uint8_t value[STAGING_SIZE_MAX];
     struct packer packer = { value };
 
-    pack_u32(&packer, staging->number);
+    pack_u32(&packer, staging->generation);
     pack_bytes(&packer, staging->peer, KEY_SIZE);
     pack_u64(&packer, staging->epoch);
     pack_u64(&packer, staging->since);

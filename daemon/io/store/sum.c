@@ -16,19 +16,20 @@
 
 #define SUM_KEY_SIZE 5
 
-static struct slice sum_key(uint8_t buffer[SUM_KEY_SIZE], uint32_t number, enum tier tier)
+static struct slice sum_key(uint8_t buffer[SUM_KEY_SIZE], uint32_t generation, enum tier tier)
 {
     struct packer packer = { buffer };
 
     ASSERT(tier < TIERS_PUBLISHED);
-    pack_u32(&packer, number);
+    pack_u32(&packer, generation);
     pack_u8(&packer, tier);
     return slice_of(buffer, SUM_KEY_SIZE);
 }
 
 /* Older sums do not say how many bytes the leaves take: they are counted. */
-static enum status load_without_bytes(struct store_txn *txn, uint32_t number, enum tier tier,
-                                      struct slice value, struct digest_sum *out)
+static enum status load_without_bytes(struct store_txn *txn, uint32_t generation,
+                                      enum tier tier, struct slice value,
+                                      struct digest_sum *out)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     uint8_t whole[DIGEST_SUM_STORED_SIZE] = { 0 };
@@ -37,18 +38,18 @@ static enum status load_without_bytes(struct store_txn *txn, uint32_t number, en
 
     memcpy(whole, value.data, value.size);
     digest_sum_load(whole, out);
-    status = store_cursor_open(txn, number, 1u << tier, 0, &cursor);
+    status = store_cursor_open(txn, generation, 1u << tier, 0, &cursor);
     while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK)
         out->bytes += digest_leaf_bytes(tier, &row);
     return status == NOT_FOUND ? OK : status;
 }
 
-enum status store_get_sum(struct store_txn *txn, uint32_t number, enum tier tier,
+enum status store_get_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
                           struct digest_sum *out)
 {
     uint8_t key[SUM_KEY_SIZE];
     struct slice value;
-    enum status status = table_get(txn, TABLE_SUMS, sum_key(key, number, tier), &value);
+    enum status status = table_get(txn, TABLE_SUMS, sum_key(key, generation, tier), &value);
 
     if (status == NOT_FOUND) {
         digest_sum_clear(out);
@@ -57,28 +58,28 @@ enum status store_get_sum(struct store_txn *txn, uint32_t number, enum tier tier
     if (status != OK)
         return status;
     if (value.size == DIGEST_SUM_STORED_SIZE - 8)
-        return load_without_bytes(txn, number, tier, value, out);
+        return load_without_bytes(txn, generation, tier, value, out);
     if (value.size != DIGEST_SUM_STORED_SIZE)
         return STORE_DAMAGED;
     digest_sum_load(value.data, out);
     return OK;
 }
 
-enum status store_put_sum(struct store_txn *txn, uint32_t number, enum tier tier,
+enum status store_put_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
                           const struct digest_sum *sum)
 {
     uint8_t key[SUM_KEY_SIZE];
     uint8_t value[DIGEST_SUM_STORED_SIZE];
 
-    ASSERT(number != 0);
+    ASSERT(generation != 0);
     digest_sum_store(sum, value);
-    return table_put(txn, TABLE_SUMS, sum_key(key, number, tier),
+    return table_put(txn, TABLE_SUMS, sum_key(key, generation, tier),
                      slice_of(value, sizeof value));
 }
 
-enum status sum_forget(struct store_txn *txn, uint32_t number, enum tier tier)
+enum status sum_forget(struct store_txn *txn, uint32_t generation, enum tier tier)
 {
     uint8_t key[SUM_KEY_SIZE];
 
-    return table_delete(txn, TABLE_SUMS, sum_key(key, number, tier));
+    return table_delete(txn, TABLE_SUMS, sum_key(key, generation, tier));
 }

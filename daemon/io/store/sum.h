@@ -5,6 +5,6 @@
 
 #include "daemon/io/store.h"
 
-enum status sum_forget(struct store_txn *txn, uint32_t number, enum tier tier) MUST_CHECK;
+enum status sum_forget(struct store_txn *txn, uint32_t generation, enum tier tier) MUST_CHECK;
 
 #endif
