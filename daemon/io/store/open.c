@@ -7,6 +7,7 @@
 #include "daemon/io/store/env.h"
 #include "daemon/io/store/meta.h"
 #include "daemon/io/store/pack.h"
+#include "daemon/io/store/redo_open.h"
 #include "daemon/io/store/room.h"
 #include "daemon/io/store/status.h"
 #include "daemon/io/store/table.h"

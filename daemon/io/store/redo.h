@@ -33,8 +33,6 @@ struct redo {
     struct redo_file file;
 };
 
-/* When the store is opened; path is its directory.  Changes no file. */
-enum status redo_open(struct store *store, const char *path) MUST_CHECK;
 /* Gathers a write of this turn: a value in two parts, or NULL for a delete. */
 void redo_note(struct redo *redo, unsigned table, struct slice key, const struct slice *value);
 /* Writes this turn's record.  AGAIN: the turn must be a checkpoint instead. */

@@ -5,6 +5,7 @@
  * DEALER searches anew (reach.h), by name if the host is one. */
 #include "daemon/io/transport/dialled.h"
 
+#include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 
 #include <ctype.h>
@@ -344,7 +345,7 @@ void transport_subscribe(struct transport *transport, transport_link link,
     if (!topics_change(&dialled->topics, dialled->sub.socket, topics))
         sub_now(transport, dialled, zclock_mono());
     else if (dialled->sub.socket != NULL)
-        sources_mark_dirty(transport, dialled->sub.socket);
+        socket_mark_dirty(transport, dialled->sub.socket);
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

@@ -31,12 +31,12 @@ static int send_to(struct transport *transport, transport_link link, struct slic
         dialled = dialled_find(transport, link);
         if (dialled == NULL || !dialled->dealer.up)
             return EHOSTUNREACH;
-        sources_mark_dirty(transport, dialled->dealer.socket);
+        socket_mark_dirty(transport, dialled->dealer.socket);
         return socket_send(dialled->dealer.socket, data, false) < 0 ? zmq_errno() : 0;
     }
     if ((peer = peers_find(peers, link)) == NULL)
         return EHOSTUNREACH;
-    sources_mark_dirty(transport, router);
+    socket_mark_dirty(transport, router);
     error = send_routed(router, peer, data);
     if (error == EHOSTUNREACH)
         peers_forget(peers, peer);
@@ -69,7 +69,7 @@ enum status transport_publish(struct transport *transport, const char *topic, st
         transport->counters.dropped_messages++;
         return TOO_LARGE;
     }
-    sources_mark_dirty(transport, transport->xpub);
+    socket_mark_dirty(transport, transport->xpub);
     /* The topic goes with its NUL, so that whoever subscribes to "f" does not get "fr". */
     if (socket_send(transport->xpub, slice_of(topic, strlen(topic) + 1), true) < 0 ||
         socket_send(transport->xpub, data, false) < 0) {

@@ -32,6 +32,13 @@ void socket_close(void **socket, int linger_ms)
     errno = error;
 }
 
+void socket_mark_dirty(struct transport *transport, const void *socket)
+{
+    for (size_t i = 0; i < transport->sources.count; i++)
+        if (transport->sources.source[i].socket == socket)
+            transport->sources.source[i].dirty = true;
+}
+
 /* Nothing was done when a call was interrupted. */
 #define REPEATED(result, call)                                                                 \
     do                                                                                         \

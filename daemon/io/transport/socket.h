@@ -22,6 +22,9 @@ struct socket_option {
 void *socket_open(struct transport *transport, int type, const struct socket_option *options,
                   size_t count);
 void socket_close(void **socket, int linger_ms);
+/* Call after sending on a socket.  Sending can consume the wake-up of its descriptor, so the
+ * next poll must ask the socket itself for events. */
+void socket_mark_dirty(struct transport *transport, const void *socket);
 /* As zmq_send, zmq_msg_recv, zmq_bind, zmq_connect and ZMQ_EVENTS, none of which waits here.
  * A signal can interrupt each of them, even between two frames of a message: then the socket
  * would be out of step for ever.  So they are repeated. */

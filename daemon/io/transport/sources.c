@@ -98,13 +98,6 @@ enum status sources_list(struct transport *transport)
     return OK;
 }
 
-void sources_mark_dirty(struct transport *transport, const void *socket)
-{
-    for (size_t i = 0; i < transport->sources.count; i++)
-        if (transport->sources.source[i].socket == socket)
-            transport->sources.source[i].dirty = true;
-}
-
 static void ask(struct source *source)
 {
     source->dirty = false;

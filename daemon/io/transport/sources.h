@@ -37,8 +37,6 @@ struct sources {
 };
 /* Makes the list anew if sockets came or went.  Then none is known to be ready. */
 enum status sources_list(struct transport *transport) MUST_CHECK;
-/* Whoever sends on a socket says so. */
-void sources_mark_dirty(struct transport *transport, const void *socket);
 /* One round: timers, poll until deadline_ms at most, answers.  AGAIN if a signal came. */
 enum status sources_poll(struct transport *transport, int64_t deadline_ms) MUST_CHECK;
 
