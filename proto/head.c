@@ -177,9 +177,3 @@ enum status beat_verify(struct slice envelope, const uint8_t key[KEY_SIZE])
 {
     return envelope_verify(beat_tag, envelope, SIGNED_BEAT_SIZE_MAX, key);
 }
-
-bool beat_conflicts(const struct beat *beat, const struct head *head)
-{
-    return strcmp(beat->origin, head->origin) == 0 && beat->epoch == head->epoch &&
-           beat->seq == head->seq && memcmp(beat->head_hash, head->hash, HASH_SIZE) != 0;
-}

@@ -76,7 +76,5 @@ enum status beat_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST
 /* Two heads of one origin and epoch whose ranges overlap, or that sit on one another with the
  * wrong hash: proof that the origin signed two histories.  Equal heads are none. */
 bool heads_conflict(const struct head *a, const struct head *b);
-/* A beat that names another hash at the head's own (epoch, seq). */
-bool beat_conflicts(const struct beat *beat, const struct head *head);
 
 #endif

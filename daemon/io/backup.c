@@ -312,15 +312,7 @@ enum status backup_check(const char *path, struct backup_header *out_header)
     return status;
 }
 
-enum status backup_restore(const char *path, const char *dir)
-{
-    CLEANUP(file_close) int fd = -1;
-    const enum status status = backup_open(path, &fd);
-
-    return status == OK ? backup_restore_opened(fd, dir) : status;
-}
-
-enum status backup_restore_opened(int fd, const char *dir)
+enum status backup_restore(int fd, const char *dir)
 {
     CLEANUP(backup_done) struct backup backup = { .fd = -1 };
     enum status status = read_backup(fd, &backup);

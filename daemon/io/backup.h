@@ -28,11 +28,10 @@ enum status backup_write(struct store *store, const struct identity *identity,
 /* Reads all of path.  INVALID: it is no backup, or not whole.  UNSUPPORTED: the
  * store in it is another version's. */
 enum status backup_check(const char *path, struct backup_header *out_header) MUST_CHECK;
-/* Makes DIR of it: keys and store.  EXISTS if DIR has either. */
-enum status backup_restore(const char *path, const char *dir) MUST_CHECK;
-/* The same in two steps, for who gives up the right to read path in between.  The caller closes
- * the descriptor. */
+/* Open a backup for backup_restore().  This is a separate step so that the caller can drop its
+ * privileges in between.  The caller closes the descriptor. */
 enum status backup_open(const char *path, int *out_fd) MUST_CHECK;
-enum status backup_restore_opened(int fd, const char *dir) MUST_CHECK;
+/* Create the keys and the store in dir from the backup.  EXISTS if dir already has either. */
+enum status backup_restore(int fd, const char *dir) MUST_CHECK;
 
 #endif

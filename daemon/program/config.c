@@ -177,17 +177,6 @@ enum status config_read(const char *path, struct settings *out_settings,
     return file != NULL ? parse(file, size, out_settings, out_wrong) : status;
 }
 
-enum status config_load(const char *path, struct settings *out_settings,
-                        struct settings_error *out_error)
-{
-    struct settings_wrong wrong;
-    const enum status status = config_read(path, out_settings, &wrong);
-
-    if (status == INVALID)
-        *out_error = wrong.list[0];
-    return status;
-}
-
 int command_check_config(int argc, char **argv)
 {
     const char *dir_given = NULL;

@@ -12,9 +12,5 @@ enum status config_read(const char *path, struct settings *out_settings,
 /* The same of text that is not in a file here. */
 enum status config_check(struct slice text, struct settings *out_settings,
                          struct settings_wrong *out_wrong) MUST_CHECK;
-/* The file's settings over the defaults.  NOT_FOUND or another status of reading it; INVALID
- * with what is wrong first. */
-enum status config_load(const char *path, struct settings *out_settings,
-                        struct settings_error *out_error) MUST_CHECK;
 
 #endif

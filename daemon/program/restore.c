@@ -90,7 +90,7 @@ static int fill_directory(void *context)
     enum status status = directory_lock(restore->dir, &lock, &pid);
 
     if (status == OK || status == NOT_FOUND)
-        status = backup_restore_opened(restore->fd, restore->dir);
+        status = backup_restore(restore->fd, restore->dir);
     if (is_of_file(status))
         return explain_file(restore->file, status);
     return status == OK ? COMMAND_OK : explain_directory(restore->dir, status);

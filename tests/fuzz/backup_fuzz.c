@@ -12,6 +12,7 @@
 
 #include "daemon/io/backup.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/store/restore_file.h"
 
 #define MAP_SIZE ((uint64_t)1024 * 1024 * 1024)
 
@@ -72,10 +73,10 @@ static void restore_twice(void)
 {
     char keys[80];
 
-    ASSERT(backup_restore(file, restored) == EXISTS);
+    ASSERT(restore_file(file, restored) == EXISTS);
     (void)snprintf(keys, sizeof keys, "%s/keys/sign", restored);
     ASSERT(remove(keys) == 0);
-    ASSERT(backup_restore(file, restored) == OK);
+    ASSERT(restore_file(file, restored) == OK);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -91,7 +92,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     write_file(bytes);
     status = backup_check(file, &header);
     if (status == OK)
-        status = backup_restore(file, restored);
+        status = restore_file(file, restored);
     if (status == OK) {
         restore_twice();
         ASSERT(identity_load(restored, &identity) == OK);

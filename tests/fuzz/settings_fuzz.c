@@ -67,19 +67,20 @@ static void try_settings(const uint8_t *data, size_t size)
     struct settings settings;
     struct settings again;
     struct settings_error error;
+    struct settings_wrong wrong;
     char path[64];
     char *first;
     char *second;
 
     write_file("conf", data, size);
     (void)snprintf(path, sizeof path, "%s/conf", dir);
-    if (config_load(path, &settings, &error) != OK)
+    if (config_read(path, &settings, &wrong) != OK)
         return;
     ASSERT(settings_check_form(slice_of(data, size), &error) == OK);
     first = printed(&settings);
     write_file("again", (const uint8_t *)first, strlen(first));
     (void)snprintf(path, sizeof path, "%s/again", dir);
-    ASSERT(config_load(path, &again, &error) == OK);
+    ASSERT(config_read(path, &again, &wrong) == OK);
     second = printed(&again);
     ASSERT(strcmp(first, second) == 0);
     free(first);

@@ -18,6 +18,7 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
 #include "tests/fuzz/fuzz.h"
+#include "tests/store/restore_file.h"
 
 #define TURNS 24
 
@@ -242,7 +243,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (size == 0)
         return 0;
     write_file(data[0] % 2 ? "hq" : "fr", slice_of(data + 1, size - 1));
-    if (backup_restore(file, restored) == OK)
+    if (restore_file(file, restored) == OK)
         run();
     (void)nftw(restored, remove_one, 8, FTW_DEPTH | FTW_PHYS);
     return 0;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* backup_test.c - a store as a file and back, and files that somebody made to do harm: their
  * hash is right, what they hold is not. */
+#include "restore_file.h"
 #include "store_fixture.h"
 
 #include "daemon/io/backup.h"
@@ -78,7 +79,7 @@ static void expect(const struct file *file, enum status expected)
 
     write_hashed(file);
     assert_int_equal(backup_check(path, &header), expected);
-    assert_int_equal(backup_restore(path, restored), expected);
+    assert_int_equal(restore_file(path, restored), expected);
     assert_int_equal(access(restored, F_OK), expected == OK ? 0 : -1);
 }
 
@@ -91,10 +92,10 @@ static void comes_back(void **state)
 
     (void)state;
     expect(&original, OK);
-    assert_int_equal(backup_restore(path, restored), EXISTS);
+    assert_int_equal(restore_file(path, restored), EXISTS);
     (void)snprintf(keys, sizeof keys, "%s/keys/sign", restored);
     assert_int_equal(remove(keys), 0); /* as if it had died before they were there */
-    assert_ok(backup_restore(path, restored));
+    assert_ok(restore_file(path, restored));
     assert_ok(store_open(restored, MAP_SIZE_TEST, &store));
     assert_ok(store_begin_read(store, &txn));
     assert_ok(store_get_meta_uint(&txn, "b", &number));
@@ -111,7 +112,7 @@ static void another_store_is_not_replaced(void **state)
     assert_int_equal(remove(keys), 0);
     original.bytes[original.size - 2 * TABLE_COUNT - 1]++; /* the last value of meta */
     write_hashed(&original);
-    assert_int_equal(backup_restore(path, restored), EXISTS);
+    assert_int_equal(restore_file(path, restored), EXISTS);
 }
 
 static void cut_short_anywhere(void **state)
@@ -175,7 +176,7 @@ static void no_store(void **state)
     memset(file.bytes + file.size, 0, 2 * TABLE_COUNT); /* not even a format */
     file.size += 2 * TABLE_COUNT;
     write_hashed(&file);
-    assert_int_equal(backup_restore(path, restored), STORE_DAMAGED);
+    assert_int_equal(restore_file(path, restored), STORE_DAMAGED);
 }
 
 /* Somebody made the file before, in a directory that all may write to, and holds it open. */

@@ -165,29 +165,29 @@ static void test_load(void **state)
     const struct place *place = *state;
     struct settings settings;
     struct settings again;
-    struct settings_error error;
+    struct settings_wrong wrong;
     char path[256];
     FILE *file;
 
     (void)snprintf(path, sizeof path, "%s/chapterd.conf", place->dir);
-    assert_status(config_load(path, &settings, &error), NOT_FOUND);
+    assert_status(config_read(path, &settings, &wrong), NOT_FOUND);
     assert_non_null(file = fopen(path, "w"));
     fputs("# ours\nlisten = \"[::1]:7440\" # here\nstore_size=1G\ncore_dumps = 'yes'\n", file);
     assert_int_equal(fclose(file), 0);
-    assert_ok(config_load(path, &settings, &error));
+    assert_ok(config_read(path, &settings, &wrong));
     assert_string_equal(settings.listen_text, "[::1]:7440");
     assert_int_equal(settings.store_size, 1ull << 30);
     assert_true(settings.core_dumps);
     assert_non_null(file = fopen(path, "w"));
     settings_print(file, &settings);
     assert_int_equal(fclose(file), 0);
-    assert_ok(config_load(path, &again, &error));
+    assert_ok(config_read(path, &again, &wrong));
     assert_memory_equal(&again, &settings, sizeof settings);
     assert_non_null(file = fopen(path, "w"));
     fputs("log_level = notice\n\nstore_size = big\n", file);
     assert_int_equal(fclose(file), 0);
-    assert_status(config_load(path, &again, &error), INVALID);
-    assert_int_equal(error.line, 3);
+    assert_status(config_read(path, &again, &wrong), INVALID);
+    assert_int_equal(wrong.list[0].line, 3);
     assert_memory_equal(&again, &settings, sizeof settings);
 }
 

@@ -375,6 +375,9 @@ static void test_beats(void **state)
     assert_null(feed_beat_conflict(&feed, &beat));
     beat.head_hash[1] = 1;
     assert_non_null(feed_beat_conflict(&feed, &beat));
+    beat.epoch = 2; /* another epoch: no verdict */
+    assert_null(feed_beat_conflict(&feed, &beat));
+    beat.epoch = 1;
     beat.seq = 6; /* ahead of me: no verdict */
     assert_null(feed_beat_conflict(&feed, &beat));
 }

@@ -407,27 +407,6 @@ static void test_heads_conflict(void **state)
     }
 }
 
-static void test_beat_conflicts(void **state)
-{
-    struct head head = sample_head();
-    struct beat beat = sample_beat();
-
-    (void)state;
-    assert_true(beat_conflicts(&beat, &head));
-    memcpy(head.hash, beat.head_hash, HASH_SIZE);
-    assert_false(beat_conflicts(&beat, &head));
-    head.hash[HASH_SIZE - 1] ^= 1;
-    assert_true(beat_conflicts(&beat, &head));
-    beat.seq++;
-    assert_false(beat_conflicts(&beat, &head));
-    beat.seq--;
-    beat.epoch++;
-    assert_false(beat_conflicts(&beat, &head));
-    beat.epoch--;
-    beat.origin[0] = 'x';
-    assert_false(beat_conflicts(&beat, &head));
-}
-
 static int start_sodium(void **state)
 {
     (void)state;
@@ -447,7 +426,6 @@ int main(void)
         cmocka_unit_test(test_beat_contradictions),
         cmocka_unit_test(test_copies),
         cmocka_unit_test(test_heads_conflict),
-        cmocka_unit_test(test_beat_conflicts),
     };
 
     return cmocka_run_group_tests(tests, start_sodium, NULL);
