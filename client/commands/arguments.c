@@ -13,30 +13,8 @@
 #include "client/import/values/names.h"
 #include "client/output/report.h"
 #include "proto/record.h"
+#include "proto/size.h"
 #include "proto/words.h"
-
-#define SIZE_BYTES_MAX ((1ull << 53) - 1)
-
-bool arguments_parse_size(const char *text, uint64_t *out_bytes)
-{
-    static const char units[] = "KMGT";
-    const size_t digits = strspn(text, "0123456789");
-    const char *unit = text[digits] != '\0' ? strchr(units, text[digits]) : NULL;
-    uint64_t bytes = 0;
-
-    if (digits == 0 || digits > 15 || (text[digits] != '\0' && unit == NULL) ||
-        (unit != NULL && text[digits + 1] != '\0'))
-        return false;
-    for (size_t i = 0; i < digits; i++)
-        bytes = bytes * 10 + (uint64_t)(text[i] - '0');
-    for (size_t left = unit != NULL ? (size_t)(unit - units) + 1 : 0; left > 0; left--) {
-        if (bytes > SIZE_BYTES_MAX / 1024)
-            return false;
-        bytes *= 1024;
-    }
-    *out_bytes = bytes;
-    return bytes <= SIZE_BYTES_MAX;
-}
 
 bool arguments_currency(const struct options *options, json_t *object)
 {
@@ -154,7 +132,7 @@ static json_t *parse_value(enum argument_form form, const char *text)
     case ARGUMENT_COUNT:
         return parse_count(text);
     case ARGUMENT_SIZE:
-        return arguments_parse_size(text, &bytes) ? json_integer((json_int_t)bytes) : NULL;
+        return size_parse(text, &bytes) ? json_integer((json_int_t)bytes) : NULL;
     case ARGUMENT_SECONDS:
     case ARGUMENT_MILLISECONDS:
         if (!time_parse_span(text, &seconds))

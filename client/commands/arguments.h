@@ -60,7 +60,5 @@ bool arguments_amount(const struct options *options, const char *word, const cha
 bool arguments_code(const struct options *options, const char *word);
 /* The same for a date, which becomes the argument "date". */
 bool arguments_date(const struct options *options, const char *word, json_t *args);
-/* "4096", "256M", "2G": multiples of 1,024 bytes; below 2^53. */
-bool arguments_parse_size(const char *text, uint64_t *out_bytes);
 
 #endif

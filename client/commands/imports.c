@@ -11,6 +11,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/size.h"
 
 static const struct table_column columns[] = {
     { N_("IMPORT"), "import", NULL, COLUMN_RIGHT, 0 },
@@ -136,7 +137,7 @@ enum exit_code command_import_undo(struct session *session, int argc, char **arg
 
     if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
         return EXIT_USAGE;
-    if (!arguments_parse_size(arguments.words[0], &number) || number == 0) {
+    if (!size_parse(arguments.words[0], &number) || number == 0) {
         report_error(options, "chapterctl import list", "\"%s\" is not the number of an import",
                      arguments.words[0]);
         return EXIT_USAGE;

@@ -3,6 +3,7 @@
  * zconfig itself is left to config.c, so that this much can be tested by itself. */
 #include "daemon/program/settings.h"
 #include "daemon/turn/log.h"
+#include "proto/size.h"
 #include "proto/token.h"
 #include "proto/words.h"
 
@@ -67,22 +68,9 @@ static const char *parse_public(struct settings *settings, const char *value)
 static const char *parse_size(struct settings *settings, const char *value)
 {
     static const char error[] = "a number with K, M, G or T behind it, " STORE_SIZE_RANGE;
-    static const char units[] = "KMGT";
-    const size_t digits = strspn(value, "0123456789");
-    const char *unit = value[digits] != '\0' ? strchr(units, value[digits]) : NULL;
     uint64_t size = 0;
 
-    if (digits == 0 || digits > 14 || (value[digits] != '\0' && unit == NULL) ||
-        (unit != NULL && value[digits + 1] != '\0'))
-        return error;
-    for (size_t i = 0; i < digits; i++)
-        size = size * 10 + (uint64_t)(value[i] - '0');
-    for (size_t left = unit != NULL ? (size_t)(unit - units) + 1 : 0; left > 0; left--) {
-        if (size > STORE_SIZE_MAX)
-            return error;
-        size *= 1024;
-    }
-    if (size < STORE_SIZE_MIN || size > STORE_SIZE_MAX)
+    if (!size_parse(value, &size) || size < STORE_SIZE_MIN || size > STORE_SIZE_MAX)
         return error;
     settings->store_size = size;
     return NULL;
