@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
 # The operator's program: no database, no keys, nothing of the daemon's.
-# The rooms are a library, so that tests can link their parts.
+# The layers are a library, so that tests can link their parts.
 file(GLOB sources CONFIGURE_DEPENDS */*.c */*/*.c)
 list(FILTER sources EXCLUDE REGEX "/client/(library|pg)/")
 add_library(client STATIC ${sources})

@@ -2,10 +2,10 @@
 add_subdirectory(core)
 add_subdirectory(io)
 
-# The rooms, top to bottom: each calls those below it.
-set(rooms control erasure transfers governance recovery hq days members own sync records trust
+# The layers, from top to bottom.  A layer calls only the layers below it.
+set(layers control erasure transfers governance recovery hq days members own sync records trust
     turn)
-list(TRANSFORM rooms APPEND /*.c OUTPUT_VARIABLE patterns)
+list(TRANSFORM layers APPEND /*.c OUTPUT_VARIABLE patterns)
 
 # `node` calls transport.h but links no transport: the final program chooses one.
 file(GLOB sources CONFIGURE_DEPENDS *.c control/*/*.c ${patterns})

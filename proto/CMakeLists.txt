@@ -1,9 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
 # What both programs speak: encoding, records, heads, digests, tokens.
 file(GLOB sources CONFIGURE_DEPENDS *.c)
-if(NOT sources)
-    message(STATUS "proto: no sources yet")
-    return()
-endif()
 add_library(proto STATIC ${sources})
 target_link_libraries(proto PUBLIC ${CHAPTERD_MSGPACK} PkgConfig::SODIUM UNISTRING::UNISTRING)

@@ -17,12 +17,6 @@ static const struct command commands[] = { COMMAND_TABLE(COMMAND_ROW) };
 static const struct command_option global_options[] = { COMMAND_OPTION_TABLE(OPTION_ROW) };
 #define OPTION_COUNT (sizeof global_options / sizeof global_options[0])
 
-/* Planned, but not in this version.  Verb "" stands for all verbs of the noun. */
-static const struct {
-    const char *noun;
-    const char *verb;
-} later[] = { { "top", "" } };
-
 const struct command *command_list(size_t *out_count)
 {
     *out_count = COMMAND_COUNT;
@@ -33,15 +27,6 @@ const struct command_option *command_options(size_t *out_count)
 {
     *out_count = OPTION_COUNT;
     return global_options;
-}
-
-static bool is_later(const char *noun, const char *verb)
-{
-    for (size_t i = 0; i < sizeof later / sizeof later[0]; i++)
-        if (strcmp(later[i].noun, noun) == 0 &&
-            (later[i].verb[0] == '\0' || strcmp(later[i].verb, verb) == 0))
-            return true;
-    return false;
 }
 
 static bool is_noun(const char *noun)
@@ -99,12 +84,6 @@ const struct command *command_find(const struct options *options, int argc, char
     const char *noun = argv[0];
     const char *verb = argc > 1 && argv[1][0] != '-' ? argv[1] : "";
 
-    if (is_later(noun, verb)) {
-        report_error(options, "chapterctl help   for what there is",
-                     "%s%s%s is not in this version", noun, is_noun(noun) ? " " : "",
-                     is_noun(noun) ? verb : "");
-        return NULL;
-    }
     for (size_t i = 0; i < COMMAND_COUNT; i++) {
         const struct command *command = &commands[i];
 
@@ -191,7 +170,7 @@ enum exit_code command_help(struct session *session, int argc, char **argv)
         }
     if (found)
         return EXIT_OK;
-    /* names what is meant, or what is not in this version */
+    /* Report the unknown command, with a suggestion. */
     (void)command_find(session_options(session), argc - 1, argv + 1, &words);
     return EXIT_USAGE;
 }
