@@ -258,17 +258,12 @@ static void set_limits(struct node_config *config)
 /* The parts of a node, X(name), in one block with it.  Each line is a room's. */
 /* clang-format off */
 #define OWNED(X)                                                                               \
-    X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs)                                        \
-    X(roster) X(hq_closure) X(hq_keys) X(signing)                                              \
-    X(census) X(persons) X(removals) X(erased) X(retained) X(calendar) X(day_start)                 \
-    X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits) X(reach_probe) X(broadcast_tree) X(hints) \
-    X(tier_config) X(announcement) X(horizon) X(rotation) X(lapse)                                  \
-    X(days)                                                                                    \
-    X(enrolment) X(grants)                                                                     \
-    X(recovery) X(offers)                                                                      \
-    X(transfers)                                                                                   \
-    X(compaction) X(daily)                                                                     \
-    X(server) X(search_index)
+    X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs) X(roster) X(hq_closure)          \
+    X(hq_keys) X(signing) X(census) X(persons) X(removals) X(erased) X(retained) X(calendar)   \
+    X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
+    X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
+    X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
+    X(compaction) X(daily) X(server) X(search_index)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
