@@ -23,6 +23,12 @@ bool words_name_valid(const char *text, size_t size_max);
 const char *words_quote(char *out, size_t out_size, const char *text);
 #define WORDS_QUOTED_SIZE(length) (4 * (length) + 4) /* enough for a text of that length */
 
+/* Choose the English singular or plural for a count.  Translated texts use ngettext(). */
+static inline const char *words_plural(uint64_t count, const char *one, const char *many)
+{
+    return count == 1 ? one : many;
+}
+
 /* "Did you mean": of the words that are offered, the one that is nearest to an unknown word.
  * The distance is the number of letters left out, added, replaced or swapped. */
 struct suggestion {
