@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* addresses.c - where this node listens, and under which address the others will know it. */
+/* addresses.c - Choose the address that a new node listens on and the one it gives to its
+ * peers. */
 #include "daemon/program/addresses.h"
 
 #include "daemon/io/transport.h"
@@ -18,7 +19,7 @@ static bool is_wildcard(const char *host)
     return strcmp(host, "*") == 0 || strcmp(host, "0.0.0.0") == 0 || strcmp(host, "::") == 0;
 }
 
-/* Which host the others are told; false after a message. */
+/* Choose the host that peers will connect to.  Prints an error and returns false on failure. */
 static bool choose_host(const char *listen_host, const char *advertise,
                         char out_host[ADDRESS_SIZE])
 {
@@ -28,8 +29,9 @@ static bool choose_host(const char *listen_host, const char *advertise,
         length = snprintf(out_host, ADDRESS_SIZE, "%s", advertise);
         if (length > 0 && length < ADDRESS_SIZE && settings_is_host(out_host))
             return true;
-        command_error("--advertise %s is no host", advertise);
-        command_remedy("give a name or an address alone; the port is that of --listen");
+        command_error("--advertise %s is not a valid host", advertise);
+        command_remedy(
+            "give a host name or an IP address without a port (the port comes from --listen)");
         return false;
     }
     if (!is_wildcard(listen_host)) {
@@ -38,12 +40,12 @@ static bool choose_host(const char *listen_host, const char *advertise,
     }
     out_host[ADDRESS_SIZE - 1] = '\0';
     if (gethostname(out_host, ADDRESS_SIZE - 1) != 0 || !settings_is_host(out_host)) {
-        command_error("this machine has no host name that others could dial");
-        command_remedy("say under which name or address they reach it: --advertise HOST");
+        command_error("this machine has no host name that other nodes could connect to");
+        command_remedy("give its public host name or IP address with --advertise HOST");
         return false;
     }
-    command_note("others are told to dial this machine as %s; if they reach it by another name,"
-                 " use --advertise HOST",
+    command_note("Other nodes will connect to this machine as %s. Use --advertise HOST if they "
+                 "need a different name.",
                  out_host);
     return true;
 }
@@ -56,8 +58,9 @@ bool addresses_choose(const char *listen, const char *advertise, struct membersh
     int length;
 
     if (listen == NULL && advertise != NULL) {
-        command_error("--advertise says where others dial, but without --listen nobody can");
-        command_remedy("add --listen HOST:PORT, or leave --advertise out");
+        command_error("--advertise needs --listen, because this node would accept no "
+                      "connections without it");
+        command_remedy("add --listen HOST:PORT, or omit --advertise");
         return false;
     }
     if (listen == NULL) {
@@ -68,9 +71,9 @@ bool addresses_choose(const char *listen, const char *advertise, struct membersh
     if (strlen(listen) >= ADDRESS_SIZE ||
         address_parse(listen, listen_host, sizeof listen_host, &port) != OK ||
         (!is_wildcard(listen_host) && !settings_is_host(listen_host))) {
-        command_error("--listen %.300s is not HOST:PORT", listen);
-        command_remedy("give a port of 1 to 65534; the next one is used, too. Such as"
-                       " --listen '*:7440', 192.0.2.1:7440 or [2001:db8::1]:7440");
+        command_error("--listen %.300s is not in the format HOST:PORT", listen);
+        command_remedy("give a port from 1 to 65534 (the next port is used too), for example "
+                       "--listen '*:7440', 192.0.2.1:7440 or [2001:db8::1]:7440");
         return false;
     }
     if (!choose_host(listen_host, advertise, host))
@@ -78,8 +81,8 @@ bool addresses_choose(const char *listen, const char *advertise, struct membersh
     length = snprintf(membership->advertise, ADDRESS_SIZE,
                       strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host, (unsigned)port);
     if (length < 0 || length >= ADDRESS_SIZE) {
-        command_error("the name %.64s... is too long", host);
-        command_remedy("choose a shorter one: --advertise HOST");
+        command_error("the host name %.64s... is too long", host);
+        command_remedy("give a shorter name with --advertise HOST");
         return false;
     }
     memcpy(membership->listen, listen, strlen(listen) + 1);
@@ -97,7 +100,7 @@ bool addresses_can_listen(const struct membership *membership)
         return true;
     status = address_parse(membership->listen, host, sizeof host, &config.listen_port);
     config.listen_host = host;
-    /* Any keys do: nobody is admitted, and it is closed at once. */
+    /* Any key pair will do, because the transport admits no peer and is closed at once. */
     crypto_box_keypair(config.curve_public, config.curve_secret);
     if (status == OK)
         status = transport_open(&config, &transport);
@@ -106,8 +109,8 @@ bool addresses_can_listen(const struct membership *membership)
     if (status == OK)
         return true;
     command_error("--listen %s: %s", membership->listen,
-                  status == ADDRESS_IN_USE ? "that port, or the next, is in use"
-                                           : "this machine cannot listen there");
-    command_remedy("give an address of this machine and a free port");
+                  status == ADDRESS_IN_USE ? "that port or the next one is already in use"
+                                           : "this machine cannot listen on that address");
+    command_remedy("give --listen one of this machine's addresses and a free port");
     return false;
 }

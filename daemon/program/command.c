@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* command.c - options of the commands, and the messages to whoever typed them.
- * Every message passes the escaper: names in it may be a stranger's. */
+/* command.c - Parse the options of chapterd's commands and print their messages.
+ *
+ * Every message is escaped, because it may contain names from an untrusted source. */
 #include "daemon/program/command.h"
 
 #include "daemon/program/settings.h"
@@ -136,11 +137,11 @@ static bool take_option(const struct command_line *line, int argc, char **argv, 
         return unknown_option(line, argv[0], name, out_exit);
     if ((option->flag != NULL && *option->flag) ||
         (option->value != NULL && *option->value != NULL)) {
-        command_error("%s is given twice", name);
+        command_error("%s was given more than once", name);
         return usage_error(argv[0], out_exit);
     }
     if (option->flag != NULL && equals != NULL) {
-        command_error("%s takes no value", name);
+        command_error("%s does not take a value", name);
         return usage_error(argv[0], out_exit);
     }
     if (option->flag != NULL) {
@@ -173,7 +174,7 @@ bool command_parse(const struct command_line *line, int argc, char **argv, int *
             if (!take_option(line, argc, argv, &at, out_exit))
                 return false;
         } else if (line->argument == NULL || *line->argument != NULL) {
-            command_error("%s does not take \"%s\"", argv[0], argv[at]);
+            command_error("%s does not take the argument \"%s\"", argv[0], argv[at]);
             return usage_error(argv[0], out_exit);
         } else {
             *line->argument = argv[at];
@@ -202,8 +203,8 @@ const char *command_directory(const char *given, char buffer[COMMAND_PATH_SIZE])
         length = 0;
     if (length > 0 && length < COMMAND_PATH_SIZE)
         return buffer;
-    command_error("no usable directory is named, neither by --dir nor by HOME");
-    command_remedy("name one: --dir DIR");
+    command_error("cannot determine the node's directory from --dir or $HOME");
+    command_remedy("give a valid path with --dir DIR");
     return NULL;
 }
 
@@ -225,9 +226,10 @@ bool command_socket_fits(const char *dir)
 
     if (size <= most)
         return true;
-    command_error("the path of the control socket, %s%s, has %zu bytes; this system allows %zu",
+    command_error("the path of the control socket, %s%s, is %zu bytes long, but this system "
+                  "allows only %zu",
                   dir, CONTROL_PATH_SUFFIX, size, most);
-    command_remedy("choose a directory with a shorter path: --dir DIR");
+    command_remedy("choose a directory with a shorter path, using --dir DIR");
     return false;
 }
 
@@ -242,11 +244,11 @@ void command_allow_files(void)
     limit.rlim_cur = limit.rlim_max < DESCRIPTORS_MAX ? limit.rlim_max : DESCRIPTORS_MAX;
     (void)setrlimit(RLIMIT_NOFILE, &limit);
     if (limit.rlim_cur < DESCRIPTORS_WANTED)
-        log_event(
-            LOG_WARNING,
-            "event=few_open_files limit=%llu remedy=\"allow %d: ulimit -Hn, or LimitNOFILE="
-            " of the service; strangers could use them up\"",
-            (unsigned long long)limit.rlim_cur, DESCRIPTORS_WANTED);
+        log_event(LOG_WARNING,
+                  "event=few_open_files limit=%llu remedy=\"raise the limit on open files to "
+                  "%d (ulimit -Hn, or LimitNOFILE= for the service), so that unauthenticated "
+                  "connections cannot use them all up\"",
+                  (unsigned long long)limit.rlim_cur, DESCRIPTORS_WANTED);
 }
 
 void command_harden(bool core_dumps)

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* command.h - the commands of chapterd, and what they share: options, messages, DIR.
- * A message says what happened, then what to do about it. */
+/* command.h - Declare the commands of the chapterd program and the helpers that they share.
+ *
+ * main.c dispatches on COMMAND_TABLE.  Each command uses the helpers to parse its options,
+ * print messages and find the node's directory (DIR).  An error message says what happened, and
+ * the remedy below it says what to do. */
 #ifndef CHAPTERD_COMMAND_H
 #define CHAPTERD_COMMAND_H
 
@@ -9,21 +12,24 @@
 
 enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
 
-/* X(name, function's suffix, arguments, what it does): argv[0] is the command's name. */
+/* X(name, function suffix, arguments, help).  Each function gets the command's name in
+ * argv[0]. */
 #define COMMAND_TABLE(X)                                                                       \
     X("init", init, "--hq --dir DIR [--name NAME] [--listen HOST:PORT] [--advertise HOST]",    \
-      "make a federation; prints its fingerprint and, once, the recovery key")                 \
+      "create a federation and its headquarters (HQ); print the fingerprint and recovery key") \
     X("join", join,                                                                            \
       "[TOKEN|-] --dir DIR [--listen HOST:PORT [--advertise HOST] | --dial-only]",             \
-      "enrol this chapter with the token that HQ sent")                                        \
-    X("restore", restore, "FILE --dir DIR", "a node's directory from a backup")                \
+      "enroll this chapter in a federation, using the invitation token from HQ")               \
+    X("restore", restore, "FILE --dir DIR", "restore a node's directory from a backup")        \
     X("recover", recover, "--dir DIR",                                                         \
-      "opens HQ's next epoch after a restore, with the recovery key on standard input")        \
+      "let HQ resume after a restore or a lost key; read the recovery key from standard "      \
+      "input")                                                                                 \
     X("run", run, "--dir DIR [--config FILE] [--log-format=text|json]",                        \
-      "the daemon, in the foreground")                                                         \
+      "run the daemon in the foreground")                                                      \
     X("check-config", check_config, "[FILE] [--dir DIR]",                                      \
-      "check a configuration file and print what it sets")                                     \
-    X("version", version, "", "print the versions of program, protocol and store")
+      "check a configuration file and print the resulting settings")                           \
+    X("version", version, "",                                                                  \
+      "print the versions of the program, the protocol and the database format")
 
 #define COMMAND_FUNCTION(name, function, arguments, help)                                      \
     int command_##function(int argc, char **argv);
@@ -33,46 +39,51 @@ COMMAND_TABLE(COMMAND_FUNCTION)
 /* --- options ------------------------------------------------------------------------------ */
 
 struct command_option {
-    const char *name;   /* with its dashes */
-    const char **value; /* takes a value; or */
-    bool *flag;         /* takes none */
+    const char *name;   /* including the dashes */
+    const char **value; /* set for an option that takes a value */
+    bool *flag;         /* set for an option that takes none */
 };
 struct command_line {
     const struct command_option *options;
     size_t option_count;
-    const char **argument; /* one that is no option; NULL: none is taken */
+    const char **argument; /* receives the one positional argument; NULL if none is allowed */
 };
-/* False after a message, with the exit code; also after --help, which has printed the usage. */
+/* Parse the command line.  Returns false and sets the exit code if the command must not run,
+ * which happens after a usage error or --help has been printed. */
 bool command_parse(const struct command_line *line, int argc, char **argv, int *out_exit);
 
 /* --- messages ----------------------------------------------------------------------------- */
 
-/* "chapterd: ..." to stderr, and below it the remedy; both are escaped. */
+/* Print "chapterd: ..." on stderr, or an indented remedy below it.  Both are escaped. */
 void command_error(const char *format, ...) __attribute__((format(printf, 1, 2)));
 void command_remedy(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* To stdout, escaped; command_flush is false if not all of it could be written. */
+/* Print an escaped line on stdout.  command_flush() returns false if any output was lost. */
 void command_print(const char *format, ...) __attribute__((format(printf, 1, 2)));
 bool command_flush(void);
-/* What is going on, to stderr. */
+/* Print an escaped progress note on stderr. */
 void command_note(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* --- DIR ---------------------------------------------------------------------------------- */
 
 #define COMMAND_PATH_SIZE 4096
-#define COMMAND_SYSTEM_DIRECTORY "/var/lib/chapterd" /* the service's */
-/* `given`, else the running user's; NULL after a message. */
+#define COMMAND_SYSTEM_DIRECTORY "/var/lib/chapterd" /* used by the system service */
+/* Return `given`, or the current user's default directory if `given` is NULL.  Prints an error
+ * and returns NULL if there is no usable path. */
 const char *command_directory(const char *given, char buffer[COMMAND_PATH_SIZE]);
-/* The settings in /etc, if DIR is the service's and has none of its own; else NULL. */
+/* Return the path of the configuration file in /etc if that file exists and `dir` is the system
+ * service's directory without a configuration file of its own.  Otherwise return NULL. */
 const char *command_system_settings(const char *dir);
-/* Is the control socket's path short enough for the system?  False after a message. */
+/* Check that the path of the control socket in `dir` fits into a socket address.  Prints an
+ * error and returns false if it does not. */
 bool command_socket_fits(const char *dir);
 
 /* --- the process -------------------------------------------------------------------------- */
 
-/* As many open files as the system allows, and no more than a node may need: each connection is
- * one, and takes memory. */
+/* Set the limit on open files as high as the system allows, but no higher than a node can need.
+ * Each connection takes a file descriptor and some memory. */
 void command_allow_files(void);
-/* Keys are in this memory: no core dumps, no debugger of the same user. */
+/* Forbid core dumps and debuggers of the same user, because the process holds secret keys.
+ * Does nothing if `core_dumps` is true. */
 void command_harden(bool core_dumps);
 
 #endif

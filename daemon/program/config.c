@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.c - reading the configuration file, and `chapterd check-config`.
- * The form is checked first, because zconfig cuts, skips and ignores without a word. */
+/* config.c - Read the configuration file, and implement `chapterd check-config`.
+ *
+ * The syntax is checked first, because zconfig silently truncates or skips bad lines. */
 #include "daemon/program/config.h"
 
 #include "daemon/io/file.h"
@@ -19,7 +20,8 @@ static void free_bytes(char **bytes)
     free(*bytes);
 }
 
-/* At most one byte more than may be, which is enough to see that it is too much. */
+/* Read up to one byte more than the size limit, so that the caller can detect an oversized
+ * file. */
 static enum status read_file(const char *path, char **out_bytes, size_t *out_size)
 {
     CLEANUP(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
@@ -48,7 +50,7 @@ static enum status read_file(const char *path, char **out_bytes, size_t *out_siz
     return OK;
 }
 
-/* The line on which a setting stands, in a file of checked form. */
+/* Find the line number of a setting in a file whose syntax has been checked. */
 static size_t line_of(const char *file, const char *name)
 {
     const size_t name_size = strlen(name);
@@ -70,7 +72,7 @@ static void add_wrong(struct settings_wrong *wrong, const struct settings_error 
     wrong->count++;
 }
 
-/* Lines in another encoding are told once, but none of them may be read. */
+/* Blank every line that is not UTF-8.  Only the first is reported, but none may be parsed. */
 static void blank_strange_lines(char *file, size_t size)
 {
     for (size_t at = 0, end; at < size; at = end + 1) {
@@ -82,7 +84,7 @@ static void blank_strange_lines(char *file, size_t size)
     }
 }
 
-/* Whatever line has the wrong form becomes an empty one, so that the rest can be read. */
+/* Report and blank every line with a syntax error, so that the rest can still be parsed. */
 static void check_form(char *file, size_t size, struct settings_wrong *wrong)
 {
     struct settings_check check;
@@ -201,7 +203,7 @@ int command_check_config(int argc, char **argv)
     }
     status = config_read(file != NULL ? file : path, &settings, &wrong);
     if (status == NOT_FOUND && file == NULL) {
-        command_note("there is no %s: the defaults are in force", path);
+        command_note("%s does not exist, so the default settings apply.", path);
         settings_init(&settings);
         status = OK;
     }
@@ -215,7 +217,8 @@ int command_check_config(int argc, char **argv)
     }
     if (status != OK) {
         command_error("cannot read %s: %s", file != NULL ? file : path, status_text(status));
-        command_remedy("check the file's name, and that you may read it: ls -l");
+        command_remedy(
+            "check that the file exists and that you have permission to read it (ls -l)");
         return COMMAND_FAILED;
     }
     settings_print(stdout, &settings);

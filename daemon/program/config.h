@@ -1,15 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.h - reads the configuration file. */
+/* config.h - Parse the configuration file into settings.
+ *
+ * reload.c calls this module when the daemon starts and whenever it rereads or checks its
+ * settings.  `chapterd check-config` uses it too. */
 #ifndef CHAPTERD_PROGRAM_CONFIG_H
 #define CHAPTERD_PROGRAM_CONFIG_H
 
 #include "daemon/program/settings.h"
 
-/* The file's settings over the defaults; INVALID with every wrong line, or a status of reading
- * it. */
+/* Read the file and apply its settings on top of the defaults.  Returns INVALID and lists the
+ * bad lines in `out_wrong`, or returns the status of a failed read. */
 enum status config_read(const char *path, struct settings *out_settings,
                         struct settings_wrong *out_wrong) MUST_CHECK;
-/* The same of text that is not in a file here. */
+/* Do the same as config_read() for configuration text in memory. */
 enum status config_check(struct slice text, struct settings *out_settings,
                          struct settings_wrong *out_wrong) MUST_CHECK;
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* enrol.c - the talk of `chapterd join` with HQ: dial, ask, and wait for the answer.
- * The same message may go out more than once: HQ answers the same keys the same (R16.8). */
+/* enrol.c - Connect to HQ for `chapterd join`, ask to be enrolled and wait for the answer.
+ *
+ * The request may be sent more than once, because HQ gives the same answer to the same keys
+ * (R16.8). */
 #include "daemon/program/enrol.h"
 
 #include "daemon/io/clock.h"
@@ -14,15 +16,15 @@
 #include <string.h>
 #include <unistd.h>
 
-#define LOOK_MS 15000        /* for a name and its addresses */
-#define PHASE_MS 15000       /* until the link is up, and then until HQ answers */
-#define ASK_AGAIN_MS 1000    /* HQ need not answer what comes too fast (R16.5) */
-#define NOT_NOW_PAUSE_MS 700 /* HQ takes in one chapter a turn */
-#define APPROVAL_PAUSE_S 3   /* people approve */
+#define LOOK_MS 15000        /* to resolve a name and try its addresses */
+#define PHASE_MS 15000       /* to connect, and again to get HQ's answer */
+#define ASK_AGAIN_MS 1000    /* HQ may ignore requests that come too fast (R16.5) */
+#define NOT_NOW_PAUSE_MS 700 /* HQ enrolls one chapter per turn */
+#define APPROVAL_PAUSE_S 3   /* between requests while HQ's operator decides */
 
 /* --- reachable at all? -------------------------------------------------------------------- */
 
-/* Which trouble there is at an address, or at the port after it. */
+/* Probe an address, or the port after it if `second` is set, and return what is wrong. */
 static enum trouble look(const char *text, bool second, char out_at[NUMERIC_SIZE])
 {
     struct reach_answer answer = { .trouble = TROUBLE_HERE };
@@ -39,7 +41,7 @@ static enum trouble look(const char *text, bool second, char out_at[NUMERIC_SIZE
     return answer.trouble;
 }
 
-/* True if it can be connected to. */
+/* Return true if a connection to the address succeeds. */
 static bool probe(const char *text, struct enrol_report *report)
 {
     report->outcome = OUTCOME_UNREACHABLE;
@@ -78,7 +80,7 @@ struct talk {
     transport_link link;
     struct slice message;
     bool up;
-    bool asked; /* HQ was up at least once */
+    bool asked; /* the connection to HQ was up at least once */
     int64_t ask_at_ms;
     int64_t deadline_ms;
     struct enrol_report *report;
@@ -90,7 +92,7 @@ bool enrol_is_full(const struct wire_enrolled *answer)
            answer->roster_seq != ENROL_WHY_UNSAID;
 }
 
-/* True when the talk is over. */
+/* Handle one transport message.  Returns true when the exchange is over. */
 static bool on_message(struct talk *talk, const struct transport_message *message, int64_t now)
 {
     struct wire_enrolled answer;
@@ -139,7 +141,7 @@ static enum status talk_until_over(struct talk *talk)
             return status;
         if (talk->up && now >= talk->ask_at_ms) {
             (void)transport_send(talk->transport, talk->link, talk->message);
-            /* at random, so that many who join at once do not meet again and again */
+            /* A random delay keeps chapters that join together from colliding repeatedly. */
             talk->ask_at_ms = now + ASK_AGAIN_MS + randombytes_uniform(2 * ASK_AGAIN_MS);
         }
         if (now >= talk->deadline_ms)
@@ -202,13 +204,13 @@ static void ask(const struct token *token, const struct identity *identity,
     mp_writer_init(&writer, bytes, sizeof bytes);
     wire_write_enrol(&writer, &enrol, &identity->sign);
     sodium_memzero(enrol.secret, sizeof enrol.secret);
-    ASSERT(writer.status == OK); /* of bounded parts */
+    ASSERT(writer.status == OK); /* every part has a size limit */
     for (size_t i = 0; i < token->address_count && best.outcome != OUTCOME_ANSWERED; i++) {
         struct enrol_report report = { .address = i };
 
         if (probe(token->address[i], &report)) {
             if (!silently)
-                command_note("asking HQ at %s", token->address[i]);
+                command_note("Contacting HQ at %s...", token->address[i]);
             report.status = ask_at(token, i, identity, mp_writer_bytes(&writer), &report);
             if (report.status != OK)
                 report.outcome = OUTCOME_FAILED;
@@ -229,7 +231,8 @@ void enrol_ask(const struct token *token, const struct identity *identity,
     ask(token, identity, advertise, false, out_report);
 }
 
-/* HQ that has taken the invitation back answers something else, or admits no unknown keys. */
+/* Decide whether to keep waiting.  If HQ has revoked the invitation, it gives a different
+ * answer or stops admitting unknown keys. */
 static bool may_be_approved(const struct token *token, const struct enrol_report *report)
 {
     switch (report->outcome) {
@@ -239,7 +242,7 @@ static bool may_be_approved(const struct token *token, const struct enrol_report
     case OUTCOME_DENIED:
     case OUTCOME_FAILED:
         return false;
-    default: /* away, or just starting */
+    default: /* HQ is offline or starting */
         return clock_wall_s() < token->expires;
     }
 }
@@ -253,10 +256,10 @@ void enrol_ask_until_approved(const struct token *token, const struct identity *
     if (out_report->outcome != OUTCOME_ANSWERED || out_report->answer.result != ENROL_WAITING)
         return;
     hex_format(identity->curve_public, KEY_SIZE, key);
-    command_note("HQ has to approve this chapter first; this command waits for it");
-    command_remedy("at hq: chapterctl invite list, and if it shows this key, chapterctl invite"
-                   " approve ID");
-    command_remedy("the key: %s", key);
+    command_note("Waiting for HQ to approve this chapter.");
+    command_remedy("at HQ, check that chapterctl invite list shows the key below, then run "
+                   "chapterctl invite approve ID");
+    command_remedy("this chapter's key: %s", key);
     do {
         (void)sleep(APPROVAL_PAUSE_S);
         ask(token, identity, advertise, true, out_report);

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* enrol.h - the talk of `chapterd join` with HQ. */
+/* enrol.h - Ask headquarters (HQ) to enroll this chapter.
+ *
+ * `chapterd join` calls this module to connect to the addresses in an invitation token, send
+ * the chapter's public keys and wait for HQ's answer.  The calls block.  HQ's side of the
+ * exchange is in hq/enrol.h. */
 #ifndef CHAPTERD_PROGRAM_ENROL_H
 #define CHAPTERD_PROGRAM_ENROL_H
 
@@ -10,32 +14,32 @@ struct identity;
 struct token;
 
 enum enrol_outcome {
-    OUTCOME_UNREACHABLE, /* in order of how far it came */
-    OUTCOME_NOT_HQ,      /* something answers that does not prove HQ's key */
-    OUTCOME_DENIED,      /* HQ admits no unknown keys now */
-    OUTCOME_SILENT,      /* HQ admits us and does not answer */
+    OUTCOME_UNREACHABLE, /* the outcomes are ordered by how far the attempt got */
+    OUTCOME_NOT_HQ,      /* the server did not prove that it has HQ's key */
+    OUTCOME_DENIED,      /* HQ currently admits no unknown keys */
+    OUTCOME_SILENT,      /* HQ accepted the connection but did not answer */
     OUTCOME_ANSWERED,
-    OUTCOME_FAILED /* something went wrong on this machine */
+    OUTCOME_FAILED /* a local error occurred */
 };
 struct enrol_report {
     enum enrol_outcome outcome;
-    enum status status; /* of OUTCOME_FAILED */
-    size_t address;     /* index of the token's address that it is about */
-    /* Why HQ cannot be reached or proves no key; of OUTCOME_ANSWERED: why its second port
-     * cannot be reached. */
+    enum status status; /* for OUTCOME_FAILED */
+    size_t address;     /* index of the token address that this report is about */
+    /* Why HQ cannot be reached or did not prove its key.  For OUTCOME_ANSWERED, why HQ's second
+     * port cannot be reached. */
     enum trouble trouble;
-    char at[NUMERIC_SIZE]; /* the IP address that it is about */
+    char at[NUMERIC_SIZE]; /* the IP address that was tried */
     struct wire_enrolled answer;
 };
-/* Does HQ say that it has no room, so that asking again soon is in vain? */
+/* Return true if HQ's roster or disk is full, so that retrying soon is pointless. */
 bool enrol_is_full(const struct wire_enrolled *answer);
-/* Can any of the token's addresses be connected to?  Needs no keys. */
+/* Return true if any address in the token accepts a connection.  This needs no keys. */
 bool enrol_probe(const struct token *token, struct enrol_report *out_report);
-/* Asks HQ at each address until one answers. */
+/* Send the request to each of HQ's addresses until one answers. */
 void enrol_ask(const struct token *token, const struct identity *identity,
                const char *advertise, struct enrol_report *out_report);
-/* The same, and where HQ has to approve the chapter first: tells the operator, and asks until
- * it has.  HQ may be away meanwhile. */
+/* Do the same as enrol_ask().  If HQ must approve the chapter first, tell the operator and keep
+ * asking until HQ decides.  HQ may go offline in the meantime. */
 void enrol_ask_until_approved(const struct token *token, const struct identity *identity,
                               const char *advertise, struct enrol_report *out_report);
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* explain.c - why a directory could not be opened, and what to do about it.
- * A status says what failed; the rest is found by looking once more. */
+/* explain.c - Explain why a node's directory could not be opened, and what to do about it.
+ *
+ * The status says only what kind of failure occurred, so this file inspects the directory to
+ * find the cause. */
 #include "daemon/program/explain.h"
 
 #include "chapterd/version.h"
@@ -59,37 +61,38 @@ static void explain_locked(const char *dir, struct explanation *explanation)
     int fd = -1;
 
     if (directory_lock(dir, &fd, &pid) == LOCKED && pid != 0) {
-        say(explanation, "another chapterd, process %ld, uses %s", pid, dir);
-        advise(explanation, "talk to it with chapterctl, or stop it: kill %ld", pid);
+        say(explanation, "another chapterd (process %ld) is using %s", pid, dir);
+        advise(explanation, "use chapterctl to talk to that daemon, or stop it: kill %ld", pid);
         return;
     }
     directory_unlock(&fd);
-    say(explanation, "another chapterd used %s a moment ago", dir);
+    say(explanation, "another chapterd was using %s a moment ago", dir);
     advise(explanation, "try again");
 }
 
 static void explain_absent(const char *dir, const char *quoted, struct explanation *explanation)
 {
     if (exists(dir, "keys/token")) {
-        say(explanation, "the join of %s has not ended", dir);
-        advise(explanation, "go on with it: chapterd join --dir %s", quoted);
+        say(explanation, "%s holds an unfinished join", dir);
+        advise(explanation, "finish the join: chapterd join --dir %s", quoted);
     } else if (exists(dir, "db") && !exists(dir, "keys/sign")) {
         say(explanation, "%s has a database but no keys", dir);
         advise(explanation,
-               "bring %s/keys back from a backup; else at HQ: chapterd recover --dir %s, with"
-               " the recovery key; at a chapter: ask HQ for chapterctl chapters rekey",
+               "restore %s/keys from a backup. If you have no backup and this node is a "
+               "chapter, ask HQ to run chapterctl chapters rekey. If this node is HQ, run this "
+               "with the recovery key: chapterd recover --dir %s",
                quoted, quoted);
     } else {
         say(explanation, "%s %s", dir,
-            exists(dir, ".") ? "belongs to no federation yet" : "does not exist");
+            exists(dir, ".") ? "does not belong to a federation yet" : "does not exist");
         advise(explanation,
-               "join with the token that HQ sent: chapterd join TOKEN --dir %s; or found a"
-               " federation: chapterd init --hq --dir %s",
+               "to join a federation, run chapterd join TOKEN --dir %s with the token from HQ. "
+               "To create one, run chapterd init --hq --dir %s",
                quoted, quoted);
     }
 }
 
-/* A key file that others may read; false if there is none. */
+/* Find a key file that other users can access.  Returns false if there is none. */
 static bool open_key(const char *dir, char out_name[QUOTED_SIZE])
 {
     char path[COMMAND_PATH_SIZE];
@@ -127,30 +130,31 @@ static void explain_denied(const char *dir, const char *quoted, const char *list
     struct stat found;
 
     if (stat(dir, &found) != 0 && errno == ENOENT) {
-        say(explanation, "user %u may not make the directory %s", (unsigned)geteuid(), dir);
-        advise(explanation, "let root make it: install -d -m 700 -o %u %s", (unsigned)geteuid(),
-               quoted);
+        say(explanation, "user %u does not have permission to create the directory %s",
+            (unsigned)geteuid(), dir);
+        advise(explanation, "create it as root: install -d -m 700 -o %u %s",
+               (unsigned)geteuid(), quoted);
     } else if (stat(dir, &found) == 0 && found.st_uid != geteuid()) {
-        say(explanation, "%s belongs to user %u, and this is user %u", dir,
+        say(explanation, "%s belongs to user %u, but chapterd is running as user %u", dir,
             (unsigned)found.st_uid, (unsigned)geteuid());
         advise(explanation,
-               "run chapterd as that user, or give the directory to this one:"
-               " chown -R %u %s",
+               "run chapterd as the directory's owner, or change the owner: chown -R %u %s",
                (unsigned)geteuid(), quoted);
     } else if (open_key(dir, name)) {
-        say(explanation, "others may read the key file %s/keys/%s", dir, name);
+        say(explanation, "other users have access to the key file %s/keys/%s", dir, name);
         advise(explanation,
-               "close it: chmod 600 %s/keys/*; if somebody may have read it, ask HQ"
-               " for new keys",
+               "run chmod 600 %s/keys/* to protect the keys. If someone may have read them, "
+               "ask HQ for new keys.",
                quoted);
     } else if (privileged(listen)) {
-        say(explanation, "only root may listen on %s", listen);
-        advise(explanation, "choose a port above 1023: listen = *:7440");
-    } else {
-        say(explanation, "no permission to use %s", dir);
+        say(explanation, "only root can listen on %s", listen);
         advise(explanation,
-               "look for what is not this user's: find %s ! -user %u; mend it:"
-               " chown -R %u %s",
+               "choose a port above 1023 in chapterd.conf, for example listen = *:7440");
+    } else {
+        say(explanation, "this user does not have permission to use %s", dir);
+        advise(explanation,
+               "list the files of other users with find %s ! -user %u, then change their "
+               "owner: chown -R %u %s",
                quoted, (unsigned)geteuid(), (unsigned)geteuid(), quoted);
     }
 }
@@ -161,14 +165,14 @@ static void explain_port(const char *listen, struct explanation *explanation)
     uint16_t port = 0;
 
     if (address_parse(listen, host, sizeof host, &port) != OK) {
-        say(explanation, "an address is in use");
-        advise(explanation, "find out by whom: ss -ltnp");
+        say(explanation, "an address that chapterd needs is already in use");
+        advise(explanation, "find the program that uses it: ss -ltnp");
         return;
     }
-    say(explanation, "port %u or %u of %s is in use", (unsigned)port, port + 1u, host);
+    say(explanation, "port %u or %u on %s is already in use", (unsigned)port, port + 1u, host);
     advise(explanation,
-           "find out by whom: ss -ltnp 'sport >= :%u and sport <= :%u'; stop it, or choose"
-           " another: listen = HOST:PORT in chapterd.conf",
+           "find the program that uses it with ss -ltnp 'sport >= :%u and sport <= :%u' and "
+           "stop it, or choose another port with listen = HOST:PORT in chapterd.conf",
            (unsigned)port, port + 1u);
 }
 
@@ -187,18 +191,18 @@ static void explain_invalid(const char *dir, const char *listen,
     struct identity identity;
 
     if (identity_load(dir, &identity) == INVALID) {
-        say(explanation, "a key file in %s/keys is not as chapterd wrote it", dir);
-        advise(explanation, "bring %s/keys back from a backup", dir);
+        say(explanation, "a key file in %s/keys is damaged", dir);
+        advise(explanation, "restore %s/keys from a backup", dir);
         return;
     }
     identity_wipe(&identity);
     say(explanation, "this machine cannot listen on %s",
         listen[0] != '\0' ? listen : "(nothing)");
-    advise(explanation, "use one of its own addresses (ip addr) or *: listen = *:7440 in"
-                        " chapterd.conf");
+    advise(explanation, "in chapterd.conf, set listen to one of this machine's addresses (see "
+                        "ip addr), or to all of them: listen = *:7440");
 }
 
-/* IO is also what nobody foresaw: is it the database? */
+/* IO also stands for any unexpected error, so check whether the database is the cause. */
 static bool database_fails(const char *dir)
 {
     struct store *store = NULL;
@@ -214,11 +218,12 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
     if (status == STORE_DAMAGED)
         say(explanation, "the database in %s is damaged", dir);
     else
-        say(explanation, "the disk of %s fails: %s", dir, status_text(status));
+        say(explanation, "the disk that holds %s is failing: %s", dir, status_text(status));
     advise(explanation,
-           "check the disk (dmesg), then: mv %s %s.before; with a backup: chapterd restore FILE"
-           " --dir %s; a chapter without one: ask HQ for chapterctl chapters rekey, and join"
-           " again with its token; see LOST DISKS in chapterd(8)",
+           "check the disk (dmesg) and set the directory aside with mv %s %s.before. If you "
+           "have a backup, run chapterd restore FILE --dir %s. If you have none and this node "
+           "is a chapter, ask HQ to run chapterctl chapters rekey, and join again with the new "
+           "token. See the recovery guide, /usr/share/doc/chapterd/recovery.md.",
            quoted, quoted, quoted);
 }
 
@@ -228,13 +233,12 @@ static void explain_foreign(const char *dir, const char *quoted,
     const int bits = (int)sizeof(void *) * 8;
 
     say(explanation,
-        "the database in %s is of a chapterd with %d-bit addresses, this one has %d", dir,
+        "the database in %s was written by a %d-bit chapterd, but this chapterd is %d-bit", dir,
         bits == 64 ? 32 : 64, bits);
-    advise(
-        explanation,
-        "take a backup there (chapterctl backup), then here: mv %s %s.before; chapterd restore"
-        " FILE --dir %s",
-        quoted, quoted, quoted);
+    advise(explanation,
+           "run chapterctl backup FILE with the original chapterd. Then run mv %s %s.before "
+           "here, followed by chapterd restore FILE --dir %s",
+           quoted, quoted, quoted);
 }
 
 static void explain_full(const char *dir, enum full_cause cause,
@@ -268,8 +272,10 @@ void explain_open(const char *dir, const char *listen, enum status status,
     } else if (status == INVALID || status == UNREACHABLE) {
         explain_invalid(dir, listen, out_explanation);
     } else if (status == STORE_NEWER) {
-        say(out_explanation, "the database in %s was written by a newer chapterd", dir);
-        advise(out_explanation, "install that version again; this one is " CHAPTERD_VERSION);
+        say(out_explanation, "the database in %s was written by a newer version of chapterd",
+            dir);
+        advise(out_explanation,
+               "reinstall the newer version; this is version " CHAPTERD_VERSION);
     } else if (status == STORE_DAMAGED && store_is_foreign(dir)) {
         explain_foreign(dir, quoted, out_explanation);
     } else if (status == STORE_DAMAGED || (status == IO && database_fails(dir))) {
@@ -277,7 +283,8 @@ void explain_open(const char *dir, const char *listen, enum status status,
     } else if (status == NO_SPACE) {
         explain_full(dir, full_look(dir), out_explanation);
     } else if (status == UNSUPPORTED) {
-        say(out_explanation, "this libzmq cannot be used: CURVE or ZAP is not enforced");
+        say(out_explanation, "the installed libzmq is unsafe to use because it does not "
+                             "enforce encryption (CURVE) or authentication (ZAP)");
         advise(out_explanation, "install libzmq 4.3.4 or newer, built with libsodium");
     }
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* init.c - `chapterd init --hq`: keys, a genesis, and a directory for a headquarters.
- * HQ's own place in the roster is written by its first start, as any other change of HQ's. */
+/* init.c - Implement `chapterd init --hq`, which creates a federation and HQ's directory.
+ *
+ * The command generates HQ's keys and the genesis (the federation's founding record).  The
+ * daemon adds HQ's own roster entry at its first start, as an ordinary change. */
 #include "daemon/io/clock.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
@@ -28,21 +30,23 @@ struct init_options {
     const char *name;
     const char *listen;
     const char *advertise;
-    bool service; /* which starts it */
+    bool service; /* the node will run as the system service */
     struct membership *membership;
 };
 
 static bool check_options(const struct init_options *options, struct membership *membership)
 {
     if (!options->hq) {
-        command_error("init makes a headquarters, and wants to be told so");
-        command_remedy("found a federation: chapterd init --hq --dir DIR");
-        command_remedy("a chapter joins one instead: chapterd join TOKEN --dir DIR");
+        command_error("init creates a new federation, so it needs --hq as confirmation");
+        command_remedy("to create a federation: chapterd init --hq --dir DIR");
+        command_remedy(
+            "to join an existing federation as a chapter: chapterd join TOKEN --dir DIR");
         return false;
     }
     if (!words_name_valid(options->name, NAME_SIZE_MAX)) {
-        command_error("--name is not 1 to 255 bytes of UTF-8 without control characters");
-        command_remedy("such as --name \"Example Society\"");
+        command_error("--name must be 1 to 255 bytes of UTF-8, without control characters or "
+                      "spaces at either end");
+        command_remedy("give a name such as --name \"Example Society\"");
         return false;
     }
     return command_socket_fits(options->dir) &&
@@ -63,7 +67,7 @@ static void make_genesis(const struct init_options *options, const struct identi
     randombytes_buf(genesis.random, sizeof genesis.random);
     mp_writer_init(&writer, membership->genesis, sizeof membership->genesis);
     genesis_write(&writer, &genesis);
-    ASSERT(writer.status == OK); /* of bounded parts */
+    ASSERT(writer.status == OK); /* every part has a size limit */
     membership->genesis_size = writer.size;
     memcpy(membership->code, "hq", 3);
     memcpy(membership->hq_curve, identity->curve_public, KEY_SIZE);
@@ -81,16 +85,18 @@ static int report(const struct init_options *options, const struct membership *m
     (void)words_quote(quoted, sizeof quoted, options->dir);
     membership_fingerprint(membership, fingerprint);
     identity_format_recovery(recovery, text);
-    command_print("Federation \"%s\" is founded.", options->name);
+    command_print("Created the federation \"%s\".", options->name);
     command_print("  fingerprint  %s", fingerprint);
-    command_print("  directory    %s (keys/, db/, later control.sock)", options->dir);
-    command_print("  listens on   %s and the next port", membership->listen);
-    command_print("  dialled as   %s", membership->advertise);
-    command_print("%s", "");
-    command_print("The recovery key is shown this once and stored nowhere: keep it offline, "
-                  "for HQ needs");
     command_print(
-        "it after a restore from a backup, and to replace a lost or stolen signing key.");
+        "  directory    %s (holds keys/ and db/, and control.sock while the daemon runs)",
+        options->dir);
+    command_print("  listens on   %s and the next port", membership->listen);
+    command_print("  reachable at %s", membership->advertise);
+    command_print("%s", "");
+    command_print("Store the recovery key below offline. It is shown only once and is not "
+                  "saved anywhere.");
+    command_print("HQ needs it after a restore from a backup, and to replace a lost or stolen "
+                  "signing key.");
     command_print("%s", "");
     command_print("  %s", text);
     command_print("%s", "");
@@ -103,8 +109,10 @@ static int report(const struct init_options *options, const struct membership *m
     sodium_memzero(text, sizeof text);
     if (printed)
         return COMMAND_OK;
-    command_error("the recovery key could not be printed, and is lost with that");
-    command_remedy("nobody has joined yet: remove %s and init again", quoted);
+    command_error("the recovery key could not be printed and is lost");
+    command_remedy("remove %s and run chapterd init again (this is safe, because no chapter "
+                   "has joined yet)",
+                   quoted);
     return COMMAND_FAILED;
 }
 
@@ -122,10 +130,10 @@ static int found(void *context)
 
     status = membership_look(options->dir, &lock, &present);
     if (status == OK) {
-        command_error("%s belongs to a federation already, as %s", options->dir, present.code);
+        command_error("%s already belongs to a federation, as %s", options->dir, present.code);
         command_remedy(
-            "choose another directory: --dir DIR; if it was just founded, and init was"
-            " stopped before it showed the recovery key: remove %s, and init again",
+            "choose another directory with --dir DIR. If an earlier init was interrupted "
+            "before it showed the recovery key, remove %s and run init again.",
             options->dir);
         return COMMAND_FAILED;
     }
@@ -133,8 +141,9 @@ static int found(void *context)
         return explain_failure(options->dir, status);
     if (pending_load(options->dir, token) == OK) {
         sodium_memzero(token, sizeof token);
-        command_error("a join of %s has not ended; its keys are a chapter's", options->dir);
-        command_remedy("choose another directory: --dir DIR");
+        command_error("%s holds the keys of a chapter that has not finished joining",
+                      options->dir);
+        command_remedy("choose another directory with --dir DIR");
         return COMMAND_FAILED;
     }
     if (!addresses_can_listen(membership))
@@ -157,10 +166,11 @@ static int found_in_service(struct init_options *options)
     if ((code = service_work(options->dir, found, options)) != COMMAND_OK ||
         (code = service_start(options->dir)) != COMMAND_OK)
         return code;
-    command_print("HQ is in service, also after the next start of the machine.  Next:");
-    command_print("  chapterctl backup /var/backups/chapterd/first   the keys of HQ's links are"
-                  " nowhere else");
-    command_print("  chapterctl invite fr                            a token for each chapter");
+    command_print("HQ is running as a system service and will start at boot. Next:");
+    command_print("  chapterctl backup /var/backups/chapterd/first   back up HQ's keys, which "
+                  "exist nowhere else");
+    command_print("  chapterctl invite fr                            create a token for a "
+                  "chapter, such as fr");
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* join.c - `chapterd join`: from a token to a directory that belongs to a federation.
- * Keys and token are on disk before anything is sent, and the membership comes last, in one
- * transaction: whatever fails in between, the same command can be given again. */
+/* join.c - Implement `chapterd join`, which enrolls a chapter with an invitation token.
+ *
+ * The keys and the token are saved before anything is sent.  The membership is stored last, in
+ * one transaction.  So the same command can be run again after a failure at any point. */
 #include "daemon/io/clock.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
@@ -27,14 +28,14 @@
 
 struct join {
     const char *dir;
-    bool service;                 /* then --dir is left out of the next command, too */
+    bool service;                 /* system service: suggested commands omit --dir */
     const char *argument;         /* the token or "-", if given */
-    char quoted[QUOTED_SIZE];     /* dir, for a shell */
-    char place[QUOTED_SIZE + 8];  /* --dir, for the next command */
-    char where[3 * ADDRESS_SIZE]; /* --listen and --advertise as given, for the next command */
+    char quoted[QUOTED_SIZE];     /* `dir`, quoted for a shell */
+    char place[QUOTED_SIZE + 8];  /* --dir, for suggested commands */
+    char where[3 * ADDRESS_SIZE]; /* --listen and --advertise, for suggested commands */
     char text[TOKEN_SIZE_MAX];
     struct token token;
-    struct membership membership; /* to be */
+    struct membership membership; /* stored once HQ has agreed */
     int lock;
 };
 
@@ -45,7 +46,7 @@ static bool is_blank(const char *text)
     return text[strspn(text, " \t\r\n")] == '\0';
 }
 
-/* All of stdin: mail programs fold lines, and the folds belong to the token. */
+/* Read all of stdin, because mail programs may wrap the token over several lines. */
 static bool read_stdin(char out_text[TOKEN_SIZE_MAX])
 {
     const size_t size = fread(out_text, 1, TOKEN_SIZE_MAX - 1, stdin);
@@ -56,14 +57,15 @@ static bool read_stdin(char out_text[TOKEN_SIZE_MAX])
 
 static bool no_token(const struct join *join)
 {
-    command_error("no token is given");
-    command_remedy("give the line that HQ sent (chapterctl invite): chapterd join TOKEN%s",
-                   join->place);
-    command_remedy("or on standard input: chapterd join -%s < FILE", join->place);
+    command_error("join needs an invitation token");
+    command_remedy(
+        "pass the token that HQ created with chapterctl invite: chapterd join TOKEN%s",
+        join->place);
+    command_remedy("or read it from a file: chapterd join -%s < FILE", join->place);
     return false;
 }
 
-/* From the argument, from stdin, or the one of the join that has not ended. */
+/* Take the token from the argument, from stdin, or from an unfinished join. */
 static bool get_token(struct join *join)
 {
     const char *argument = join->argument;
@@ -74,22 +76,22 @@ static bool get_token(struct join *join)
     join->text[0] = '\0';
     if (argument != NULL && !from_stdin &&
         !slice_copy_text(slice_of_text(argument), join->text, sizeof join->text)) {
-        command_error("this is no token: it is longer than any token");
+        command_error("the argument is too long to be a token");
         return no_token(join);
     }
     if (from_stdin && !read_stdin(join->text)) {
-        command_error("standard input is longer than any token");
+        command_error("standard input is too long to be a token");
         return no_token(join);
     }
     if (argument == NULL && is_blank(join->text) && pending_load(join->dir, join->text) == OK)
-        command_note("going on with the join that has not ended");
+        command_note("Continuing the unfinished join.");
     if (is_blank(join->text))
         return no_token(join);
     if (token_parse(slice_of_text(join->text), &join->token, &reason) == OK)
         return true;
-    command_error("this is no token that can be used: %s", reason);
-    command_remedy("copy the whole line again, from chapterd1. to its end; or ask HQ for a new"
-                   " one (chapterctl invite)");
+    command_error("the token is not valid: %s", reason);
+    command_remedy("copy the whole token again (it starts with \"chapterd1.\"), or ask HQ to "
+                   "create a new one with chapterctl invite");
     return false;
 }
 
@@ -112,17 +114,19 @@ static void format_time(uint64_t seconds, char out_text[32])
 
 static void remedy_repeat(const struct join *join)
 {
-    command_remedy("then again: chapterd join%s%s; its keys and the token are kept in %s",
+    command_remedy("then run chapterd join%s%s again (the keys and the token are saved in %s)",
                    join->place, join->where, join->dir);
 }
 
 static void remedy_new_token(const struct join *join)
 {
-    command_remedy("ask HQ for a new one (chapterctl invite %s), then: chapterd join TOKEN%s%s",
+    command_remedy("ask HQ to create a new token with chapterctl invite %s, then run chapterd "
+                   "join TOKEN%s%s",
                    join->token.code, join->place, join->where);
 }
 
-/* The words of trouble.h.  What it says of chapterctl cannot be done before the join. */
+/* Explain a connection problem with the texts of trouble.h.  `joining` selects remedies that
+ * work without chapterctl, which is not usable before the join. */
 static void explain_trouble(const struct join *join, const struct enrol_report *report,
                             char out_text[TROUBLE_TEXT_SIZE],
                             char out_remedy[TROUBLE_TEXT_SIZE])
@@ -143,31 +147,30 @@ static void explain_unreachable(const struct join *join, const struct enrol_repo
     char expired[32];
 
     explain_trouble(join, report, text, remedy);
-    command_error("HQ cannot be reached at %s: %s", join->token.address[report->address], text);
+    command_error("cannot reach HQ at %s: %s", join->token.address[report->address], text);
     if (is_expired(&join->token)) {
         format_time(join->token.expires, expired);
-        command_remedy("the token expired on %s besides", expired);
+        command_remedy("in addition, the token expired on %s", expired);
         remedy_new_token(join);
         return;
     }
     command_remedy("%s", remedy);
-    command_remedy("then give the same command again");
+    command_remedy("then run the same command again");
 }
 
-/* HQ's answer (R16.6). */
+/* Explain HQ's answer that it is full (R16.6). */
 static void explain_full(const struct join *join, const struct wire_enrolled *answer)
 {
     if (answer->roster_seq == ENROL_WHY_NO_PLACE) {
-        command_error("HQ is full: its roster has all %d chapters that it can hold",
+        command_error("HQ is full: its roster has reached the limit of %d chapters",
                       ORIGINS_MAX);
-        command_remedy("at hq: chapterctl chapters list   (revoked ones keep their place: this"
-                       " chapter needs another federation)");
+        command_remedy("run chapterctl chapters list at HQ to see them. Revoked chapters count "
+                       "toward the limit, so this chapter has to join another federation.");
         return;
     }
-    command_error("HQ is full: its disk or store has no room to take a chapter in");
-    command_remedy(
-        "at hq: chapterctl explain hq   (it says which directory; free space there, or"
-        " raise store_size and restart the daemon)");
+    command_error("HQ is full: its disk or database has no space for another chapter");
+    command_remedy("run chapterctl explain hq at HQ to see which directory is full. Free some "
+                   "space there, or raise store_size and restart HQ's daemon.");
     remedy_repeat(join);
 }
 
@@ -179,8 +182,8 @@ static void explain_answer(const struct join *join, const struct identity *ident
     hex_format(identity->curve_public, KEY_SIZE, key);
     switch (result) {
     case ENROL_UNKNOWN:
-        command_error("HQ knows no such invitation for %s: it was taken back, or HQ's data are"
-                      " older than the token",
+        command_error("HQ does not recognize this invitation for %s. Either it was revoked, or "
+                      "HQ's data is older than the token.",
                       join->token.code);
         remedy_new_token(join);
         break;
@@ -189,25 +192,27 @@ static void explain_answer(const struct join *join, const struct identity *ident
         remedy_new_token(join);
         break;
     case ENROL_USED:
-        command_error("the token was used already, by other keys than those in %s", join->dir);
+        command_error("the token has already been used, with different keys from those in %s",
+                      join->dir);
         command_remedy(
-            "if that was you, use the directory of that time; if not, tell HQ at once"
-            " that somebody else has it");
-        command_remedy("the key of this directory: %s", key);
+            "if you used it yourself, continue with the directory from that attempt. "
+            "Otherwise, tell HQ immediately that someone else has the token.");
+        command_remedy("this directory's key: %s", key);
         break;
     case ENROL_WAITING:
-        command_error("HQ has to approve this chapter first");
-        command_remedy("let HQ compare this key with what it sees: %s", key);
+        command_error("HQ must approve this chapter before it can join");
+        command_remedy(
+            "ask HQ to approve the request after checking that it shows this key: %s", key);
         remedy_repeat(join);
         break;
     case ENROL_NOT_NOW:
-        command_error("HQ is there but cannot take a chapter in at this moment");
-        command_remedy("look at HQ's own state (chapterctl status, at HQ)");
+        command_error("HQ is online but cannot enroll a chapter right now");
+        command_remedy("run chapterctl status at HQ to see why");
         remedy_repeat(join);
         break;
     default:
         command_error("HQ did not understand the request (answer %d)", (int)result);
-        command_remedy("compare the versions here and at HQ: chapterd version");
+        command_remedy("run chapterd version here and at HQ, and compare the versions");
         break;
     }
 }
@@ -231,22 +236,25 @@ static void explain_outcome(const struct join *join, const struct identity *iden
             remedy_repeat(join);
             break;
         }
-        command_error("what answers at %s does not prove to be the HQ of this token", address);
+        command_error("the server at %s did not prove that it is the HQ that issued this token",
+                      address);
         command_remedy(
-            "HQ may be too busy to answer: give the same command again.  Otherwise"
-            " it has new keys, another program has its port, or somebody is in between:"
-            " use a way that you trust for the new token");
+            "run the same command again, in case HQ was too busy to answer. If that fails too, "
+            "HQ has new keys, another program is using its port, or someone is intercepting "
+            "the connection. In that case, get a new token through a channel that you trust:");
         remedy_new_token(join);
         break;
     case OUTCOME_DENIED:
-        command_error("HQ at %s admits no new chapter: no invitation is open there%s", address,
-                      is_expired(&join->token) ? ", and the token has expired" : "");
+        command_error(
+            "HQ at %s is not accepting new chapters because it has no open invitation%s",
+            address, is_expired(&join->token) ? ", and the token has expired" : "");
         command_remedy("the token was probably used from another directory, or has expired");
         remedy_new_token(join);
         break;
     case OUTCOME_SILENT:
-        command_error("HQ at %s is there but does not answer", address);
-        command_remedy("it may be busy, or another version: compare chapterd version");
+        command_error("HQ at %s accepted the connection but did not answer", address);
+        command_remedy("wait a moment in case HQ is busy, and compare the output of chapterd "
+                       "version here and at HQ");
         remedy_repeat(join);
         break;
     case OUTCOME_ANSWERED:
@@ -256,14 +264,14 @@ static void explain_outcome(const struct join *join, const struct identity *iden
             explain_answer(join, identity, (enum wire_enrol_result)report->answer.result);
         break;
     case OUTCOME_FAILED:
-        command_error("cannot dial HQ at %s: %s", address, status_text(report->status));
+        command_error("cannot connect to HQ at %s: %s", address, status_text(report->status));
         command_remedy("check this machine's network and memory");
         remedy_repeat(join);
         break;
     }
 }
 
-/* --- the way ------------------------------------------------------------------------------ */
+/* --- joining ------------------------------------------------------------------------------ */
 
 static bool same_genesis(const struct join *join, const uint8_t *genesis, size_t size)
 {
@@ -271,25 +279,26 @@ static bool same_genesis(const struct join *join, const uint8_t *genesis, size_t
                        slice_of(join->token.genesis, join->token.genesis_size));
 }
 
-/* DIR has a membership. */
+/* Handle a directory that already belongs to a federation. */
 static int joined_already(const struct join *join, const struct membership *present)
 {
     if (same_genesis(join, present->genesis, present->genesis_size) &&
         strcmp(present->code, join->token.code) == 0) {
-        command_print("%s has joined already, as %s; nothing was changed.", join->dir,
+        command_print("%s has already joined as %s. Nothing was changed.", join->dir,
                       present->code);
         if (!join->service)
             command_print("Next: chapterd run --dir %s", join->quoted);
         pending_remove(join->dir);
         return command_flush() ? COMMAND_OK : COMMAND_FAILED;
     }
-    command_error("%s belongs to another chapter or federation, as %s", join->dir,
+    command_error("%s already belongs to another chapter or federation, as %s", join->dir,
                   present->code);
     command_remedy("choose another directory: chapterd join TOKEN --dir DIR");
     return COMMAND_FAILED;
 }
 
-/* Keys are for one chapter of one federation; a newer token of the same is welcome. */
+/* Check the token against that of an unfinished join.  Keys serve one chapter of one
+ * federation, so only a token for the same chapter may replace it. */
 static bool pending_agrees(const struct join *join)
 {
     static struct token pending;
@@ -302,10 +311,10 @@ static bool pending_agrees(const struct join *join)
         agrees = same_genesis(join, pending.genesis, pending.genesis_size) &&
                  strcmp(pending.code, join->token.code) == 0;
     if (!agrees) {
-        command_error("%s holds the keys of another join that has not ended, as %s", join->dir,
+        command_error("%s holds the keys of a different unfinished join, as %s", join->dir,
                       pending.code);
-        command_remedy("choose another directory: chapterd join TOKEN --dir DIR; or give that"
-                       " join up: rm -r %s",
+        command_remedy("choose another directory with chapterd join TOKEN --dir DIR, or "
+                       "abandon the earlier join: rm -r %s",
                        join->quoted);
     }
     sodium_memzero(&pending, sizeof pending);
@@ -313,7 +322,7 @@ static bool pending_agrees(const struct join *join)
     return agrees;
 }
 
-/* The floor (R16.6). */
+/* Fill in the membership, including the oldest roster that may count as current (R16.6). */
 static void fill_membership(struct join *join, const struct wire_enrolled *answer)
 {
     const struct token *token = &join->token;
@@ -339,20 +348,22 @@ static int report_joined(const struct join *join)
     if (genesis_read(slice_of(join->token.genesis, join->token.genesis_size), &genesis) == OK)
         command_print("Joined \"%s\" as %s, \"%s\".", genesis.name, join->token.code,
                       join->token.name);
-    command_print("  fingerprint  %s (compare it with HQ's)", fingerprint);
+    command_print("  fingerprint  %s (check that it matches HQ's)", fingerprint);
     command_print("  directory    %s", join->dir);
     if (join->membership.listen[0] == '\0') {
-        command_print("  dial-only    this chapter dials the others, nobody dials it");
+        command_print("  dial-only    this chapter connects to other nodes and accepts no "
+                      "incoming connections");
     } else {
         command_print("  listens on   %s and the next port", join->membership.listen);
-        command_print("  dialled as   %s", join->membership.advertise);
+        command_print("  reachable at %s", join->membership.advertise);
     }
     if (!join->service)
         command_print("Next: chapterd run --dir %s", join->quoted);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
-/* It has joined, and would get what HQ publishes late or not at all. */
+/* Warn if HQ's second port is unreachable.  The chapter has joined, but would receive HQ's
+ * broadcasts late or not at all. */
 static void warn_of_second_port(const struct join *join, const struct enrol_report *report)
 {
     char text[TROUBLE_TEXT_SIZE];
@@ -365,7 +376,7 @@ static void warn_of_second_port(const struct join *join, const struct enrol_repo
     command_remedy("%s", remedy);
 }
 
-/* Keys and token are on disk from here on. */
+/* Save the keys and the token, then ask HQ to enroll this chapter. */
 static int ask(struct join *join)
 {
     CLEANUP(identity_wipe) struct identity identity = { 0 };
@@ -408,9 +419,9 @@ static int run(struct join *join)
         return explain_failure(join->dir, status);
     if (!pending_agrees(join))
         return COMMAND_FAILED;
-    /* Before HQ is asked: a port that cannot be bound here would stay in the roster. */
+    /* Check this before asking HQ, or an unusable address would end up in the roster. */
     if (!addresses_can_listen(&join->membership)) {
-        command_remedy("or --dial-only; the token is not used up");
+        command_remedy("or join with --dial-only instead (the token has not been used yet)");
         return COMMAND_FAILED;
     }
     if (!enrol_probe(&join->token, &report)) {
@@ -419,7 +430,9 @@ static int run(struct join *join)
     }
     if (is_expired(&join->token)) {
         format_time(join->token.expires, expired);
-        command_note("by this machine's clock the token expired on %s; HQ decides", expired);
+        command_note("The token expired on %s by this machine's clock. Trying anyway, because "
+                     "HQ's clock decides.",
+                     expired);
     }
     return ask(join);
 }
@@ -452,12 +465,11 @@ static int put_in_service(struct join *join)
         (code = service_start(join->dir)) != COMMAND_OK ||
         (code = service_catch_up(join->dir)) != COMMAND_OK)
         return code;
+    command_print("This chapter is running as a system service and will start at boot. Next:");
     command_print(
-        "This chapter is in service, also after the next start of the machine.  Next:");
-    command_print(
-        "  chapterctl import FILE        your members, from a spreadsheet: a dry run");
-    command_print("  chapterctl status             who is in step");
-    command_print("  usermod -aG chapterd USER     who may look at that without being root");
+        "  chapterctl import FILE        preview an import of members from a spreadsheet");
+    command_print("  chapterctl status             see which chapters are in sync");
+    command_print("  usermod -aG chapterd USER     let USER see the status without being root");
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
@@ -482,8 +494,8 @@ int command_join(int argc, char **argv)
     if (!command_parse(&line, argc, argv, &code))
         return code;
     if (dial_only && listen != NULL) {
-        command_error("--dial-only and --listen exclude each other");
-        command_remedy("leave one of them out");
+        command_error("--dial-only and --listen cannot be used together");
+        command_remedy("omit one of them");
         return COMMAND_USAGE;
     }
     if ((join.dir = command_directory(dir, buffer)) == NULL || !command_socket_fits(join.dir) ||

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* main.c - chapterd: which command is it, and what all of them want of the process.
- * The commands are the rows of COMMAND_TABLE in command.h, each in its own file. */
+/* main.c - Set up the process and run the requested chapterd command.
+ *
+ * The commands are the rows of COMMAND_TABLE in command.h.  Most have a file of their own. */
 #include "chapterd/limits.h"
 #include "chapterd/version.h"
 #include "daemon/program/command.h"
@@ -44,10 +45,12 @@ static void print_usage(FILE *stream)
         fprintf(stream, "  chapterd %s%s%s\n      %s\n", commands[i].name,
                 commands[i].arguments[0] != '\0' ? " " : "", commands[i].arguments,
                 commands[i].help);
-    fprintf(stream,
-            "\nWithout --dir: /var/lib/chapterd as root, else the user's state directory.\n"
-            "As root, and without --dir, init and join also start the system's service.\n"
-            "Manual: chapterd(8).\n");
+    fprintf(stream, "\nDIR holds the node's keys and database. The default is "
+                    "/var/lib/chapterd for root, and\n"
+                    "$XDG_STATE_HOME/chapterd or ~/.local/state/chapterd for other users.\n"
+                    "When root runs init or join without --dir, the command also starts the "
+                    "system service.\n"
+                    "See man chapterd for details.\n");
 }
 
 static int unknown_command(const char *name)
@@ -58,11 +61,11 @@ static int unknown_command(const char *name)
     for (size_t i = 0; i < COMMAND_COUNT; i++)
         names[i] = commands[i].name;
     nearest = words_nearest(name, names, COMMAND_COUNT);
-    command_error("there is no command \"%s\"", name);
+    command_error("unknown command \"%s\"", name);
     if (nearest != NULL)
         command_remedy("did you mean chapterd %s?", nearest);
     else
-        command_remedy("see them all: chapterd --help");
+        command_remedy("run chapterd --help to list the commands");
     return COMMAND_USAGE;
 }
 
@@ -88,15 +91,16 @@ static int dispatch(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    /* A reload may be asked for as soon as there is a process.  `run` reads its settings after
-     * that anyway, and then listens for the next one. */
+    /* SIGHUP can arrive as soon as the process exists.  Ignoring it is safe for now, because
+     * `run` has yet to read its settings and installs a handler before it does. */
     if (argc > 1 && strcmp(argv[1], "run") == 0)
         (void)signal(SIGHUP, SIG_IGN);
     (void)umask(077);
     if (signal(SIGPIPE, SIG_IGN) == SIG_ERR || signal(SIGXFSZ, SIG_IGN) == SIG_ERR ||
         sodium_init() < 0) {
-        command_error("this system cannot make random numbers or ignore a signal");
-        command_remedy("check that /dev/urandom or getrandom(2) works here");
+        command_error(
+            "cannot initialize the random number generator or set up signal handling");
+        command_remedy("check that /dev/urandom or getrandom(2) works on this machine");
         return COMMAND_FAILED;
     }
     return dispatch(argc, argv);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* membership.c - a node's directory as the commands see it: whose it is, and who uses it. */
+/* membership.c - Read and write the record of which federation and chapter a directory belongs
+ * to. */
 #include "daemon/program/membership.h"
 
 #include "daemon/io/directory.h"
@@ -117,7 +118,7 @@ enum status membership_make_keys(const char *dir, int *lock, struct identity *ou
 
     if (status == EXISTS)
         status = identity_load(dir, &identity);
-    /* Somebody else may have made DIR, and finished, since it was looked at. */
+    /* Another process may have created and initialized DIR since membership_look(). */
     if (status == OK && *lock < 0 && (status = directory_lock(dir, lock, &pid)) == OK &&
         membership_load(dir, &membership) != NOT_FOUND)
         status = LOCKED;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pending.c - the token of a join that has not ended, in DIR/keys. */
+/* pending.c - Keep the token of an unfinished join in DIR/keys/token. */
 #include "daemon/program/pending.h"
 
 #include "daemon/io/file.h"
@@ -36,7 +36,7 @@ enum status pending_store(const char *dir, const char *text)
     return status != OK ? status : file_write_safely(path, 0600, slice_of_text(text));
 }
 
-/* What stays when this fails does no harm: the token is used by our own keys. */
+/* A leftover file is harmless, because HQ has already tied the token to this node's keys. */
 void pending_remove(const char *dir)
 {
     char path[PATH_MAX];

@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pending.h - the token of a join that has not ended, in DIR/keys. */
+/* pending.h - Keep the invitation token of an unfinished join on disk.
+ *
+ * `chapterd join` saves the token in DIR/keys before it contacts headquarters, and removes it
+ * on success.  An interrupted join can therefore continue without being given the token
+ * again. */
 #ifndef CHAPTERD_PENDING_H
 #define CHAPTERD_PENDING_H
 
 #include "proto/token.h"
 
-/* NOT_FOUND if no join is under way. */
+/* Read the saved token.  Returns NOT_FOUND if no join is in progress. */
 enum status pending_load(const char *dir, char out_text[TOKEN_SIZE_MAX]) MUST_CHECK;
 enum status pending_store(const char *dir, const char *text) MUST_CHECK;
 void pending_remove(const char *dir);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* recover.c - `chapterd recover --dir DIR`: opens HQ's next epoch, and puts another signing key
- * in the place of a lost one.  Both take the recovery key, which comes on standard input and is
- * stored nowhere. */
+/* recover.c - Implement `chapterd recover`, which opens HQ's next epoch and replaces a lost
+ * signing key.
+ *
+ * Both need the recovery key, which is read from standard input and never stored. */
 #include "daemon/core/feed.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
@@ -24,12 +25,12 @@
 #define QUOTED_SIZE (2 * COMMAND_PATH_SIZE)
 #define KEY_TEXT_SIZE 256
 
-/* What HQ's directory knows of its own epochs. */
+/* What HQ's directory records about its own epochs. */
 struct standing {
     struct genesis genesis;
     uint8_t federation[HASH_SIZE];
-    uint64_t wanted; /* 0: it does not recover */
-    uint64_t epoch;  /* the newest that is known */
+    uint64_t wanted; /* 0 unless HQ is recovering */
+    uint64_t epoch;  /* the newest known epoch */
     struct head head;
     bool signed_before;
 };
@@ -41,7 +42,7 @@ static bool read_key(struct sign_key *out_key)
     ssize_t got;
 
     if (isatty(STDIN_FILENO))
-        command_note("the recovery key (recovery1-...), then Enter:");
+        command_note("Type the recovery key (recovery1-...) and press Enter:");
     while (size < KEY_TEXT_SIZE - 1 &&
            (got = read(STDIN_FILENO, text + size, KEY_TEXT_SIZE - 1 - (size_t)size)) > 0) {
         size += got;
@@ -52,9 +53,10 @@ static bool read_key(struct sign_key *out_key)
     text[strcspn(text, "\r\n")] = '\0';
     if (identity_parse_recovery(text, out_key) != OK) {
         sodium_memzero(text, sizeof text);
-        command_error("that is no recovery key: it begins with recovery1- and has 14 groups of"
-                      " four, and one character of it may be wrong");
-        command_remedy("chapterd init --hq printed it once; give it on standard input");
+        command_error("that is not a valid recovery key");
+        command_remedy(
+            "check it for typing errors and supply it on standard input. The key that chapterd "
+            "init --hq printed starts with recovery1- and has 14 groups of four characters.");
         return false;
     }
     sodium_memzero(text, sizeof text);
@@ -115,8 +117,8 @@ static enum status put_closure(struct store_txn *txn, const struct standing *sta
 
 /* --- another signing key ------------------------------------------------------------------ */
 
-/* The successions before head.  One that names head itself was left by a recovery that a crash
- * cut short: the new one takes its place. */
+/* Read the key successions that precede `head`.  A succession that names `head` itself was left
+ * by an interrupted recovery, and the new one replaces it. */
 static enum status read_chain(struct store_txn *txn, const struct head *head,
                               struct slice *out_chain, size_t *out_count)
 {
@@ -170,7 +172,7 @@ static enum status put_succession(struct store_txn *txn, const struct standing *
                                : writer.status;
 }
 
-/* The key that carry_out left in its file when it was cut short, or a fresh one. */
+/* Load the key that an interrupted carry_out() left behind, or create a new one. */
 static enum status make_next(const char *dir, struct sign_key *out_next)
 {
     enum status status = identity_load_next(dir, out_next);
@@ -183,7 +185,8 @@ static enum status make_next(const char *dir, struct sign_key *out_next)
 
 /* --- the command -------------------------------------------------------------------------- */
 
-/* What there is to do; COMMAND_OK if anything. */
+/* Find out what has to be recovered.  Prints an error and returns COMMAND_FAILED if there is
+ * nothing to do or recovery is impossible. */
 static int look_at_need(const char *dir, const char *quoted, const struct standing *standing,
                         bool *out_key_lost)
 {
@@ -195,32 +198,37 @@ static int look_at_need(const char *dir, const char *quoted, const struct standi
         return explain_failure(dir, status);
     *out_key_lost = !sign;
     if (!curve) {
-        command_error("the key of HQ's links, %s/keys/curve, is lost: no chapter knows HQ by"
-                      " another",
+        command_error("HQ's connection key, %s/keys/curve, is missing. Chapters recognize HQ "
+                      "only by this key.",
                       dir);
-        command_remedy("bring it back from a backup: every chapterctl backup FILE holds it");
+        command_remedy(
+            "restore it from a backup (every file written by chapterctl backup contains it)");
         return COMMAND_FAILED;
     }
     if (!sign && !standing->signed_before) {
-        command_error("this directory of HQ has signed nothing yet");
-        command_remedy("make the federation anew: chapterd init --hq --dir OTHER");
+        command_error("HQ's signing key is missing, and there is nothing to recover because HQ "
+                      "has not signed anything yet");
+        command_remedy(
+            "create the federation again in another directory: chapterd init --hq --dir OTHER");
         return COMMAND_FAILED;
     }
     if (sign && standing->wanted == 0) {
-        command_error("this directory of HQ has its keys, and does not wait for a new epoch");
-        command_remedy("start the daemon (chapterd run --dir %s) and look at chapterctl status:"
-                       " only a restored or copied one needs the recovery key",
+        command_error(
+            "there is nothing to recover: HQ has its keys and is not waiting for a new epoch");
+        command_remedy("start the daemon with chapterd run --dir %s and check chapterctl "
+                       "status. The recovery key is needed only if it shows that the directory "
+                       "was restored or copied.",
                        quoted);
         return COMMAND_FAILED;
     }
     return COMMAND_OK;
 }
 
-/* For a lost signing key:
- * 1. another key is made, in a file of its own;
- * 2. the store says, signed by the recovery key, that this one follows;
- * 3. the file takes the lost key's place.
- * Given again after a crash, the command goes on from there. */
+/* Store the closure of the old epoch, and replace a lost signing key in three steps:
+ * 1. Create a new key in a separate file.
+ * 2. Store a statement, signed with the recovery key, that the new key succeeds the lost one.
+ * 3. Rename the file to take the place of the lost key.
+ * If the command is run again after a crash, it continues where it stopped. */
 static enum status carry_out(const char *dir, struct store_txn *txn,
                              const struct standing *standing, const struct sign_key *recovery,
                              bool key_lost)
@@ -260,8 +268,9 @@ static int recover(const char *dir, const struct membership *membership, bool se
         return COMMAND_FAILED;
     if (memcmp(recovery.public_key, standing.genesis.recovery_key, KEY_SIZE) != 0) {
         sodium_memzero(&recovery, sizeof recovery);
-        command_error("that is the recovery key of another federation");
-        command_remedy("this one's was printed when it was founded");
+        command_error("that recovery key belongs to a different federation");
+        command_remedy(
+            "use the key that chapterd init printed when this federation was created");
         return COMMAND_FAILED;
     }
     status = carry_out(dir, &txn, &standing, &recovery, key_lost);
@@ -269,10 +278,11 @@ static int recover(const char *dir, const struct membership *membership, bool se
     if (status != OK)
         return explain_failure(dir, status);
     if (key_lost)
-        command_print("HQ has another signing key; the chapters learn of it when it starts.");
+        command_print(
+            "HQ has a new signing key. The chapters will learn of it when HQ starts.");
     if (standing.wanted != 0)
         command_print(
-            "HQ's epoch %llu is closed at change %llu; epoch %llu begins when it starts.",
+            "Closed HQ's epoch %llu at change %llu. Epoch %llu will begin when HQ starts.",
             (unsigned long long)standing.epoch, (unsigned long long)standing.head.seq,
             (unsigned long long)standing.epoch + 1);
     command_print("%s", "");
@@ -303,9 +313,10 @@ int command_recover(int argc, char **argv)
     if ((status = membership_look(dir, &lock, &membership)) != OK)
         return explain_failure(dir, status);
     if (strcmp(membership.code, "hq") != 0) {
-        command_error("%s is the node of %s: HQ opens a new epoch for it by itself", dir,
+        command_error("%s belongs to chapter %s, and only HQ needs chapterd recover", dir,
                       membership.code);
-        command_remedy("start the daemon, and see that HQ can be reached");
+        command_remedy("start the daemon and make sure that it can reach HQ, which recovers a "
+                       "chapter automatically");
         return COMMAND_FAILED;
     }
     return recover(dir, &membership, service);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reload.c - reads the settings of a running daemon again, and says what that changes. */
+/* reload.c - Load and reload the daemon's settings, and report what has changed. */
 #include "daemon/program/reload.h"
 
 #include <stdio.h>
@@ -29,8 +29,8 @@ static void log_refused(const struct settings_source *source, enum status status
 {
     if (status != INVALID) {
         log_event(LOG_ERROR,
-                  "event=config_refused file=\"%s\" error=\"%s\" remedy=\"check the"
-                  " file's name, and that this user may read it\"",
+                  "event=config_refused file=\"%s\" error=\"%s\" remedy=\"check that the file "
+                  "exists and that the daemon's user can read it\"",
                   source->file, status_text(status));
         return;
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* restore.c - `chapterd restore FILE --dir DIR`: a node's directory from a backup.
- * What the restored node does next is decided in core/epoch.h. */
+/* restore.c - Implement `chapterd restore`, which recreates a node's directory from a backup.
+ *
+ * core/epoch.h decides what the restored node does next. */
 #include "daemon/io/backup.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/file.h"
@@ -19,23 +20,23 @@
 struct restore {
     const char *dir;
     const char *file;
-    int fd; /* of the file, which the service's user may have no right to open */
+    int fd; /* opened in advance, because the service's user may not be able to */
 };
 
 static int explain_file(const char *file, enum status status)
 {
     if (status == INVALID || status == STORE_DAMAGED) {
-        command_error("%s is no backup of chapterd, or not a whole one", file);
-        command_remedy("take another one; chapterctl backup FILE makes them");
+        command_error("%s is not a chapterd backup, or is incomplete or damaged", file);
+        command_remedy("use another backup file written by chapterctl backup");
     } else if (status == UNSUPPORTED || status == STORE_NEWER) {
-        command_error("%s is a backup of another version of chapterd", file);
-        command_remedy("restore it with the version that made it");
+        command_error("%s was written by a different version of chapterd", file);
+        command_remedy("restore it with the version that wrote it");
     } else if (status == NOT_FOUND) {
-        command_error("there is no file %s", file);
-        command_remedy("check its name: ls -l");
+        command_error("%s does not exist", file);
+        command_remedy("check the file name (ls -l)");
     } else {
-        command_error("%s cannot be read: %s", file, status_text(status));
-        command_remedy("check that this user may read it, and the disk");
+        command_error("cannot read %s: %s", file, status_text(status));
+        command_remedy("check the file's permissions and the disk");
     }
     return COMMAND_FAILED;
 }
@@ -52,12 +53,13 @@ static int explain_directory(const char *dir, enum status status)
 
     (void)words_quote(quoted, sizeof quoted, dir);
     if (status == LOCKED) {
-        command_error("a daemon runs in %s", dir);
-        command_remedy("stop it first");
+        command_error("a daemon is running in %s", dir);
+        command_remedy("stop the daemon, then run the command again");
     } else if (status == EXISTS) {
-        command_error("%s has keys or a database already: nothing is overwritten", dir);
-        command_remedy("move it away, and keep it until all is well: mv %s %s.before", quoted,
-                       quoted);
+        command_error("%s already contains keys or a database, so nothing was changed", dir);
+        command_remedy("move the directory aside, and keep it until the restored node works: "
+                       "mv %s %s.before",
+                       quoted, quoted);
     } else {
         return explain_failure(dir, status);
     }
@@ -72,13 +74,15 @@ static void say(const char *dir, const struct backup_header *header)
 
     if (gmtime_r(&created, &parts) != NULL)
         (void)strftime(when, sizeof when, "%Y-%m-%d %H:%M UTC", &parts);
-    command_print("%s is %s again, as it was on %s.", dir, header->code, when);
+    command_print("Restored %s as node %s, from the backup of %s.", dir, header->code, when);
     command_print("%s", "");
-    command_print(
-        "What was written since comes back from the other nodes: until HQ has opened a");
-    command_print("new epoch, it can be looked at, but nothing is written here.");
+    command_print("Changes made after the backup will come back from the other nodes. You can "
+                  "read the data,");
+    command_print("but the node accepts no edits until HQ has confirmed the restore by opening "
+                  "a new epoch.");
     if (strcmp(header->code, "hq") == 0)
-        command_print("This is HQ: see chapterctl status for what it needs then.");
+        command_print("This node is HQ. After you start it, run chapterctl status to see the "
+                      "remaining steps.");
     command_print("%s", "");
 }
 
@@ -113,8 +117,8 @@ int command_restore(int argc, char **argv)
     if (!command_parse(&line, argc, argv, &code))
         return code;
     if (file == NULL) {
-        command_error("restore needs the backup's file");
-        command_remedy("chapterd restore FILE --dir DIR");
+        command_error("restore needs the name of a backup file");
+        command_remedy("usage: chapterd restore FILE --dir DIR");
         return COMMAND_USAGE;
     }
     if ((dir = command_directory(dir, buffer)) == NULL)

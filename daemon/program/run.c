@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* run.c - `chapterd run`: the daemon, in the foreground, until a signal or a failure ends it.
- * stderr is its log, also of what stops it from starting. */
+/* run.c - Implement `chapterd run`, which runs the daemon until a signal or a failure stops it.
+ *
+ * The daemon stays in the foreground.  It logs to stderr, and that includes startup errors. */
 #include "chapterd/version.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/file.h"
@@ -30,15 +31,15 @@
 #include <unistd.h>
 
 #define GIVE_BACK_INTERVAL_MS 10000
-#define GIVE_BACK_CHANGES 1000 /* fewer are not worth it */
-#define GIVE_BACK_TURNS 20     /* with more commits in an interval the memory is in use */
+#define GIVE_BACK_CHANGES 1000 /* fewer changes leave too little free memory */
+#define GIVE_BACK_TURNS 20     /* more commits per interval mean that the node is busy */
 
 static volatile sig_atomic_t stop_signal;
 static volatile sig_atomic_t reload_asked;
 
-/* A signal may come after the flags were looked at, and before the sleep: it would be noticed
- * only when the sleep ends.  So an alarm wakes the sleeper, again and again until all is
- * noticed. */
+/* A signal that arrives between the check of the flags and the next sleep would go unnoticed
+ * until that sleep ends.  So a repeating alarm interrupts the sleep until the flags are
+ * handled. */
 static void on_signal(int signal)
 {
     if (signal == SIGHUP)
@@ -60,13 +61,14 @@ static bool catch_signals(const int *signals, size_t count)
     return true;
 }
 
-/* Before the settings are read: whoever changes them later has asked for a reload. */
+/* Call this before reading the settings, so that no request to reload a later edit is
+ * missed. */
 static bool catch_reload(void)
 {
     return catch_signals((const int[]){ SIGALRM, SIGHUP }, 2);
 }
 
-/* Until now either of them ended the process at once. */
+/* Until this is called, SIGTERM and SIGINT end the process immediately. */
 static bool catch_stop(void)
 {
     return catch_signals((const int[]){ SIGTERM, SIGINT }, 2);
@@ -83,8 +85,8 @@ static int refuse_signals(void)
 struct run {
     const char *dir;
     struct settings_source source;
-    struct settings settings; /* in force */
-    struct sandbox sandbox;   /* in force */
+    struct settings settings; /* currently in effect */
+    struct sandbox sandbox;   /* currently in effect */
 };
 
 static struct run the_run;
@@ -140,8 +142,8 @@ static void say_ready(const struct node *node)
               node->self->dir);
 }
 
-/* After many changes LMDB and the C library would keep megabytes of free memory as long as the
- * daemon runs: they go back to the system once it has become quiet. */
+/* Return free memory to the system once the node is idle.  After many changes, LMDB and the C
+ * library would otherwise hold on to megabytes for as long as the daemon runs. */
 static enum status give_memory_back(const struct node *node)
 {
     static int64_t looked_ms;
@@ -182,9 +184,9 @@ static int turn_until_stopped(struct run *run, struct node *node)
         }
         if (status != OK) {
             log_event(LOG_ERROR,
-                      "event=failed status=%s error=\"%s\" remedy=\"nothing that was"
-                      " acknowledged is lost; check the disk of %s (dmesg, df -h), then start"
-                      " chapterd again\"",
+                      "event=failed status=%s error=\"%s\" remedy=\"check the disk that holds "
+                      "%s (dmesg, df -h), then start chapterd again. No acknowledged change "
+                      "has been lost.\"",
                       status_name(status), status_text(status), node->self->dir);
             return COMMAND_FAILED;
         }
@@ -193,21 +195,21 @@ static int turn_until_stopped(struct run *run, struct node *node)
     store_abort(&node->turn->txn);
     if (store_end_log(node->turn->store) != OK) {
         log_event(LOG_ERROR,
-                  "event=log_left remedy=\"%s/db/" STORE_REDO_NAME
-                  " has changes that the database could not take: keep it, make room, then "
-                  "start and stop chapterd again\"",
+                  "event=log_left remedy=\"do not delete %s/db/" STORE_REDO_NAME
+                  ", because it holds changes that could not be written to the database. Free "
+                  "some disk space, then start and stop chapterd again.\"",
                   node->self->dir);
         return COMMAND_FAILED;
     }
-    /* So a copy of the store that was made while this daemon ran is known as one when it is put
-     * back. */
+    /* Renew the marker, so that a copy of the store taken while this daemon ran is recognized
+     * as a copy if it is ever put back. */
     if (store_marker_renew(node->turn->store, node->self->dir) != OK)
         log_event(LOG_WARNING, "event=marker_not_renewed");
     log_event(LOG_NOTICE, "event=stopped signal=%d", (int)stop_signal);
     return COMMAND_OK;
 }
 
-/* Called before there are threads, because it limits only those that are made later. */
+/* Call this before any thread starts, because the sandbox applies only to later threads. */
 static void enter_sandbox(struct run *run)
 {
     const struct sandbox_places places = { run->dir, run->source.file,
@@ -217,14 +219,14 @@ static void enter_sandbox(struct run *run)
         return;
     sandbox_enter(&places, &run->sandbox);
     if (!run->sandbox.files || !run->sandbox.system_calls)
-        log_event(
-            LOG_NOTICE,
-            "event=sandbox_incomplete has=\"%s\" remedy=\"Landlock needs Linux 5.19 or newer"
-            " with it among its security modules, seccomp a build with libseccomp\"",
-            sandbox_text(&run->sandbox));
+        log_event(LOG_NOTICE,
+                  "event=sandbox_incomplete has=\"%s\" remedy=\"for the full sandbox, use "
+                  "Linux 5.19 or newer with the Landlock security module enabled, and a "
+                  "chapterd built with libseccomp\"",
+                  sandbox_text(&run->sandbox));
 }
 
-/* What was found is said again at the next start, which looks at the whole store. */
+/* Log the damage and exit.  The next start checks the whole store and reports it again. */
 static void end_broken(const char *what)
 {
     struct explanation explanation;
@@ -262,7 +264,8 @@ static int run_node(struct run *run)
     return turn_until_stopped(run, node);
 }
 
-/* --config, else the file in DIR; false after a message. */
+/* Use the file from --config, or else the one in DIR.  Prints an error and returns false if the
+ * path is too long. */
 static bool choose_file(struct run *run, const char *given)
 {
     struct settings_source *source = &run->source;
@@ -274,7 +277,7 @@ static bool choose_file(struct run *run, const char *given)
     if (length >= 0 && (size_t)length < sizeof source->file)
         return true;
     command_error("the path of the configuration file is too long");
-    command_remedy("choose a shorter one: --config FILE");
+    command_remedy("give a shorter path with --config FILE");
     return false;
 }
 
@@ -295,8 +298,8 @@ int command_run(int argc, char **argv)
         return code;
     if (the_run.source.format != NULL && strcmp(the_run.source.format, "text") != 0 &&
         strcmp(the_run.source.format, "json") != 0) {
-        command_error("--log-format %s is neither text nor json", the_run.source.format);
-        command_remedy("chapterd run --log-format=text");
+        command_error("unknown log format \"%s\"", the_run.source.format);
+        command_remedy("use --log-format=text or --log-format=json");
         return COMMAND_USAGE;
     }
     if ((the_run.dir = command_directory(dir, buffer)) != NULL && file == NULL)

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* service.c - what an operator would do by hand to have chapterd in service: chown, runuser,
- * systemctl, chapterctl wait. */
+/* service.c - Set up and start chapterd as a system service.
+ *
+ * This automates what an operator would do with chown, runuser, systemctl and `chapterctl
+ * wait`. */
 #include "daemon/program/service.h"
 
 #include "daemon/io/clock.h"
@@ -27,13 +29,13 @@
 
 #define SERVICE_USER "chapterd"
 #define SERVICE_UNIT "chapterd.service"
-#define ANSWER_MS 60000 /* the daemon reads its store first */
+#define ANSWER_MS 60000 /* the daemon checks its store before it answers */
 #define ANSWER_PAUSE_MS 100
 #define CATCH_UP_SECONDS "300"
 
 /* --- other programs ----------------------------------------------------------------------- */
 
-/* Until the process ends: its exit code, or -1. */
+/* Wait for the child to end.  Returns its exit code, or -1. */
 static int exit_of(pid_t child)
 {
     int status = 0;
@@ -44,7 +46,8 @@ static int exit_of(pid_t child)
     return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
 }
 
-/* With the signals and the umask that programs expect; 0, or an errno. */
+/* Start a program with the usual signal dispositions and umask.  Returns 0 or an errno
+ * value. */
 static int start_program(const char *const *arguments, posix_spawn_file_actions_t *actions,
                          pid_t *out_child)
 {
@@ -78,7 +81,7 @@ static int run_program(const char *const *arguments)
     return -1;
 }
 
-/* The first bytes that it prints; what it says on stderr is dropped. */
+/* Run a program and capture the start of its output.  Its stderr is discarded. */
 static bool ask_program(const char *const *arguments, char *out, size_t out_size)
 {
     posix_spawn_file_actions_t actions;
@@ -129,31 +132,33 @@ static bool has(const char *dir, const char *name)
     return file_path(path, dir, name) == OK && access(path, F_OK) == 0;
 }
 
-/* Only a directory without a node is given to the user: whoever made one as somebody else may
- * have had a reason. */
+/* Create the directory for the service's user.  A node that another user owns is left alone,
+ * because that may be deliberate. */
 static bool make_directory(const char *dir, const struct passwd *user)
 {
     struct stat found;
 
     if ((mkdir(dir, 0700) != 0 && errno != EEXIST) || stat(dir, &found) != 0) {
-        command_error("cannot make %s: %s", dir, strerror(errno));
-        command_remedy("look at the disk and the directory above: df -h; ls -la");
+        command_error("cannot create %s: %s", dir, strerror(errno));
+        command_remedy(
+            "check the disk space and the permissions of the parent directory (df -h, ls -la)");
         return false;
     }
     if (found.st_uid == user->pw_uid)
         return true;
     if (has(dir, "keys") || has(dir, "db")) {
-        command_error("%s has a node that the service's user, %s, does not own", dir,
+        command_error("%s holds a node that does not belong to the service's user, %s", dir,
                       user->pw_name);
-        command_remedy("give it to that user, then the same command again: chown -R %s: %s",
+        command_remedy("change its owner with chown -R %s: %s and run the command again",
                        user->pw_name, dir);
         return false;
     }
-    /* The group may pass through to the control socket. */
+    /* The group needs search permission to reach the control socket. */
     if (chown(dir, user->pw_uid, user->pw_gid) == 0 && chmod(dir, 0710) == 0)
         return true;
-    command_error("cannot give %s to %s: %s", dir, user->pw_name, strerror(errno));
-    command_remedy("it must be on a file system that knows owners");
+    command_error("cannot change the owner of %s to %s: %s", dir, user->pw_name,
+                  strerror(errno));
+    command_remedy("put the directory on a file system that supports file ownership");
     return false;
 }
 
@@ -162,8 +167,9 @@ static int become(const struct passwd *user)
     if (initgroups(user->pw_name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
         setuid(user->pw_uid) == 0)
         return COMMAND_OK;
-    command_error("cannot become the user %s: %s", user->pw_name, strerror(errno));
-    command_remedy("give the command as root, without limits of a container");
+    command_error("cannot switch to the user %s: %s", user->pw_name, strerror(errno));
+    command_remedy(
+        "run the command as root, outside any container that restricts changing users");
     return COMMAND_FAILED;
 }
 
@@ -172,8 +178,8 @@ static const struct passwd *find_user(void)
     const struct passwd *user = getpwnam(SERVICE_USER);
 
     if (user == NULL) {
-        command_error("there is no user %s, as which the service runs", SERVICE_USER);
-        command_remedy("make it, then the same command again: systemd-sysusers");
+        command_error("the service's user, %s, does not exist", SERVICE_USER);
+        command_remedy("create the user with systemd-sysusers, then run the command again");
     }
     return user;
 }
@@ -267,13 +273,13 @@ int service_start(const char *dir)
             (void)usleep(ANSWER_PAUSE_MS * 1000);
     if (there)
         return COMMAND_OK;
-    command_error("the directory is made, but the service does not run");
+    command_error("the node's directory is ready, but the service did not start");
     command_remedy("see why: journalctl -u chapterd -n 20");
-    command_remedy("then start it: systemctl enable --now chapterd");
+    command_remedy("then start the service: systemctl enable --now chapterd");
     return COMMAND_FAILED;
 }
 
-/* The one beside this program, so that both are of one version. */
+/* Prefer the chapterctl next to this program, so that both have the same version. */
 static const char *find_client(char path[PATH_MAX])
 {
     static const char name[] = "chapterctl";
@@ -302,7 +308,8 @@ int service_catch_up(const char *dir)
         if (run_program(wait) == 0)
             return COMMAND_OK;
     }
-    command_error("the service runs, but the node is not in step yet");
-    command_remedy("it goes on by itself; see what is missing: chapterctl status");
+    command_error("the service is running, but the node is not in sync yet");
+    command_remedy("run chapterctl status to see what is missing (the node keeps syncing in "
+                   "the background)");
     return COMMAND_FAILED;
 }

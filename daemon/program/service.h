@@ -1,26 +1,34 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* service.h - the node as the system's service: its user, its directory, its start.
- * With it `chapterd join TOKEN` is all that a fresh machine needs. */
+/* service.h - Set up and start the node as a systemd service.
+ *
+ * When root runs `chapterd init` or `chapterd join` without --dir, this module creates the
+ * directory for the service's user and starts the service.  A new machine therefore needs only
+ * that one command.  `restore`, `recover` and `run` use the module to switch to the service's
+ * user. */
 #ifndef CHAPTERD_PROGRAM_SERVICE_H
 #define CHAPTERD_PROGRAM_SERVICE_H
 
 #include <stdbool.h>
 
-/* Is the node to be the service?  As root, without --dir, where systemd knows the unit. */
+/* Return true if the node should run as the service: the caller is root, --dir was not given,
+ * and systemd knows the unit. */
 bool service_is_meant(const char *dir_given);
-/* Is this root, and DIR the service's?  It is not if the node in it is another user's. */
+/* Return true if the caller is root and `dir` is the service's directory.  Returns false if the
+ * node in it belongs to a user other than the service's. */
 bool service_owns(const char *dir);
-/* This process becomes the service's user for good: a file of root's in DIR would keep the
- * service from starting.  COMMAND_FAILED after a message. */
+/* Switch this process permanently to the service's user.  A file owned by root in DIR would
+ * prevent the service from starting.  Prints an error and returns COMMAND_FAILED on failure. */
 int service_become(void);
-/* Prints the command that starts the daemon of DIR. */
+/* Print the command that starts the daemon for `dir`. */
 void service_print_start(bool service, const char *dir);
-/* Makes DIR for the service's user, and does the work as that user, so that all files in it are
- * that user's.  Returns the work's exit code, or COMMAND_FAILED after a message. */
+/* Create `dir` for the service's user, and run `work` in a child process as that user, so that
+ * the user owns every file.  Returns the exit code of `work`, or COMMAND_FAILED after printing
+ * an error. */
 int service_work(const char *dir, int (*work)(void *context), void *context);
-/* Enables and starts it.  COMMAND_OK once the daemon answers, else after a message. */
+/* Enable and start the service.  Returns COMMAND_OK once the daemon answers.  Otherwise prints
+ * an error and returns COMMAND_FAILED. */
 int service_start(const char *dir);
-/* Waits until the node is in step; COMMAND_FAILED after a message. */
+/* Wait until the node is in sync.  Prints an error and returns COMMAND_FAILED on a timeout. */
 int service_catch_up(const char *dir);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* settings.c - the table of settings at work, and the form of the file that holds them.
- * zconfig itself is left to config.c, so that this much can be tested by itself. */
+/* settings.c - Parse the values of settings, and check the syntax of the configuration file.
+ *
+ * Only config.c uses zconfig, so this file can be tested on its own. */
 #include "daemon/program/settings.h"
 #include "daemon/turn/log.h"
 #include "proto/size.h"
@@ -18,11 +19,11 @@
 static const char *const setting_names[] = { SETTING_TABLE(SETTING_NAME) };
 #undef SETTING_NAME
 #define SETTING_COUNT (sizeof setting_names / sizeof setting_names[0])
-_Static_assert(SETTING_COUNT <= SETTINGS_CHANGES_MAX, "a report has room for all");
+_Static_assert(SETTING_COUNT <= SETTINGS_CHANGES_MAX, "a report can hold every setting");
 
 enum effect { NOW, RESTART };
 
-/* --- forms -------------------------------------------------------------------------------- */
+/* --- values ------------------------------------------------------------------------------- */
 
 bool settings_is_host(const char *host)
 {
@@ -36,7 +37,7 @@ bool settings_is_host(const char *host)
     return host[0] != '\0' && host[0] != '-' && strlen(host) <= 253;
 }
 
-/* Each returns NULL, or what the value should have been. */
+/* Each parser returns NULL on success, or else a description of the values that it accepts. */
 static const char *parse_address(struct settings *settings, const char *value)
 {
     char host[ADDRESS_SIZE];
@@ -47,7 +48,7 @@ static const char *parse_address(struct settings *settings, const char *value)
         return NULL;
     if (address_parse(value, host, sizeof host, &port) != OK ||
         (strcmp(host, "*") != 0 && !settings_is_host(host)))
-        return "HOST:PORT with a port of 1 to 65534, such as *:7440 or [::1]:7440, or "
+        return "HOST:PORT with a port from 1 to 65534 (such as *:7440 or [::1]:7440), or "
                "dial-only";
     return NULL;
 }
@@ -62,12 +63,13 @@ static const char *parse_public(struct settings *settings, const char *value)
                    (address_parse(value, host, sizeof host, &port) == OK &&
                     settings_is_host(host))
                ? NULL
-               : "a host name or an address, with a port if it is not that of listen";
+               : "a host name or an IP address, followed by :PORT if the port differs from "
+                 "that of listen";
 }
 
 static const char *parse_size(struct settings *settings, const char *value)
 {
-    static const char error[] = "a number with K, M, G or T behind it, " STORE_SIZE_RANGE;
+    static const char error[] = "a number followed by K, M, G or T, " STORE_SIZE_RANGE;
     uint64_t size = 0;
 
     if (!size_parse(value, &size) || size < STORE_SIZE_MIN || size > STORE_SIZE_MAX)
@@ -124,7 +126,7 @@ static const char *parse_path(struct settings *settings, const char *value)
     (void)settings;
     return value[0] == '\0' || (value[0] == '/' && strchr(value, '"') == NULL)
                ? NULL
-               : "a directory's whole path, from / and without \" in it";
+               : "an absolute path that contains no double quote";
 }
 
 /* --- settings ----------------------------------------------------------------------------- */
@@ -145,14 +147,14 @@ static enum status unknown(struct settings_error *out_error, size_t line, const 
     int length;
 
     out_error->line = line;
-    (void)snprintf(out_error->text, sizeof out_error->text, "there is no setting \"%.64s\"",
-                   name);
+    (void)snprintf(out_error->text, sizeof out_error->text, "unknown setting \"%.64s\"", name);
     if (nearest != NULL) {
         (void)snprintf(out_error->remedy, sizeof out_error->remedy, "did you mean %s?",
                        nearest);
         return INVALID;
     }
-    length = snprintf(out_error->remedy, sizeof out_error->remedy, "the settings are");
+    length =
+        snprintf(out_error->remedy, sizeof out_error->remedy, "use one of these settings:");
     for (size_t i = 0; i < SETTING_COUNT && length > 0; i++) {
         size += (size_t)length;
         if (size >= sizeof out_error->remedy)
@@ -183,8 +185,8 @@ static char *setting_text(struct settings *settings, const struct setting *setti
 static const char *apply(struct settings *settings, const struct setting *setting,
                          const char *value)
 {
-    const char *expected =
-        strlen(value) >= SETTING_TEXT_SIZE ? "a shorter text" : setting->parse(settings, value);
+    const char *expected = strlen(value) >= SETTING_TEXT_SIZE ? "a shorter value"
+                                                              : setting->parse(settings, value);
 
     if (expected == NULL)
         memcpy(setting_text(settings, setting), value, strlen(value) + 1);
@@ -214,7 +216,7 @@ enum status settings_set(struct settings *settings, const char *name, const char
         out_error->line = 0;
         (void)snprintf(out_error->text, sizeof out_error->text, "%s cannot be \"%.64s\"", name,
                        value);
-        (void)snprintf(out_error->remedy, sizeof out_error->remedy, "%s takes %s", name,
+        (void)snprintf(out_error->remedy, sizeof out_error->remedy, "set %s to %s", name,
                        expected);
         return INVALID;
     }
@@ -267,7 +269,7 @@ void settings_print(FILE *stream, const struct settings *settings)
 #undef SETTING_PRINT
 }
 
-/* --- form of the file --------------------------------------------------------------------- */
+/* --- syntax of the file ------------------------------------------------------------------- */
 
 static enum status check_bytes(struct settings_check *check, struct slice text,
                                struct settings_error *out_error)
@@ -275,27 +277,29 @@ static enum status check_bytes(struct settings_check *check, struct slice text,
     const size_t line = check->line;
 
     if (text.size > SETTINGS_LINE_MAX)
-        return wrong(out_error, line, "a line of more than 1,023 bytes", "shorten it");
+        return wrong(out_error, line, "the line is longer than 1,023 bytes",
+                     "shorten the line");
     for (size_t i = 0; i < text.size; i++) {
         const uint8_t byte = text.data[i];
 
         if (byte == '\t')
-            return wrong(out_error, line, "a tab", "use spaces");
+            return wrong(out_error, line, "the line contains a tab", "use spaces instead");
         if (byte == '\r') {
             check->windows_told = true;
-            return wrong(out_error, line, "a line end of Windows",
-                         "save the file with Unix line ends");
+            return wrong(out_error, line, "the file has Windows line endings",
+                         "save the file with Unix line endings");
         }
         if (byte < ' ' || byte == 0x7f)
-            return wrong(out_error, line, "a control character", "remove it");
+            return wrong(out_error, line, "the line contains a control character",
+                         "remove the character");
     }
     if (u8_check(text.data, text.size) == NULL)
         return OK;
     check->utf8_told = true;
-    return wrong(out_error, line, "not UTF-8", "save the file as UTF-8");
+    return wrong(out_error, line, "the line is not valid UTF-8", "save the file as UTF-8");
 }
 
-/* What stands behind the '=': a word and perhaps a comment, or a text in quotes. */
+/* Check what follows the '=': a word or a quoted string, optionally followed by a comment. */
 static enum status check_value(const char *value, size_t line, struct settings_error *out_error)
 {
     const char *end;
@@ -304,11 +308,12 @@ static enum status check_value(const char *value, size_t line, struct settings_e
     if (*value != '"' && *value != '\'')
         return OK;
     if ((end = strchr(value + 1, *value)) == NULL)
-        return wrong(out_error, line, "a quote that does not end", "close it on the same line");
+        return wrong(out_error, line, "the closing quote is missing",
+                     "close the quote on the same line");
     end += 1 + strspn(end + 1, " ");
     if (*end != '\0' && *end != '#')
-        return wrong(out_error, line, "something stands behind the closing quote",
-                     "remove it, or put # before a comment");
+        return wrong(out_error, line, "there is text after the closing quote",
+                     "remove the text, or put # before it if it is a comment");
     return OK;
 }
 
@@ -324,14 +329,15 @@ static enum status check_line(char *text, size_t line, uint64_t *seen,
     if (*name == '\0' || *name == '#')
         return OK;
     if (indent % 4 != 0)
-        return wrong(out_error, line, "an indent that is not a multiple of 4 spaces",
-                     "begin the line with the setting's name");
+        return wrong(out_error, line, "the line is indented",
+                     "start the line with the name of the setting");
     if (indent != 0)
-        return wrong(out_error, line, "an indented setting, as if it belonged to the one above",
-                     "begin the line with the setting's name");
+        return wrong(out_error, line,
+                     "the setting is indented, which would nest it under the one above",
+                     "start the line with the name of the setting");
     if (name_size == 0 || *equals != '=')
-        return wrong(out_error, line, "not of the form NAME = VALUE",
-                     "put # before what is meant as a comment");
+        return wrong(out_error, line, "the line is not in the format NAME = VALUE",
+                     "correct the line, or put # before it if it is a comment");
     if ((status = check_value(equals + 1, line, out_error)) != OK)
         return status;
     name[name_size] = '\0';
@@ -339,8 +345,8 @@ static enum status check_line(char *text, size_t line, uint64_t *seen,
         if (strcmp(name, setting_names[i]) != 0)
             continue;
         if (*seen & 1ull << i)
-            return wrong(out_error, line, "a setting that stands above already",
-                         "remove one of the two");
+            return wrong(out_error, line, "this setting already appears on an earlier line",
+                         "remove one of the two lines");
         *seen |= 1ull << i;
         return OK;
     }
@@ -388,7 +394,8 @@ enum status settings_check_form(struct slice file, struct settings_error *out_er
     struct slice text;
 
     if (file.size > SETTINGS_SIZE_MAX)
-        return wrong(out_error, 0, "the file is larger than 64 KiB", "is it the right file?");
+        return wrong(out_error, 0, "the file is larger than 64 KiB",
+                     "check that this is the right file");
     settings_check_begin(&check, file);
     return settings_check_next(&check, &text, out_error) ? INVALID : OK;
 }

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* settings.h - the configuration file: which settings there are, what they take, what is
- * wrong.
+/* settings.h - Define the daemon's settings, and validate their values and the file's syntax.
  *
- * One row of SETTING_TABLE adds a setting: parsing, defaults, `chapterd check-config` and
- * the test of the manual page follow from it. */
+ * config.c and reload.c call this module whenever the configuration is read.  To add a setting,
+ * add a row to SETTING_TABLE.  Parsing, defaults, `chapterd check-config` and the test of the
+ * manual page all follow from that table. */
 #ifndef CHAPTERD_SETTINGS_H
 #define CHAPTERD_SETTINGS_H
 
@@ -14,30 +14,34 @@
 #include "daemon/turn/log.h"
 #include "proto/mp.h"
 
-#define SETTINGS_FILE_NAME "chapterd.conf" /* in DIR, read if it is there */
+#define SETTINGS_FILE_NAME "chapterd.conf" /* in DIR; optional */
 #define SETTINGS_SIZE_MAX (64 * 1024)
-#define SETTINGS_LINE_MAX 1023 /* zconfig cuts a line at 1,024 without a word */
+#define SETTINGS_LINE_MAX 1023 /* zconfig silently truncates lines at 1,024 bytes */
 #define SETTINGS_DIAL_ONLY "dial-only"
 
-/* X(name, form, default, effect, what it is for): the forms are the parse_FORM of settings.c; a
- * change takes effect NOW, when the file is read again, or after a RESTART */
+/* X(name, format, default, effect, help).  Each format has a parse_FORMAT function in
+ * settings.c.  A change takes effect either NOW, when the file is reloaded, or after a
+ * RESTART. */
 #define SETTING_TABLE(X)                                                                       \
     X(listen, address, "", RESTART,                                                            \
-      "HOST:PORT, or dial-only; empty: as given to init or join")                              \
+      "Listen on HOST:PORT, or dial-only for no port. Empty means as given to init or join.")  \
     X(advertise, public, "", RESTART,                                                          \
-      "HOST, or HOST:PORT, that others dial; empty: as given to init")                         \
+      "Tell peers to connect to HOST or HOST:PORT. Empty means as given to init or join.")     \
     X(store_size, size, STORE_SIZE_DEFAULT_TEXT, RESTART,                                      \
-      "the most that the database may grow to; K, M, G, T")                                    \
-    X(redo_log, redo_log, "yes", RESTART, "no: each change goes into the database at once")    \
-    X(log_format, format, "text", NOW, "text, or json: one object a line")                     \
-    X(log_level, level, "notice", NOW, "error, warning, notice or debug")                      \
+      "Limit the size of the database. Give a number followed by K, M, G or T.")               \
+    X(redo_log, redo_log, "yes", RESTART,                                                      \
+      "Use a write-ahead log. With no, each change is committed to the database at once.")     \
+    X(log_format, format, "text", NOW, "Log as text, or as json with one object per line.")    \
+    X(log_level, level, "notice", NOW, "Log at the level error, warning, notice or debug.")    \
     X(core_dumps, core_dumps, "no", RESTART,                                                   \
-      "yes lets a crash write memory, keys included, to disk")                                 \
-    X(sandbox, sandbox, "yes", RESTART, "no: the daemon may do whatever its user may")         \
+      "Let a crash write the daemon's memory to disk, including its secret keys.")             \
+    X(sandbox, sandbox, "yes", RESTART,                                                        \
+      "Drop unneeded privileges. With no, the daemon keeps all the rights of its user.")       \
     X(backup_dir, path, "", RESTART,                                                           \
-      "all backups go there; empty: anywhere but the system's places")
+      "Allow backups only in this directory. Empty means anywhere but system directories.")
 
-/* Each setting as it was written, and what was made of those that are not texts. */
+/* Holds the text of every setting as written, and the parsed values of those that are not
+ * text. */
 #define SETTING_TEXT_SIZE ADDRESS_SIZE
 #define SETTING_FIELD(name, form, initial, effect, help) char name##_text[SETTING_TEXT_SIZE];
 struct settings {
@@ -52,35 +56,38 @@ struct settings {
 #undef SETTING_FIELD
 
 void settings_init(struct settings *out_settings);
-/* Form of the file, line by line, before zconfig sees it: it forgives too much in silence. */
+/* State of the line-by-line syntax check.  The check runs before zconfig sees the file, because
+ * zconfig silently accepts too much. */
 struct settings_check {
     struct slice file;
     size_t at;
     size_t line;
-    uint64_t seen;     /* settings, by their places in the table */
-    bool windows_told; /* what is wrong with each line is said once */
+    uint64_t seen;     /* one bit per setting, in table order */
+    bool windows_told; /* errors that affect the whole file are reported once */
     bool utf8_told;
 };
 void settings_check_begin(struct settings_check *out_check, struct slice file);
-/* The next wrong line, and in out_text its bytes; false if there is none any more. */
+/* Find the next bad line and put its bytes in `out_text`.  Returns false if none is left. */
 bool settings_check_next(struct settings_check *check, struct slice *out_text,
                          struct settings_error *out_error);
-/* The first wrong line. */
+/* Check the syntax of a whole file.  Returns INVALID and describes the first error. */
 enum status settings_check_form(struct slice file, struct settings_error *out_error) MUST_CHECK;
-/* INVALID with the reason; the settings are as before then. */
+/* Set one setting.  On failure, returns INVALID with the reason and leaves `settings`
+ * unchanged. */
 enum status settings_set(struct settings *settings, const char *name, const char *value,
                          struct settings_error *out_error) MUST_CHECK;
-/* Where the two differ, from and to, with what a change of it takes. */
+/* List the settings that differ, with both values and whether the change needs a restart. */
 void settings_compare(const struct settings *from, const struct settings *to,
                       struct settings_report *out_report);
-/* Takes over those that need no restart. */
+/* Copy the settings that can change without a restart. */
 void settings_take_live(struct settings *settings, const struct settings *from);
-/* As it was written; "" if there is no such setting. */
+/* Return a setting's text as written, or "" if there is no such setting. */
 const char *settings_text(const struct settings *settings, const char *name);
-/* As lines of such a file. */
+/* Print the settings in the format of the configuration file. */
 void settings_print(FILE *stream, const struct settings *settings);
 
-/* A host that others could dial: a name or an address, IPv6 without brackets. */
+/* Return true if `host` is a valid host name or IP address.  IPv6 addresses have no
+ * brackets. */
 bool settings_is_host(const char *host);
 
 #endif
