@@ -140,6 +140,11 @@ void mp_write_text(struct mp_writer *writer, const char *text);
 void mp_write_bin(struct mp_writer *writer, const void *data, size_t size);
 void mp_write_array(struct mp_writer *writer, size_t count);
 void mp_write_map(struct mp_writer *writer, size_t count);
+/* Write a map without counting its keys by hand.  Pass the result of mp_map_begin() to
+ * mp_map_end() after the last value.  mp_map_end() counts the keys and asserts that they
+ * ascend.  It fails the writer with INVALID if a value is missing or malformed. */
+size_t mp_map_begin(struct mp_writer *writer) MUST_CHECK;
+void mp_map_end(struct mp_writer *writer, size_t map);
 /* Bytes that are already MessagePack. */
 void mp_write_raw(struct mp_writer *writer, struct slice raw);
 /* The key and a text, number or bool; keys of one map must be written in ascending order. */

@@ -118,6 +118,66 @@ void mp_write_map(struct mp_writer *writer, size_t count)
     (void)msgpack_pack_map(&writer->packer, count);
 }
 
+size_t mp_map_begin(struct mp_writer *writer)
+{
+    const size_t map = writer->size;
+
+    mp_write_map(writer, 0); /* a one-byte placeholder */
+    return map;
+}
+
+static bool comes_before(struct slice a, struct slice b)
+{
+    const int order = memcmp(a.data, b.data, a.size < b.size ? a.size : b.size);
+
+    return order < 0 || (order == 0 && a.size < b.size);
+}
+
+static enum status count_keys(struct slice entries, size_t *out_count)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    bool keys_ascend = true;
+    size_t count = 0;
+
+    mp_reader_init_validated(&reader, entries);
+    for (; mp_peek(&reader) != MP_END; count++) {
+        const struct slice key = mp_read_str(&reader, SIZE_MAX);
+
+        (void)mp_read_raw(&reader, SIZE_MAX);
+        /* Not an assertion: a value may be a copy of damaged bytes from the store. */
+        if (reader.status != OK)
+            return INVALID;
+        keys_ascend = keys_ascend && (count == 0 || comes_before(last, key));
+        last = key;
+    }
+    ASSERT(keys_ascend);
+    *out_count = count;
+    return OK;
+}
+
+void mp_map_end(struct mp_writer *writer, size_t map)
+{
+    uint8_t buffer[5]; /* the longest header of a map */
+    struct mp_writer header;
+    size_t entries_size;
+    size_t count = 0;
+
+    if (writer->status != OK)
+        return;
+    ASSERT(map < writer->size);
+    entries_size = writer->size - map - 1;
+    writer->status = count_keys(slice_of(writer->data + map + 1, entries_size), &count);
+    mp_writer_init(&header, buffer, sizeof buffer);
+    mp_write_map(&header, count);
+    /* The header of a map with more than 15 keys is longer than the placeholder. */
+    if (append(writer, (const char *)buffer, header.size - 1) != 0)
+        return;
+    if (header.size > 1)
+        memmove(writer->data + map + header.size, writer->data + map + 1, entries_size);
+    memcpy(writer->data + map, buffer, header.size);
+}
+
 void mp_write_raw(struct mp_writer *writer, struct slice raw)
 {
     (void)append(writer, (const char *)raw.data, raw.size);

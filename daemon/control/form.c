@@ -124,8 +124,9 @@ enum status form_remove(struct request *request, enum record_type type, const ch
     if (!typed_records_get(node, node->feeds->own, type, id, &record))
         return request_error(request, NOT_FOUND, lister, "no %s of %s has that id",
                              record_type_name(type), node->self->code);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);
+    mp_map_end(writer, map);
     return typed_records_remove(node, type, id);
 }

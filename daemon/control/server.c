@@ -88,10 +88,11 @@ static void send_error(struct node *node, const struct request *request, enum st
 
     mp_writer_init(&writer, buffer, sizeof buffer);
     write_preamble(&writer, request, status);
-    mp_write_map(&writer, 2);
+    const size_t map = mp_map_begin(&writer);
     mp_write_key_text(&writer, "error",
                       request->error[0] != '\0' ? request->error : status_text(status));
     mp_write_key_text(&writer, "remedy", request->remedy);
+    mp_map_end(&writer, map);
     turn_send(node, request->link, mp_writer_bytes(&writer));
 }
 

@@ -2,10 +2,14 @@
 /* mp_write_test.c - what the writer emits is the shortest form and is read back; its limits;
  * look-ups in maps; slices. */
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include <cmocka.h>
 
@@ -284,6 +288,110 @@ static void test_slices(void **state)
     assert_false(slice_copy_text(SLICE_NONE, out, 0));
 }
 
+/* Write a map of `count` keys, each with a nested map, by either method. */
+static void write_nested(struct mp_writer *writer, size_t count, bool counted)
+{
+    size_t map = 0;
+
+    mp_write_text(writer, "before");
+    if (counted)
+        map = mp_map_begin(writer);
+    else
+        mp_write_map(writer, count);
+    for (size_t i = 0; i < count; i++) {
+        char key[24];
+
+        (void)snprintf(key, sizeof key, "%06zu", i);
+        mp_write_text(writer, key);
+        if (counted) {
+            const size_t inner = mp_map_begin(writer);
+
+            mp_write_key_uint(writer, "n", i);
+            mp_map_end(writer, inner);
+        } else {
+            mp_write_map(writer, 1);
+            mp_write_key_uint(writer, "n", i);
+        }
+    }
+    if (counted)
+        mp_map_end(writer, map);
+    mp_write_text(writer, "after");
+}
+
+static void test_counted_maps_equal_those_counted_by_hand(void **state)
+{
+    static const size_t counts[] = { 0, 1, 15, 16, 65535, 65536 };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof counts / sizeof counts[0]; i++) {
+        CLEANUP(mp_writer_done) struct mp_writer by_hand = { 0 };
+        CLEANUP(mp_writer_done) struct mp_writer counted = { 0 };
+
+        mp_writer_init_heap(&by_hand, 1 << 22);
+        mp_writer_init_heap(&counted, 1 << 22);
+        write_nested(&by_hand, counts[i], false);
+        write_nested(&counted, counts[i], true);
+        assert_int_equal(counted.status, OK);
+        assert_true(slice_equal(mp_writer_bytes(&counted), mp_writer_bytes(&by_hand)));
+    }
+}
+
+static void test_counted_map_fails_the_writer(void **state)
+{
+    uint8_t buffer[256];
+    struct mp_writer writer;
+    size_t needed;
+    size_t map;
+
+    (void)state;
+    mp_writer_init(&writer, buffer, sizeof buffer);
+    write_nested(&writer, 16, true);
+    needed = writer.size;
+    for (size_t capacity = 0; capacity < needed; capacity++) {
+        mp_writer_init(&writer, buffer, capacity);
+        write_nested(&writer, 16, true);
+        assert_int_equal(writer.status, TOO_LARGE);
+    }
+    mp_writer_init(&writer, buffer, sizeof buffer);
+    map = mp_map_begin(&writer);
+    mp_write_text(&writer, "a key without a value");
+    mp_map_end(&writer, map);
+    assert_int_equal(writer.status, INVALID);
+}
+
+static bool aborts_on_keys(const char *first, const char *second)
+{
+    const pid_t pid = fork();
+    int status = 0;
+
+    assert_true(pid >= 0);
+    if (pid == 0) {
+        uint8_t buffer[64];
+        struct mp_writer writer;
+
+        (void)signal(SIGABRT, SIG_DFL);
+        (void)close(STDERR_FILENO);
+        mp_writer_init(&writer, buffer, sizeof buffer);
+        const size_t map = mp_map_begin(&writer);
+        mp_write_key_bool(&writer, first, true);
+        mp_write_key_bool(&writer, second, true);
+        mp_map_end(&writer, map);
+        exit(0);
+    }
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    return WIFSIGNALED(status) && WTERMSIG(status) == SIGABRT;
+}
+
+static void test_counted_map_asserts_the_order_of_keys(void **state)
+{
+    (void)state;
+    assert_false(aborts_on_keys("a", "b"));
+    assert_false(aborts_on_keys("a", "ab"));
+    assert_true(aborts_on_keys("b", "a"));
+    assert_true(aborts_on_keys("ab", "a"));
+    assert_true(aborts_on_keys("a", "a"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -294,6 +402,9 @@ int main(void)
         cmocka_unit_test(test_heap),
         cmocka_unit_test(test_map_get),
         cmocka_unit_test(test_slices),
+        cmocka_unit_test(test_counted_maps_equal_those_counted_by_hand),
+        cmocka_unit_test(test_counted_map_fails_the_writer),
+        cmocka_unit_test(test_counted_map_asserts_the_order_of_keys),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -403,7 +403,7 @@ static enum status gather_rows(struct request *request, struct counts *counts)
 
 static void write_row(struct mp_writer *writer, const struct row *row)
 {
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", row->kinds.kind[KIND_AFFILIATE]);
     mp_write_key_uint(writer, "individuals", row->kinds.kind[KIND_INDIVIDUAL]);
     mp_write_key_text(writer, "key", row->key);
@@ -414,13 +414,14 @@ static void write_row(struct mp_writer *writer, const struct row *row)
     else
         mp_write_nil(writer);
     mp_write_key_uint(writer, "organizations", row->kinds.kind[KIND_ORGANIZATION]);
+    mp_map_end(writer, map);
 }
 
 static void write_counts(struct mp_writer *writer, const struct counts *counts)
 {
     const struct kinds *active = &counts->whole.by_status[MEMBER_ACTIVE];
 
-    mp_write_map(writer, 13);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", active->kind[KIND_AFFILIATE]);
     mp_write_text(writer, "as_of");
     value_write_time(writer, counts->as_of);
@@ -446,6 +447,7 @@ static void write_counts(struct mp_writer *writer, const struct counts *counts)
     for (size_t i = 0; i < counts->rows.count; i++)
         write_row(writer, &counts->rows.list[i]);
     mp_write_key_text(writer, "source", counts->source);
+    mp_map_end(writer, map);
 }
 
 static enum status read_grouping(struct request *request, enum grouping *out_by)

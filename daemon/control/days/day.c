@@ -212,7 +212,7 @@ static void write_line(struct request *request, const struct line *line, const c
         countries += record->figures.by_country[i][KIND_INDIVIDUAL - 1] != 0;
     if (tally->has_roll && line->held)
         hex_format(tally->roll, HASH_SIZE, roll);
-    mp_write_map(writer, 18);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", tally->active[KIND_AFFILIATE - 1]);
     write_time(writer, "at", tally->at);
     write_time(writer, "came", line->came_s);
@@ -236,6 +236,7 @@ static void write_line(struct request *request, const struct line *line, const c
     write_text(writer, "roll", roll);
     mp_write_key_uint(writer, "seq", tally->seq);
     mp_write_key_bool(writer, "signed_two", line->has_second);
+    mp_map_end(writer, map);
 }
 
 /* --- a day -------------------------------------------------------------------------------- */
@@ -284,8 +285,6 @@ static void write_rates(struct mp_writer *writer, const struct day_terms *terms)
     }
 }
 
-#define SUMMARY_FIELDS 11
-
 /* Those whose names come after "chapters". */
 static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
                           const struct sum *sum)
@@ -317,10 +316,11 @@ static void write_why(const struct node *node, const struct day *day, const stru
     for (size_t i = 0; i < day->result.count; i++) {
         if (sum->problems[i] == NULL)
             continue;
-        mp_write_map(writer, 3);
+        const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "chapter", day->tallies[i].code);
         write_time(writer, "heard", heard_s(node, day->tallies[i].code));
         mp_write_key_text(writer, "problem", sum->problems[i]);
+        mp_map_end(writer, map);
     }
 }
 
@@ -336,7 +336,7 @@ enum status day_show(struct request *request, struct mp_writer *writer)
             OK ||
         (status = add_up(node, &held.day, &sum)) != OK)
         return request_store_error(request, status);
-    mp_write_map(writer, 3 + SUMMARY_FIELDS);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
     mp_write_text(writer, "chapters");
     mp_write_array(writer, sum.lines);
@@ -348,6 +348,7 @@ enum status day_show(struct request *request, struct mp_writer *writer)
     }
     write_summary(writer, &held, &sum);
     write_why(node, &held.day, &sum, writer);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -372,7 +373,7 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
         return status;
     if (calendar_find(calendar, coming) != NULL)
         coming = 0;
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "days");
     mp_write_array(writer, calendar->count + (coming != 0));
     for (size_t i = 0; i < calendar->count || coming != 0;) {
@@ -385,9 +386,11 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
         if ((status = ledger_get_day(node, date, &held)) != OK ||
             (status = add_up(node, &held.day, &sum)) != OK)
             return request_store_error(request, status);
-        mp_write_map(writer, 1 + SUMMARY_FIELDS);
+        const size_t entry = mp_map_begin(writer);
         mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
         write_summary(writer, &held, &sum);
+        mp_map_end(writer, entry);
     }
+    mp_map_end(writer, map);
     return OK;
 }

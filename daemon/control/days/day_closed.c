@@ -87,10 +87,11 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
     if ((status = result_write_certificate(request->node, &held.day, &file, &lacking)) != OK)
         return lacks(request, status, lacking);
     crypto_hash_sha256(hash, file.data, file.size);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     status = write_base64(writer, "certificate", mp_writer_bytes(&file));
     mp_write_text(writer, "sha256");
     value_write_hex(writer, hash, sizeof hash);
+    mp_map_end(writer, map);
     return status;
 }
 
@@ -106,20 +107,22 @@ static void write_statement(struct mp_writer *writer, const struct node *node,
                             const struct day_terms *terms, const struct tally *tally,
                             bool by_hq)
 {
-    mp_write_map(writer, 5);
+    const size_t map = mp_map_begin(writer);
     write_amount(writer, "amount", day_dues(terms, tally->active));
     mp_write_key_text(writer, "chapter", tally->code);
     mp_write_key_text(writer, "counted_by", by_hq ? "hq" : "chapter");
     mp_write_text(writer, "items");
     mp_write_array(writer, KINDS);
     for (int kind = 0; kind < KINDS; kind++) {
-        mp_write_map(writer, 4);
+        const size_t entry = mp_map_begin(writer);
         write_amount(writer, "amount", (int64_t)tally->active[kind] * terms->rates[kind]);
         mp_write_key_uint(writer, "count", tally->active[kind]);
         mp_write_key_text(writer, "kind", member_kind_name((enum member_kind)(kind + 1)));
         write_amount(writer, "rate", terms->rates[kind]);
+        mp_map_end(writer, entry);
     }
     mp_write_key_text(writer, "name", roster_name_of(node, tally->code));
+    mp_map_end(writer, map);
 }
 
 /* HQ owes itself nothing. */
@@ -150,7 +153,7 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
         return request_error(request, NOT_FOUND, "the same without a chapter",
                              "no chapter %s is billed for that day",
                              ARGUMENT(request, chapter)->code);
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "currency", terms->currency);
     day_write_date(writer, "date", terms->date);
     mp_write_text(writer, "rows");
@@ -167,5 +170,6 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
         total += (uint64_t)day_dues(terms, entry.record.tally.active);
     }
     write_amount(writer, "total", (int64_t)total);
+    mp_map_end(writer, map);
     return OK;
 }

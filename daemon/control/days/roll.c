@@ -67,11 +67,12 @@ enum status control_roll_prove(struct request *request, struct mp_writer *writer
     if (status != OK)
         return status;
     roll_line_format(&line, text);
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", line.code);
     day_write_date(writer, "date", line.date);
     mp_write_key_text(writer, "line", text);
     mp_write_key_uint(writer, "number", line.number);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -97,14 +98,12 @@ static enum status write_place(struct node *node, const struct roll_place *place
                                        feeds_own(node)->stored.tier[TIER_FEDERATION].generation,
                                        place->id, &row);
 
-    if (status != OK || place->kind == KIND_NONE || place->kind >= KIND_COUNT ||
-        value_is_removal(row.value[TIER_FEDERATION])) {
-        mp_write_map(writer, 1);
-    } else {
+    const size_t map = mp_map_begin(writer);
+    if (status == OK && place->kind != KIND_NONE && place->kind < KIND_COUNT &&
+        !value_is_removal(row.value[TIER_FEDERATION])) {
         FOR_TIERS (tier, row.tiers)
             values[tier] = row.value[tier];
         status = store_get_private(&node->turn->txn, place->id, &values[TIER_CHAPTER]);
-        mp_write_map(writer, 5);
         write_field(writer, values, "email");
         mp_write_text(writer, "id");
         value_write_uuid(writer, place->id);
@@ -112,6 +111,7 @@ static enum status write_place(struct node *node, const struct roll_place *place
         write_field(writer, values, "name");
     }
     mp_write_key_uint(writer, "number", number);
+    mp_map_end(writer, map);
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -134,7 +134,7 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
     index = strtoul(text, NULL, 10);
     status =
         rolls_get_block(request->node, (int32_t)ARGUMENT(request, date)->number, index, &block);
-    mp_write_map(writer, 1u + (block.count == ROLL_BLOCK));
+    const size_t map = mp_map_begin(writer);
     if (block.count == ROLL_BLOCK) {
         (void)snprintf(text, sizeof text, "%zu", index + 1);
         mp_write_key_text(writer, "cursor", text);
@@ -144,5 +144,6 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
     for (size_t i = 0; i < block.count && status == OK; i++)
         status =
             write_place(request->node, &block.places[i], index * ROLL_BLOCK + i + 1, writer);
+    mp_map_end(writer, map);
     return status == OK || status == NOT_FOUND ? OK : request_store_error(request, status);
 }

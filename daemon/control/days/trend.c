@@ -184,7 +184,7 @@ static void write_doubling(struct mp_writer *writer, const struct trend *trend, 
 
 static void write_point(struct mp_writer *writer, const struct trend *trend, size_t point)
 {
-    mp_write_map(writer, 8);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", line_of(trend, KIND_AFFILIATE)[point]);
     mp_write_key_bool(writer, "closed", trend->points[point].closed);
     day_write_date(writer, "date", trend->points[point].date);
@@ -193,6 +193,7 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
     mp_write_key_uint(writer, "missing", trend->points[point].missing);
     mp_write_key_uint(writer, "organizations", line_of(trend, KIND_ORGANIZATION)[point]);
     mp_write_key_text(writer, "source", point < trend->estimated ? "joined" : "tallies");
+    mp_map_end(writer, map);
 }
 
 static bool is_shown(const struct trend *trend, size_t line)
@@ -221,7 +222,7 @@ static void write_series(struct mp_writer *writer, const struct node *node,
         key = figures_country_code(line - LINE_OTHERS, country);
         name = country_name(country);
     }
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     write_doubling(writer, trend, line);
     mp_write_key_text(writer, "key", key);
     mp_write_text(writer, "memberships");
@@ -229,6 +230,7 @@ static void write_series(struct mp_writer *writer, const struct node *node,
     for (size_t point = trend->first; point < trend->count; point++)
         mp_write_uint(writer, line_of(trend, line)[point]);
     mp_write_key_text(writer, "name", name != NULL ? name : key);
+    mp_map_end(writer, map);
 }
 
 static void write_trend(struct mp_writer *writer, const struct node *node,
@@ -236,7 +238,7 @@ static void write_trend(struct mp_writer *writer, const struct node *node,
 {
     size_t shown = 0;
 
-    mp_write_map(writer, 5);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "by");
     if (trend->by == TREND_ALL)
         mp_write_nil(writer);
@@ -255,6 +257,7 @@ static void write_trend(struct mp_writer *writer, const struct node *node,
     for (size_t line = 0; line < trend->lines; line++)
         if (is_shown(trend, line))
             write_series(writer, node, trend, line);
+    mp_map_end(writer, map);
 }
 
 enum status control_trend(struct request *request, struct mp_writer *writer)

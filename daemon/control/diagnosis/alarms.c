@@ -68,10 +68,11 @@ static void alarm_add_as(struct alarms *alarms, enum alarm_level level, const ch
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    mp_write_map(&alarms->list, 3);
+    const size_t map = mp_map_begin(&alarms->list);
     mp_write_key_text(&alarms->list, "level", levels[level]);
     mp_write_key_text(&alarms->list, "remedy", remedy);
     mp_write_key_text(&alarms->list, "text", text);
+    mp_map_end(&alarms->list, map);
     alarms->count++;
 }
 

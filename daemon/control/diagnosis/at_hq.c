@@ -111,7 +111,7 @@ void at_hq_write(struct mp_writer *writer, const struct node *node)
         return;
     }
     (void)at_hq_find(node, &finding);
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "behind_changes");
     if (since_ms != 0 && count_missing(node) == 0)
         mp_write_nil(writer);
@@ -126,4 +126,5 @@ void at_hq_write(struct mp_writer *writer, const struct node *node)
     else
         mp_write_nil(writer);
     mp_write_key_text(writer, "text", finding.text);
+    mp_map_end(writer, map);
 }

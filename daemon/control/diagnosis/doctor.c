@@ -53,11 +53,12 @@ static void tell(struct diagnosis *diagnosis, const char *check, const char *rem
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    mp_write_map(&diagnosis->list, 4);
+    const size_t map = mp_map_begin(&diagnosis->list);
     mp_write_key_text(&diagnosis->list, "check", check);
     mp_write_key_bool(&diagnosis->list, "ok", remedy[0] == '\0');
     mp_write_key_text(&diagnosis->list, "remedy", remedy);
     mp_write_key_text(&diagnosis->list, "text", text);
+    mp_map_end(&diagnosis->list, map);
     diagnosis->count++;
 }
 
@@ -365,9 +366,10 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     look_from_outside(&diagnosis);
     look_readers(&diagnosis);
     look_versions(&diagnosis);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "findings");
     mp_write_array(writer, diagnosis.count);
     mp_write_raw(writer, mp_writer_bytes(&diagnosis.list));
+    mp_map_end(writer, map);
     return diagnosis.list.status;
 }

@@ -39,11 +39,12 @@ static void write_head(struct mp_writer *writer, const struct node *node,
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[TIER_FEDERATION];
 
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "epoch", mine->epoch);
     mp_write_key_uint(writer, "seq", mine->seq);
     mp_write_text(writer, "time");
     in_sync_write_head_time(writer, node, feed);
+    mp_map_end(writer, map);
 }
 
 /* For how long it stays current if nothing more is heard; nil where that has no meaning. */
@@ -109,7 +110,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     if ((status = cause_find(node, index, &finding)) != OK)
         return request_store_error(request, status);
     feed = node->feeds->list[index];
-    mp_write_map(writer, 14);
+    const size_t map = mp_map_begin(writer);
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "cause", finding_cause_word(finding.cause));
     mp_write_key_text(writer, "chapter", code);
@@ -125,5 +126,6 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
     mp_write_key_text(writer, "text", finding.text);
     write_trouble(writer, node, code, finding.cause);
+    mp_map_end(writer, map);
     return OK;
 }

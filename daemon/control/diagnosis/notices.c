@@ -20,9 +20,10 @@ static void add(struct listing *notices, const char *text, const char *remedy)
 {
     struct mp_writer *writer = listing_add(notices);
 
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "remedy", remedy);
     mp_write_key_text(writer, "text", text);
+    mp_map_end(writer, map);
 }
 
 static void about_term(const struct office *office, int32_t today, struct listing *notices)
@@ -145,10 +146,11 @@ size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
                        twice ? "in both: one of the two must remove them"
                              : "in neither, until the new chapter is heard again or the old "
                                "one withdraws it");
-        mp_write_map(writer, 3);
+        const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "level", "warning");
         mp_write_key_text(writer, "remedy", TRANSFERS);
         mp_write_key_text(writer, "text", text);
+        mp_map_end(writer, map);
         count++;
     }
     return count;

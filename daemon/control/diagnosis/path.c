@@ -94,13 +94,14 @@ void path_write_trouble(struct mp_writer *writer, const struct node *node,
         mp_write_nil(writer);
         return;
     }
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "address", trouble->place.address);
     mp_write_key_text(writer, "at", trouble->place.at);
     mp_write_key_text(writer, "chapter", trouble->place.peer);
     mp_write_key_text(writer, "kind", trouble_word(trouble->kind));
     mp_write_key_bool(writer, "second", trouble->place.second);
     mp_write_key_uint(writer, "seconds", (uint64_t)(turn_now(node) - trouble->since_ms) / 1000);
+    mp_map_end(writer, map);
 }
 
 /* --- as an answer ------------------------------------------------------------------------- */
@@ -123,7 +124,7 @@ static void write_path(struct mp_writer *writer, const struct node *node, uint32
     const struct contact *contact = &node->links->contacts[peer];
     const bool direct = strcmp(holder->code, node->feeds->list[feed]->replica.feed.origin) == 0;
 
-    mp_write_map(writer, 9);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "address");
     if (link != NULL && link->address[0] != '\0')
         mp_write_text(writer, link->address);
@@ -143,6 +144,7 @@ static void write_path(struct mp_writer *writer, const struct node *node, uint32
     write_seconds_since(writer, node, "since_seconds",
                         link != NULL ? link->since_ms : contact->changed_ms);
     mp_write_key_text(writer, "state", link != NULL ? link_state(node, link) : "down");
+    mp_map_end(writer, map);
 }
 
 /* A peer that dials this node hands on nobody's beats but its own: it is a path to others only

@@ -65,7 +65,7 @@ static const char *node_state(const struct node *node)
 
 static void write_node(struct mp_writer *writer, struct node *node)
 {
-    mp_write_map(writer, 11);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "at_hq");
     at_hq_write(writer, node);
     mp_write_key_text(writer, "chapter", node->self->code);
@@ -81,6 +81,7 @@ static void write_node(struct mp_writer *writer, struct node *node)
     mp_write_key_uint(writer, "uptime_seconds",
                       (uint64_t)(turn_now(node) - node->self->started_ms) / 1000);
     mp_write_key_text(writer, "version", CHAPTERD_VERSION);
+    mp_map_end(writer, map);
 }
 
 /* --- counters ----------------------------------------------------------------------------- */
@@ -155,7 +156,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     const bool known = feeds_head(feed, &head);
     const uint64_t records = known ? head.count[TIER_FEDERATION] : 0;
 
-    mp_write_map(writer, 16);
+    const size_t map = mp_map_begin(writer);
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     write_hash_or_empty(writer, "digest", known, head.digest[TIER_FEDERATION]);
@@ -173,6 +174,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
+    mp_map_end(writer, map);
 }
 
 static void write_feeds(struct mp_writer *writer, const struct request *request)
@@ -246,7 +248,7 @@ static void write_peer(struct mp_writer *writer, const struct node *node,
     const bool up = strcmp(view->state, "up") == 0;
     char version[VERSION_TEXT_SIZE];
 
-    mp_write_map(writer, 10);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "address");
     write_or_nil(writer, view->address);
     mp_write_key_text(writer, "chapter", view->peer->code);
@@ -267,6 +269,7 @@ static void write_peer(struct mp_writer *writer, const struct node *node,
     mp_write_key_uint(writer, "verified", claimed);
     mp_write_text(writer, "version");
     write_or_nil(writer, value_version(node->links->contacts[view->index].software, version));
+    mp_map_end(writer, map);
 }
 
 static int compare_views(const void *a, const void *b)
@@ -301,7 +304,7 @@ enum status control_status(struct request *request, struct mp_writer *writer)
 
     if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
         return status;
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "alarms");
     if ((status = alarms_write(request, writer)) != OK)
         return status;
@@ -314,5 +317,7 @@ enum status control_status(struct request *request, struct mp_writer *writer)
     if ((status = notices_write(request->node, writer)) != OK)
         return status;
     mp_write_text(writer, "peers");
-    return write_peers(writer, request);
+    status = write_peers(writer, request);
+    mp_map_end(writer, map);
+    return status;
 }

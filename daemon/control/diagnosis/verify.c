@@ -128,13 +128,14 @@ static enum status hear_other(struct request *request)
 
 static void write_local(struct mp_writer *writer, const struct verify_difference *difference)
 {
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "actual");
     value_write_hex(writer, difference->actual, HASH_SIZE);
     mp_write_key_text(writer, "chapter", difference->origin);
     mp_write_text(writer, "expected");
     value_write_hex(writer, difference->expected, HASH_SIZE);
     mp_write_key_text(writer, "reason", difference->reason);
+    mp_map_end(writer, map);
 }
 
 /* The other tells where it stands, not its digest. */
@@ -146,7 +147,7 @@ static void write_unlike(struct mp_writer *writer, const struct request *request
     const struct replica_claim *theirs = claim_of(request, index);
     struct head head;
 
-    mp_write_map(writer, 8);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "actual");
     if (feeds_head(feed, &head))
         value_write_hex(writer, head.digest[TIER_FEDERATION], HASH_SIZE);
@@ -162,6 +163,7 @@ static void write_unlike(struct mp_writer *writer, const struct request *request
                       feed_compare(theirs->epoch, theirs->seq, mine->epoch, mine->seq) > 0
                           ? "the other node is ahead of this one"
                           : "the other node is behind this one");
+    mp_map_end(writer, map);
 }
 
 static bool differs_locally(const struct verify_result *result, const char *origin)
@@ -187,7 +189,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
             bad += node->feeds->list[i]->replica.feed.tier[TIER_FEDERATION].seq != 0 &&
                    !differs_locally(result, node->feeds->list[i]->replica.feed.origin);
         }
-    mp_write_map(writer, 5);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "deep", ARGUMENT(request, deep)->flag);
     mp_write_text(writer, "differences");
     mp_write_array(writer, differences);
@@ -199,6 +201,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
     mp_write_key_uint(writer, "members", result->members);
     mp_write_key_uint(writer, "ok", bad < result->origins ? result->origins - bad : 0);
     mp_write_key_uint(writer, "origins", result->origins);
+    mp_map_end(writer, map);
 }
 
 enum status control_verify(struct request *request, struct mp_writer *writer)

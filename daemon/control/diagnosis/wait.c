@@ -69,7 +69,7 @@ static void write_outlook(const struct request *request, const struct outlook *o
 {
     const struct node *node = request->node;
 
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "away");
     mp_write_array(writer, outlook->away_count);
     for (size_t i = 0; i < outlook->away_count; i++)
@@ -77,6 +77,7 @@ static void write_outlook(const struct request *request, const struct outlook *o
     mp_write_key_bool(writer, "in_step", outlook->in_sync);
     mp_write_key_uint(writer, "seconds",
                       (uint64_t)(turn_now(node) - request->arrived_ms) / 1000);
+    mp_map_end(writer, map);
 }
 
 enum status control_wait_in_step(struct request *request, struct mp_writer *writer)

@@ -77,12 +77,13 @@ static void write_money(struct mp_writer *writer, int64_t amount, const char *cu
 
 static void write_income(struct mp_writer *writer, const struct income *income)
 {
-    mp_write_map(writer, 5);
+    const size_t map = mp_map_begin(writer);
     write_money(writer, income->amount, income->currency);
     mp_write_text(writer, "id");
     value_write_uuid(writer, income->id);
     value_write_key_text(writer, "source", income->source);
     mp_write_key_uint(writer, "year", income->year);
+    mp_map_end(writer, map);
 }
 
 /* The row of those from first on that the order does not tell apart; returns how many. */
@@ -96,10 +97,11 @@ static size_t write_row(struct mp_writer *writer, const struct income *first, si
     while (count < left && order(first, first + count) == 0)
         amount += first[count++].amount;
     (void)snprintf(year, sizeof year, "%u", (unsigned)first->year);
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     write_money(writer, amount, first->currency);
     mp_write_key_uint(writer, "entries", count);
     value_write_key_text(writer, "key", order == by_year ? slice_of_text(year) : first->source);
+    mp_map_end(writer, map);
     return count;
 }
 
@@ -117,9 +119,10 @@ enum status control_funding(struct request *request, struct mp_writer *writer)
     listing_init(&rows);
     for (size_t at = 0; at < incomes.count;)
         at += write_row(listing_add(&rows), incomes.list + at, incomes.count - at, order);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "by", order == by_year ? "year" : "source");
     listing_write(writer, "rows", &rows);
+    mp_map_end(writer, map);
     return status;
 }
 
@@ -128,11 +131,12 @@ enum status control_funding_list(struct request *request, struct mp_writer *writ
     CLEANUP(incomes_done) struct incomes incomes = { NULL, 0 };
     const enum status status = load(request->node, by_both, &incomes);
 
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "income");
     mp_write_array(writer, incomes.count);
     for (size_t i = 0; i < incomes.count; i++)
         write_income(writer, &incomes.list[i]);
+    mp_map_end(writer, map);
     return status;
 }
 
@@ -173,9 +177,10 @@ enum status control_funding_add(struct request *request, struct mp_writer *write
         mp_writer_init(&values[tier], bytes[tier], sizeof bytes[tier]);
         income_write(&values[tier], &income, (enum tier)tier);
     }
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "income");
     write_income(writer, &income);
+    mp_map_end(writer, map);
     status = typed_records_put(request->node, RECORD_INCOME, income.id,
                                mp_writer_bytes(&values[TIER_FEDERATION]),
                                mp_writer_bytes(&values[TIER_HQ]));

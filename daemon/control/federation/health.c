@@ -21,7 +21,7 @@ enum status control_health_rules(struct request *request, struct mp_writer *writ
     struct rules rules;
 
     rules_get(request->node, &rules);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "rules");
     mp_write_map(writer, RULE_KINDS);
     for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++) {
@@ -33,6 +33,7 @@ enum status control_health_rules(struct request *request, struct mp_writer *writ
         else
             mp_write_nil(writer);
     }
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -139,7 +140,7 @@ static void write_finding(struct mp_writer *writer, const struct verdict *verdic
 
     if (finding->broken)
         say_remedy(verdict, kind, remedy);
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "found");
     if (kind == RULE_OFFICES) {
         mp_write_array(writer, (size_t)finding->found);
@@ -155,6 +156,7 @@ static void write_finding(struct mp_writer *writer, const struct verdict *verdic
     write_since(writer, finding->broken, finding->since);
     mp_write_text(writer, "wanted");
     rule_write(writer, &verdict->rules, kind);
+    mp_map_end(writer, map);
 }
 
 static void write_chapter(struct mp_writer *writer, const struct roster_entry *entry,
@@ -169,12 +171,13 @@ static void write_chapter(struct mp_writer *writer, const struct roster_entry *e
     for (size_t i = 0; i < sizeof kinds / sizeof kinds[0]; i++)
         if (verdict->rules.rule[kinds[i]].set)
             write_finding(listing_add(&findings), verdict, kinds[i]);
-    mp_write_map(writer, 5);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", entry->code);
     mp_write_key_text(writer, "name", entry->name);
     listing_write(writer, "rules", &findings);
     write_since(writer, verdict->health.state != HEALTH_GOOD, verdict->health.since);
     mp_write_key_text(writer, "state", states[verdict->health.state]);
+    mp_map_end(writer, map);
 }
 
 enum status control_health(struct request *request, struct mp_writer *writer)
@@ -203,7 +206,8 @@ enum status control_health(struct request *request, struct mp_writer *writer)
     if (only->given && chapters.count == 0)
         return request_error(request, REFUSED, "chapterctl health",
                              "the rules are neither for HQ nor for a revoked chapter");
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     listing_write(writer, "health", &chapters);
+    mp_map_end(writer, map);
     return OK;
 }

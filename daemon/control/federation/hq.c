@@ -60,9 +60,10 @@ enum status control_hq(struct request *request, struct mp_writer *writer)
         if (dial_keep(node, address) != OK)
             return node->turn->error;
         dial_end_probe(node, link);
-        mp_write_map(writer, 2);
+        const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "address", address);
         mp_write_key_text(writer, "former", former);
+        mp_map_end(writer, map);
         return OK;
     }
     if (request->stage == REQUEST_PARKED && is_over(request, link))

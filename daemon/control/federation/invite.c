@@ -40,11 +40,12 @@ static bool text_argument(const struct argument *argument, const char *otherwise
 static void write_token(struct mp_writer *writer, const char *code, uint64_t expires,
                         const char *token)
 {
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", code);
     mp_write_text(writer, "expires");
     value_write_time(writer, expires);
     mp_write_key_text(writer, "token", token);
+    mp_map_end(writer, map);
 }
 
 enum status control_invite(struct request *request, struct mp_writer *writer)
@@ -139,7 +140,7 @@ static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_S
     char id[INVITATION_ID_SIZE];
 
     invitation_id(hash, id);
-    mp_write_map(writer, 7);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "address", invitation->address);
     mp_write_key_text(writer, "chapter", invitation->code);
     mp_write_text(writer, "expires");
@@ -152,6 +153,7 @@ static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_S
         mp_write_nil(writer);
     mp_write_key_text(writer, "name", invitation->name);
     mp_write_key_text(writer, "state", state_of(invitation, clock_wall_s()));
+    mp_map_end(writer, map);
 }
 
 static enum status only_at_hq(struct request *request)
@@ -184,10 +186,11 @@ enum status control_invite_list(struct request *request, struct mp_writer *write
     }
     if (status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "invitations");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_map_end(writer, map);
     return list.status;
 }
 
@@ -222,9 +225,10 @@ static enum status find(struct request *request, uint8_t out_hash[HASH_SIZE],
 static void answer_invitation(struct mp_writer *writer, const uint8_t hash[HASH_SIZE],
                               const struct invitation *invitation)
 {
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "invitation");
     write_invitation(writer, hash, invitation);
+    mp_map_end(writer, map);
 }
 
 enum status control_invite_approve(struct request *request, struct mp_writer *writer)

@@ -17,7 +17,7 @@ static void write_office(struct mp_writer *writer, const char *chapter,
 {
     const int32_t today = clock_wall_day();
 
-    mp_write_map(writer, 9);
+    const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "appointed_by", office->appointed_by);
     mp_write_text(writer, "begins");
     value_write_date(writer, office->begins);
@@ -36,6 +36,7 @@ static void write_office(struct mp_writer *writer, const char *chapter,
                       office_has_ended(office, today) ? "ended"
                       : office_is_held(office, today) ? "serving"
                                                       : "coming");
+    mp_map_end(writer, map);
 }
 
 static bool is_wanted(const struct request *request, const struct office *office)
@@ -94,10 +95,11 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
         else
             status = list_feed(request, order[i], &listing);
     }
-    mp_write_map(writer, 1u + (next != NULL));
+    const size_t map = mp_map_begin(writer);
     if (next != NULL)
         mp_write_key_text(writer, "cursor", next);
     listing_write(writer, "offices", &listing);
+    mp_map_end(writer, map);
     return status;
 }
 
@@ -105,9 +107,10 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
 static enum status put(struct request *request, const struct office *office,
                        struct mp_writer *writer)
 {
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "office");
     write_office(writer, request->node->self->code, office);
+    mp_map_end(writer, map);
     return form_written(request, offices_put(request->node, office));
 }
 

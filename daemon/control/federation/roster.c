@@ -24,9 +24,10 @@ static enum status refuse(struct request *request, enum status status, const cha
 /* The chapter as it is from now on. */
 static void answer(struct request *request, struct mp_writer *writer, const char *code)
 {
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "chapter");
     about_write_chapter(writer, &roster_find(request->node, code)->entry);
+    mp_map_end(writer, map);
 }
 
 static enum status change(struct request *request, struct mp_writer *writer,

@@ -52,7 +52,7 @@ static enum status list_one(struct node *node, struct store_txn *txn,
                            membership->id, &member))
         return status;
     writer = listing_add(listing);
-    mp_write_map(writer, 7);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", membership->origin);
     value_write_key_text(writer, "email", text_of(&member, "email"));
     mp_write_text(writer, "id");
@@ -62,6 +62,7 @@ static enum status list_one(struct node *node, struct store_txn *txn,
     value_write_key_text(writer, "name", text_of(&member, "name"));
     mp_write_text(writer, "person");
     value_write_hex(writer, membership->hash, PERSON_HASH_SIZE);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -109,13 +110,14 @@ enum status control_members_dupes(struct request *request, struct mp_writer *wri
             status = list_one(node, txn, &at, &listing);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, 1u + (status == OK));
+    const size_t map = mp_map_begin(writer);
     if (status == OK) {
         uuid_format(at.id, next);
         memcpy(next + UUID_TEXT_SIZE - 1, at.origin, CODE_SIZE);
         mp_write_key_text(writer, "cursor", next);
     }
     listing_write(writer, "members", &listing);
+    mp_map_end(writer, map);
     return OK;
 }
 

@@ -23,9 +23,10 @@ static void write_databases(struct mp_writer *writer, const struct erase_report 
     mp_write_text(writer, "databases");
     mp_write_array(writer, report->database_count);
     for (size_t i = 0; i < report->database_count; i++) {
-        mp_write_map(writer, 2);
+        const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "name", report->databases[i].name);
         mp_write_key_text(writer, "node", report->databases[i].node);
+        mp_map_end(writer, map);
     }
 }
 
@@ -50,7 +51,7 @@ static void write_report(struct mp_writer *writer, const uint8_t id[ID_SIZE],
 {
     const char *waiting = waits_for(report);
 
-    mp_write_map(writer, 8);
+    const size_t map = mp_map_begin(writer);
     write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
     write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
@@ -64,6 +65,7 @@ static void write_report(struct mp_writer *writer, const uint8_t id[ID_SIZE],
         mp_write_nil(writer);
     else
         mp_write_text(writer, waiting);
+    mp_map_end(writer, map);
 }
 
 /* NOT_FOUND: that id was not erased yet. */

@@ -157,13 +157,14 @@ static enum status write_answer(struct request *request, const struct search *se
             return request_store_error(request, status);
         count += status == OK;
     }
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active", search->active);
     mp_write_key_bool(writer, "complete", complete);
     mp_write_key_uint(writer, "found", search->found);
     mp_write_text(writer, "members");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&rows));
+    mp_map_end(writer, map);
     return OK;
 }
 

@@ -32,8 +32,9 @@ enum status control_import_begin(struct request *request, struct mp_writer *writ
     status = imports_begin(request->node, who, ARGUMENT(request, file)->text, 0, &import);
     if (status != OK)
         return status;
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "import", import.number);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -50,7 +51,7 @@ static void write_number(struct mp_writer *writer, const char *key, uint64_t num
 
 static void write_import(struct mp_writer *writer, const struct import *import)
 {
-    mp_write_map(writer, 9);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "added", import->added);
     mp_write_key_uint(writer, "changed", import->changed);
     mp_write_key_text(writer, "file", import->file);
@@ -61,6 +62,7 @@ static void write_import(struct mp_writer *writer, const struct import *import)
     write_number(writer, "undoes", import->undoes);
     write_number(writer, "undone_by", import->undone_by);
     mp_write_key_text(writer, "who", import->who);
+    mp_map_end(writer, map);
 }
 
 enum status control_import_list(struct request *request, struct mp_writer *writer)
@@ -80,10 +82,11 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     }
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "imports");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_map_end(writer, map);
     return list.status;
 }
 
@@ -109,7 +112,7 @@ static void note_left(void *context, const struct undo_left *left)
     struct mp_writer *writer = &page->left;
 
     page->count++;
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     write_raw_or_nil(writer, "before", left->before);
     mp_write_text(writer, "field");
     if (left->field.size == 0)
@@ -121,6 +124,7 @@ static void note_left(void *context, const struct undo_left *left)
     write_raw_or_nil(writer, "name", left->name);
     write_raw_or_nil(writer, "now", left->now);
     mp_write_key_text(writer, "reason", left->reason);
+    mp_map_end(writer, map);
 }
 
 /* The import that is undone, and the one whose changes that makes: a new one, unless an undo of
@@ -184,7 +188,7 @@ static enum status answer_undo(struct request *request, struct undo *undo, struc
         return status;
     if (by->removed != 0)
         removals_confirmed(node);
-    mp_write_map(writer, done == AGAIN ? 4 : 3);
+    const size_t map = mp_map_begin(writer);
     if (done == AGAIN) {
         (void)snprintf(cursor, sizeof cursor, "%" PRIu64, undo->before);
         mp_write_key_text(writer, "cursor", cursor);
@@ -194,6 +198,7 @@ static enum status answer_undo(struct request *request, struct undo *undo, struc
     mp_write_text(writer, "left");
     mp_write_array(writer, page->count);
     mp_write_raw(writer, mp_writer_bytes(&page->left));
+    mp_map_end(writer, map);
     return page->left.status;
 }
 
@@ -260,9 +265,10 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
     if (result.status != OK)
         return request_error(request, result.status, "chapterctl members list --search TEXT",
                              "%s", result.error);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, result.id);
     mp_write_key_uint(writer, "seq", result.seq);
+    mp_map_end(writer, map);
     return OK;
 }

@@ -61,7 +61,7 @@ static void write_change(struct log *log, const struct node_feed *feed,
         feed->replica.own && authors_find(log->node, log->txn, change->seq, &who);
     uint64_t updated;
 
-    mp_write_map(writer, named ? 9 : 8);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     mp_write_key_uint(writer, "epoch", feed->replica.feed.tier[TIER_FEDERATION].epoch);
     mp_write_text(writer, "fields");
@@ -80,6 +80,7 @@ static void write_change(struct log *log, const struct node_feed *feed,
         mp_write_text(writer, "who");
         mp_write_str(writer, who);
     }
+    mp_map_end(writer, map);
     log->count++;
 }
 
@@ -330,7 +331,7 @@ static void write_answer(const struct log *log, struct mp_writer *writer)
 
     for (size_t i = 0; i < count; i++)
         wanted += is_wanted(log, order[i]);
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "after");
     mp_write_map(writer, wanted);
     for (size_t i = 0; i < count; i++)
@@ -341,6 +342,7 @@ static void write_answer(const struct log *log, struct mp_writer *writer)
     mp_write_array(writer, log->count);
     mp_write_raw(writer, mp_writer_bytes(&log->changes));
     mp_write_key_bool(writer, "more", log->more);
+    mp_map_end(writer, map);
 }
 
 static bool still_waits(const struct log *log)

@@ -35,12 +35,13 @@ enum status control_map_get(struct request *request, struct mp_writer *writer)
     status = maps_get(txn, kind, &map);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, 1);
+    const size_t reply = mp_map_begin(writer);
     mp_write_text(writer, "map");
     if (status == OK)
         mp_write_raw(writer, map);
     else
         mp_write_nil(writer);
+    mp_map_end(writer, reply);
     return OK;
 }
 

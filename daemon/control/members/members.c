@@ -318,7 +318,7 @@ static enum status walk(struct page *page, uint32_t only, const char *from,
 
 static void write_page(struct mp_writer *writer, const struct page *page, const char *cursor)
 {
-    mp_write_map(writer, (cursor[0] != '\0' ? 2U : 1U) + (page->like != NULL ? 2U : 0U));
+    const size_t map = mp_map_begin(writer);
     if (cursor[0] != '\0')
         mp_write_key_text(writer, "cursor", cursor);
     mp_write_text(writer, "members");
@@ -328,6 +328,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
         mp_write_key_uint(writer, "others_active", import_candidates_others_active(page->like));
         mp_write_key_uint(writer, "reached", page->reached);
     }
+    mp_map_end(writer, map);
 }
 
 enum status control_members_list(struct request *request, struct mp_writer *writer)
@@ -421,8 +422,9 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     members_row_as_change(&row, &change);
     if ((status = record_view_init(&view, request->node, feed, txn, &change, true)) != OK)
         return request_store_error(request, status);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "member");
     record_view_write_member(&view, writer);
+    mp_map_end(writer, map);
     return OK;
 }

@@ -57,8 +57,9 @@ enum status control_review_add(struct request *request, struct mp_writer *writer
         if ((status = reviews_add(request->node, &review)) != OK)
             return status;
     }
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "done", count);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -94,7 +95,7 @@ static enum status write_review(struct node *node, struct store_txn *txn,
 {
     enum status status = OK;
 
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "fields");
     value_write(writer, review->fields);
     mp_write_text(writer, "id");
@@ -113,6 +114,7 @@ static enum status write_review(struct node *node, struct store_txn *txn,
     mp_write_str(writer, review->reason);
     mp_write_text(writer, "time");
     value_write_time(writer, review->time_s);
+    mp_map_end(writer, map);
     return status;
 }
 
@@ -146,7 +148,7 @@ enum status control_review_list(struct request *request, struct mp_writer *write
     }
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, status == OK ? 2 : 1);
+    const size_t map = mp_map_begin(writer);
     if (status == OK) {
         uuid_format(last, text);
         mp_write_key_text(writer, "cursor", text);
@@ -154,6 +156,7 @@ enum status control_review_list(struct request *request, struct mp_writer *write
     mp_write_text(writer, "reviews");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_map_end(writer, map);
     return list.status;
 }
 
@@ -195,7 +198,7 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
     if (result.status != OK)
         return request_error(request, result.status, "chapterctl import review", "%s%s%s",
                              result.field, result.field[0] == '\0' ? "" : ": ", result.error);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "import");
     if (import == 0)
         mp_write_nil(writer);
@@ -206,5 +209,6 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
         mp_write_nil(writer);
     else
         value_write_uuid(writer, result.id);
+    mp_map_end(writer, map);
     return OK;
 }

@@ -24,7 +24,7 @@ static void write_field(struct mp_writer *writer, const struct node *node, const
     const struct slice name = slice_of_text(field);
     const bool fixed = tiers_is_fixed(name);
 
-    mp_write_map(writer, 6);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "default", tier_name(rule != NULL ? rule->tier : TIER_CHAPTER));
     mp_write_key_text(writer, "field", field);
     mp_write_key_bool(writer, "fixed", fixed);
@@ -33,6 +33,7 @@ static void write_field(struct mp_writer *writer, const struct node *node, const
                       tier_name(tiers_of_field(node->tier_config, name, true)));
     mp_write_key_text(writer, "tier",
                       tier_name(tiers_of_field(node->tier_config, name, false)));
+    mp_map_end(writer, map);
 }
 
 static size_t list_fields(struct mp_writer *writer, const struct node *node)
@@ -59,9 +60,10 @@ static void write_pending(struct mp_writer *writer, const struct tier_config *ti
         mp_write_nil(writer);
         return;
     }
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "done", tier_config->reached_plus_one - 1);
     mp_write_key_uint(writer, "total", tier_config->last);
+    mp_map_end(writer, map);
 }
 
 static enum status answer_tiers(struct request *request, struct mp_writer *writer)
@@ -72,13 +74,14 @@ static enum status answer_tiers(struct request *request, struct mp_writer *write
 
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     count = list_fields(&list, request->node);
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "changed", tier_config->changed);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
     write_pending(writer, tier_config);
     mp_write_key_uint(writer, "refused", tier_config->refused);
+    mp_map_end(writer, map);
     return list.status;
 }
 
@@ -186,12 +189,13 @@ static void write_receivers(struct mp_writer *writer, const struct node *node,
 static void write_seen(struct mp_writer *writer, const struct node *node, const char *origin,
                        struct slice field, enum tier tier)
 {
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "field");
     mp_write_str(writer, field);
     mp_write_text(writer, "receivers");
     write_receivers(writer, node, origin, tier);
     mp_write_key_text(writer, "tier", tier_name(tier));
+    mp_map_end(writer, map);
 }
 
 static size_t write_value(struct mp_writer *writer, const struct node *node, const char *origin,
@@ -234,7 +238,7 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     count += write_value(&list, node, origin, view->hq, TIER_HQ);
     count += write_value(&list, node, origin, view->chapter, TIER_CHAPTER);
     uuid_format(view->change->id, text);
-    mp_write_map(writer, 4u + is_leaving);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", origin);
     mp_write_key_bool(writer, "complete", feed->replica.own);
     mp_write_text(writer, "fields");
@@ -243,6 +247,7 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     mp_write_key_text(writer, "id", text);
     if (is_leaving)
         mp_write_key_text(writer, "sealed_for", transfer.old.to);
+    mp_map_end(writer, map);
 }
 
 enum status control_members_who_sees(struct request *request, struct mp_writer *writer)

@@ -61,7 +61,7 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
         fields = SLICE_NONE;
     (void)mp_map_get_text(fields, "name", &name);
     transfer_new_member(transfer, member);
-    mp_write_map(writer, 11);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "fields");
     write_fields(writer, incoming ? fields : SLICE_NONE);
     mp_write_key_text(writer, "from", transfer->from);
@@ -78,6 +78,7 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
     mp_write_key_text(writer, "to", transfer->to);
     mp_write_key_bool(writer, "waits", incoming && transfer_waits(view));
     value_write_key_text(writer, "why", slice_of_text(transfer_why_name(transfer->why)));
+    mp_map_end(writer, map);
 }
 
 struct transfer_list {
@@ -107,9 +108,10 @@ enum status control_transfers_list(struct request *request, struct mp_writer *wr
 
     listing_init(&listing);
     transfer_view_each(request->node, list_one, &transfers);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "more", transfers.more);
     listing_write(writer, "transfers", &listing);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -143,13 +145,14 @@ static void write_answer(struct mp_writer *writer, struct node *node,
         *view = now;
     else
         view->old.state = TRANSFER_WITHDRAWN;
-    mp_write_map(writer, lost ? 2 : 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "transfer");
     write_transfer(writer, node, view);
     if (lost)
         mp_write_key_text(writer, "warning",
                           "this node was restored, and has the member's fields no more: enter "
                           "them again with members add --again");
+    mp_map_end(writer, map);
 }
 
 enum status control_members_transfer(struct request *request, struct mp_writer *writer)

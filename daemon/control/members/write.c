@@ -164,7 +164,7 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
 {
     const bool ok = outcome->error[0] == '\0';
 
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     if (!ok)
         mp_write_key_text(writer, "error", outcome->error);
     mp_write_text(writer, "id");
@@ -175,6 +175,7 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
     mp_write_key_bool(writer, "ok", ok);
     if (ok)
         mp_write_key_uint(writer, "seq", outcome->seq);
+    mp_map_end(writer, map);
 }
 
 /* A result for each change. */
@@ -184,7 +185,7 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
     struct op_outcome outcome;
     enum status status;
 
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "results");
     mp_write_array(writer, count);
     for (size_t i = 0; i < count; i++) {
@@ -193,6 +194,7 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
             return status; /* the turn has failed: its requests are told so */
         write_outcome(writer, &outcome);
     }
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -213,15 +215,17 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
         if (outcome.error[0] == '\0')
             continue;
         failed_count++;
-        mp_write_map(&failed, 2);
+        const size_t map = mp_map_begin(&failed);
         mp_write_key_uint(&failed, "at", i);
         mp_write_key_text(&failed, "error", outcome.error);
+        mp_map_end(&failed, map);
     }
-    mp_write_map(writer, 2);
+    const size_t reply = mp_map_begin(writer);
     mp_write_key_uint(writer, "done", count - failed_count);
     mp_write_text(writer, "failed");
     mp_write_array(writer, failed_count);
     mp_write_raw(writer, mp_writer_bytes(&failed));
+    mp_map_end(writer, reply);
     return OK;
 }
 
@@ -335,9 +339,10 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
                              " signed now",
                              (unsigned long long)request->lapsed.lapsed,
                              (unsigned long long)request->lapsed.due);
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);
     mp_write_key_uint(writer, "lapsed", request->lapsed.lapsed);
+    mp_map_end(writer, map);
     return OK;
 }

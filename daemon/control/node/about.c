@@ -44,7 +44,7 @@ static void write_uint_or_nil(struct mp_writer *writer, const char *key, uint64_
 
 void about_write_chapter(struct mp_writer *writer, const struct roster_entry *entry)
 {
-    mp_write_map(writer, 14);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "address", entry->address);
     mp_write_key_uint(writer, "bytes_max", entry->bytes_max);
     mp_write_key_text(writer, "chapter", entry->code);
@@ -63,17 +63,19 @@ void about_write_chapter(struct mp_writer *writer, const struct roster_entry *en
     mp_write_key_text(writer, "state", state_name(entry->state));
     write_uint_or_nil(writer, "until_epoch", entry->until_epoch);
     write_uint_or_nil(writer, "until_seq", entry->until_seq);
+    mp_map_end(writer, map);
 }
 
 enum status control_chapters_list(struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
 
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "chapters");
     mp_write_array(writer, node->roster->count);
     for (size_t i = 0; i < node->roster->count; i++)
         about_write_chapter(writer, &node->roster->list[i]->entry);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -84,9 +86,10 @@ enum status control_chapters_show(struct request *request, struct mp_writer *wri
 
     if (place == NULL)
         return request_unknown_chapter(request, code);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "chapter");
     about_write_chapter(writer, &place->entry);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -113,9 +116,9 @@ enum status control_config(struct request *request, struct mp_writer *writer)
         (void)snprintf(path, sizeof path, "%s", node->self->config.control_path);
     else
         (void)snprintf(path, sizeof path, "%s%s", node->self->dir, CONTROL_PATH_SUFFIX);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "settings");
-    mp_write_map(writer, 18);
+    const size_t settings = mp_map_begin(writer);
     mp_write_key_text(writer, "advertise", node->self->advertise);
     write_setting(writer, node, "backup_dir");
     mp_write_key_text(writer, "chapter", node->self->code);
@@ -134,6 +137,8 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     write_setting(writer, node, "sandbox");
     mp_write_key_uint(writer, "store_size", store_size(node));
     mp_write_key_uint(writer, "store_used", store_used_bytes(node->turn->store));
+    mp_map_end(writer, settings);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -148,7 +153,7 @@ enum status control_report(struct request *request, struct mp_writer *writer)
     size = log_recent(text);
     for (size_t i = 0; i < size; i++)
         lines += text[i] == '\n';
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "events");
     mp_write_array(writer, lines);
     for (size_t at = 0; lines > 0; lines--) {
@@ -157,6 +162,7 @@ enum status control_report(struct request *request, struct mp_writer *writer)
         mp_write_str(writer, slice_of(text + at, length));
         at += length + 1;
     }
+    mp_map_end(writer, map);
     free(text);
     return OK;
 }
@@ -171,16 +177,18 @@ enum status control_version(struct request *request, struct mp_writer *writer)
     transport_version(libzmq);
     (void)snprintf(unistring, sizeof unistring, "%d.%d", _libunistring_version >> 16,
                    _libunistring_version >> 8 & 0xff);
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "libraries");
-    mp_write_map(writer, 5);
+    const size_t libraries = mp_map_begin(writer);
     mp_write_key_text(writer, "libsodium", sodium_version_string());
     mp_write_key_text(writer, "libunistring", unistring);
     mp_write_key_text(writer, "libzmq", libzmq);
     mp_write_key_text(writer, "lmdb", mdb_version(NULL, NULL, NULL));
     mp_write_key_text(writer, "msgpack-c", msgpack_version());
+    mp_map_end(writer, libraries);
     mp_write_key_uint(writer, "protocol", PROTOCOL_VERSION);
     mp_write_key_uint(writer, "store_format", STORE_FORMAT);
     mp_write_key_text(writer, "version", CHAPTERD_VERSION);
+    mp_map_end(writer, map);
     return OK;
 }

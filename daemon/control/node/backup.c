@@ -80,10 +80,11 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     backup_end(node);
     if (status != OK)
         return refuse(request, status);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "bytes", size);
     mp_write_text(writer, "file");
     mp_write_str(writer, ARGUMENT(request, file)->text);
+    mp_map_end(writer, map);
     log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)size);
     return OK;
 }
@@ -112,8 +113,9 @@ enum status control_compact(struct request *request, struct mp_writer *writer)
                              "free as much space as the store takes, then try again",
                              "the store was not compacted, and is as it was: %s",
                              status_text(compaction->status));
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "after", after);
     mp_write_key_uint(writer, "before", compaction->bytes_before);
+    mp_map_end(writer, map);
     return OK;
 }

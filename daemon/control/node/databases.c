@@ -126,16 +126,18 @@ enum status control_databases_list(struct request *request, struct mp_writer *wr
 
     if ((status = search_name(request, &all)) != OK)
         return status;
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "databases");
     mp_write_array(writer, all.count);
     while ((status = databases_next(txn, &database)) == OK) {
-        mp_write_map(writer, 3);
+        const size_t entry = mp_map_begin(writer);
         mp_write_text(writer, "address");
         mp_write_str(writer, database.address);
         mp_write_key_bool(writer, "awaited",
                           databases_is_awaited(txn, request->node->self->code, &database));
         mp_write_key_text(writer, "name", database.name);
+        mp_map_end(writer, entry);
     }
+    mp_map_end(writer, map);
     return status == NOT_FOUND ? OK : request_store_error(request, status);
 }

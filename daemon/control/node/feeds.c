@@ -90,7 +90,7 @@ enum status control_feeds_export(struct request *request, struct mp_writer *writ
             status == AGAIN ? "the feed of %s changed too much meanwhile"
                             : "this node has nothing of %s that it may hand on",
             ARGUMENT(request, chapter)->code);
-    mp_write_map(writer, more ? 2 : 1);
+    const size_t map = mp_map_begin(writer);
     if (more) {
         (void)snprintf(cursor, sizeof cursor, CURSOR_FORMAT, place.number, place.epoch,
                        place.base, place.reached, place.index);
@@ -101,6 +101,7 @@ enum status control_feeds_export(struct request *request, struct mp_writer *writ
         return request_error(request, NO_MEMORY, "try again later", "no memory");
     if (!private)
         mp_write_raw(writer, mp_writer_bytes(&chunk));
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -129,10 +130,11 @@ static uint8_t *unseal(const struct node *node, struct slice message, size_t *ou
 static enum status answer(struct mp_writer *writer, const char *origin, unsigned tiers,
                           enum file_outcome outcome)
 {
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", origin);
     mp_write_key_text(writer, "outcome", file_outcome_name(outcome));
     mp_write_key_text(writer, "tier", tiers & TIERS_FEDERATION ? "federation" : "hq");
+    mp_map_end(writer, map);
     return OK;
 }
 

@@ -200,10 +200,11 @@ static enum status write_list(struct request *request, const struct node_feed *f
         position->seq = mine->seq;
         memcpy(position->hash, mine->hash, HASH_SIZE);
     }
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "changes");
     mp_write_bin(writer, list.data, list.size);
     write_position(writer, position);
+    mp_map_end(writer, map);
     return list.status;
 }
 
@@ -235,10 +236,11 @@ enum status control_follow(struct request *request, struct mp_writer *writer)
         return write_list(request, feed, tier, &position, writer);
     if (waits_on(request))
         return AGAIN;
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "changes");
     mp_write_nil(writer);
     write_position(writer, &position);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -283,7 +285,7 @@ enum status control_heads(struct request *request, struct mp_writer *writer)
     if (!request_is_parked(request) ||
         (slice_is_text(ARGUMENT(request, position)->text, position) && waits_on(request)))
         return AGAIN;
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", node->self->code);
     mp_write_text(writer, "federation");
     value_write_hex(writer, node->self->federation, HASH_SIZE);
@@ -300,5 +302,6 @@ enum status control_heads(struct request *request, struct mp_writer *writer)
             mp_write_bin(writer, head->bytes, head->size);
         }
     mp_write_key_text(writer, "position", position);
+    mp_map_end(writer, map);
     return OK;
 }

@@ -29,11 +29,12 @@ static enum status answer_keys(const struct node *node, struct mp_writer *writer
     const struct hq_keys *hq_keys = node->hq_keys;
     const struct signing *signing = node->signing;
 
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "changes_of_hq", hq_keys->count);
     write_key_hex(writer, "curve_key", true, node->self->identity.curve_public);
     write_key_hex(writer, "next_key", signing->has_next, signing->next.public_key);
     write_key_hex(writer, "sign_key", true, node->self->identity.sign.public_key);
+    mp_map_end(writer, map);
     return OK;
 }
 

@@ -17,27 +17,30 @@ static void write_report(struct mp_writer *writer, const struct settings_report 
     const size_t shown =
         report->wrong.count < SETTINGS_WRONG_MAX ? report->wrong.count : SETTINGS_WRONG_MAX;
 
-    mp_write_map(writer, 4);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "changes");
     mp_write_array(writer, report->change_count);
     for (size_t i = 0; i < report->change_count; i++) {
-        mp_write_map(writer, 4);
+        const size_t entry = mp_map_begin(writer);
         mp_write_key_text(writer, "from", report->changes[i].from);
         mp_write_text(writer, "restart");
         mp_write_bool(writer, report->changes[i].restart);
         mp_write_key_text(writer, "setting", report->changes[i].name);
         mp_write_key_text(writer, "to", report->changes[i].to);
+        mp_map_end(writer, entry);
     }
     mp_write_key_text(writer, "file", report->file);
     mp_write_text(writer, "wrong");
     mp_write_array(writer, shown);
     for (size_t i = 0; i < shown; i++) {
-        mp_write_map(writer, 3);
+        const size_t entry = mp_map_begin(writer);
         mp_write_key_text(writer, "error", report->wrong.list[i].text);
         mp_write_key_uint(writer, "line", report->wrong.list[i].line);
         mp_write_key_text(writer, "remedy", report->wrong.list[i].remedy);
+        mp_map_end(writer, entry);
     }
     mp_write_key_uint(writer, "wrong_count", report->wrong.count);
+    mp_map_end(writer, map);
 }
 
 static enum status answer(struct request *request, bool reload, struct slice text,

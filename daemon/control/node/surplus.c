@@ -51,7 +51,7 @@ static enum status list_one(void *context, const struct surplus_item *item)
         return AGAIN;
     }
     listing->count++;
-    mp_write_map(writer, 8);
+    const size_t map = mp_map_begin(writer);
     write_text_of(writer, item->row, "country");
     mp_write_key_uint(writer, "epoch", item->epoch);
     mp_write_key_text(writer, "here", here[item->here]);
@@ -61,6 +61,7 @@ static enum status list_one(void *context, const struct surplus_item *item)
     write_text_of(writer, item->row, "name");
     mp_write_key_text(writer, "op", removal ? "remove" : "put");
     mp_write_key_uint(writer, "seq", item->row->seq);
+    mp_map_end(writer, map);
     return OK;
 }
 
@@ -73,11 +74,12 @@ enum status control_surplus_list(struct request *request, struct mp_writer *writ
     status = reissue_list(request->node, list_one, &listing);
     if (status != OK && status != AGAIN)
         return request_store_error(request, status);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "more", listing.more);
     mp_write_text(writer, "surplus");
     mp_write_array(writer, listing.count);
     mp_write_raw(writer, mp_writer_bytes(&listing.list));
+    mp_map_end(writer, map);
     return listing.list.status;
 }
 
@@ -99,9 +101,10 @@ static enum status decide(struct request *request, struct mp_writer *writer, boo
     log_event(LOG_NOTICE, "event=surplus_%s uid=%lld done=%llu left=%llu",
               adopt ? "adopted" : "discarded", (long long)request->uid,
               (unsigned long long)done, (unsigned long long)left);
-    mp_write_map(writer, 2);
+    const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "done", done);
     mp_write_key_uint(writer, "left", left);
+    mp_map_end(writer, map);
     return OK;
 }
 

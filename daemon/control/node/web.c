@@ -37,11 +37,12 @@ static void write_link(struct mp_writer *writer, const struct personal_link *lin
 
     (void)mp_map_get_uint(link->value, "created", &created);
     (void)mp_map_get_uint(link->value, "read_only", &read_only);
-    mp_write_map(writer, 3);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "created");
     value_write_time(writer, created);
     mp_write_key_text(writer, "name", link->key + strlen(META_WEB_LINK));
     mp_write_key_bool(writer, "read_only", read_only != 0);
+    mp_map_end(writer, map);
 }
 
 static const char *hash_secret(const struct request *request, char out[HASH_TEXT_SIZE])
@@ -98,9 +99,10 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
         status = store_get_meta(txn, META_WEB_ADDRESS, &address);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "address");
     mp_write_str(writer, address);
+    mp_map_end(writer, map);
     mp_writer_init(&value, bytes, sizeof bytes);
     mp_write_map(&value, 3);
     mp_write_key_uint(&value, "created", clock_wall_s());
@@ -152,10 +154,11 @@ enum status control_web_list(struct request *request, struct mp_writer *writer)
         }
     if (status != NOT_FOUND)
         return request_store_error(request, status);
-    mp_write_map(writer, 1);
+    const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "links");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&rows));
+    mp_map_end(writer, map);
     return rows.status;
 }
 
