@@ -13,6 +13,7 @@
 #include "client/base/language.h"
 #include "client/base/time.h"
 #include "client/commands/command.h"
+#include "client/commands/help.h"
 #include "client/commands/watch.h"
 #include "client/output/report.h"
 #include "proto/words.h"
@@ -191,15 +192,13 @@ static bool asks_for_help(int argc, char **argv)
 static enum exit_code run(const struct options *options, int argc, char **argv)
 {
     int words = 1;
-    const struct command *command = command_find(options, argc, argv, &words);
+    const struct command *command;
     static char name[64];
 
-    if (command == NULL)
+    if (asks_for_help(argc, argv))
+        return help_print(options, argc, argv);
+    if ((command = command_find(options, argc, argv, &words)) == NULL)
         return EXIT_USAGE;
-    if (asks_for_help(argc, argv)) {
-        command_print_help(command);
-        return EXIT_OK;
-    }
     argc -= words - 1;
     argv += words - 1;
     (void)snprintf(name, sizeof name, "%s%s%s", command->noun, words == 1 ? "" : " ",

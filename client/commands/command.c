@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* command.c - finds and runs a command of the table in command.h, and prints help. */
+/* command.c - Find a command in the table of command.h and run it. */
 #include "client/commands/command.h"
 
 #include <stdio.h>
@@ -8,8 +8,8 @@
 #include "client/output/report.h"
 #include "proto/words.h"
 
-#define COMMAND_ROW(function, noun, verb, arguments, summary, flags, details)                  \
-    { function, noun, verb, arguments, summary, flags, details },
+#define COMMAND_ROW(group, function, noun, verb, arguments, summary, flags, details)           \
+    { COMMAND_GROUP_##group, function, noun, verb, arguments, summary, flags, details },
 static const struct command commands[] = { COMMAND_TABLE(COMMAND_ROW) };
 #define COMMAND_COUNT (sizeof commands / sizeof commands[0])
 
@@ -29,7 +29,7 @@ const struct command_option *command_options(size_t *out_count)
     return global_options;
 }
 
-static bool is_noun(const char *noun)
+bool command_is_noun(const char *noun)
 {
     for (size_t i = 0; i < COMMAND_COUNT; i++)
         if (strcmp(commands[i].noun, noun) == 0)
@@ -37,7 +37,7 @@ static bool is_noun(const char *noun)
     return false;
 }
 
-/* Is the word after the noun one of its verbs?  Else it is an argument. */
+/* Return whether the word after a noun is one of its verbs rather than an argument. */
 static bool has_verb(const char *noun, const char *verb)
 {
     for (size_t i = 0; i < COMMAND_COUNT; i++)
@@ -60,17 +60,33 @@ static void report_noun(const struct options *options, const char *noun)
         report_error(options, "chapterctl help", "unknown command \"%s\"", noun);
 }
 
+/* Write the noun's verbs, separated by commas. */
+static const char *list_verbs(const char *noun, char *out, size_t out_size)
+{
+    out[0] = '\0';
+    for (size_t i = 0; i < COMMAND_COUNT; i++) {
+        const size_t used = strlen(out);
+
+        if (strcmp(commands[i].noun, noun) == 0)
+            (void)snprintf(out + used, out_size - used, "%s%s", used == 0 ? "" : ", ",
+                           commands[i].verb);
+    }
+    return out;
+}
+
 static void report_verb(const struct options *options, const char *noun, const char *verb)
 {
     struct suggestion suggestion = words_suggest(verb);
     char remedy[64];
+    char verbs[256];
 
     for (size_t i = 0; i < COMMAND_COUNT; i++)
         if (strcmp(commands[i].noun, noun) == 0)
             words_offer(&suggestion, commands[i].verb);
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", noun);
     if (verb[0] == '\0')
-        report_error(options, remedy, "%s needs to know what to do", noun);
+        report_error(options, remedy, "%s needs a subcommand: %s", noun,
+                     list_verbs(noun, verbs, sizeof verbs));
     else if (suggestion.best != NULL)
         report_error(options, remedy, "unknown command \"%s %s\"; did you mean %s %s?", noun,
                      verb, noun, suggestion.best);
@@ -94,7 +110,7 @@ const struct command *command_find(const struct options *options, int argc, char
             return command;
         }
     }
-    if (is_noun(noun))
+    if (command_is_noun(noun))
         report_verb(options, noun, verb);
     else
         report_noun(options, noun);
@@ -121,56 +137,5 @@ enum exit_code command_usage_code(const char *noun)
     for (size_t i = 0; noun != NULL && i < COMMAND_COUNT; i++)
         if (strcmp(commands[i].noun, noun) == 0 && (commands[i].flags & COMMAND_MONITORS) != 0)
             return EXIT_UNKNOWN;
-    return EXIT_USAGE;
-}
-
-void command_print_help(const struct command *command)
-{
-    printf("chapterctl [OPTIONS] %s%s%s%s%s\n%s\n", command->noun,
-           command->verb[0] == '\0' ? "" : " ", command->verb,
-           command->arguments[0] == '\0' ? "" : " ", command->arguments,
-           language_text(command->summary));
-    fputs(language_text(command->details), stdout);
-}
-
-static void print_all(void)
-{
-    fputs("chapterctl [OPTIONS] COMMAND [ARGUMENTS]   asks the local chapterd\n\ncommands:\n",
-          stdout);
-    for (size_t i = 0; i < COMMAND_COUNT; i++) {
-        char name[32];
-
-        (void)snprintf(name, sizeof name, "%s %s", commands[i].noun, commands[i].verb);
-        printf("  %-19s %s\n", name, language_text(commands[i].summary));
-    }
-    fputs("\noptions, before the command:\n", stdout);
-    for (size_t i = 0; i < OPTION_COUNT; i++)
-        printf("  %-11s %s\n", global_options[i].usage, global_options[i].summary);
-    fputs("\nchapterctl help COMMAND says more; chapterctl(1) says all.\n", stdout);
-}
-
-enum exit_code command_help(struct session *session, int argc, char **argv)
-{
-    const char *verb = argc > 2 ? argv[2] : "";
-    bool found = false;
-    int words;
-
-    if (argc < 2) {
-        print_all();
-        return EXIT_OK;
-    }
-    for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (strcmp(commands[i].noun, argv[1]) == 0 &&
-            (verb[0] == '\0' || commands[i].verb[0] == '\0' ||
-             strcmp(commands[i].verb, verb) == 0)) {
-            if (found)
-                fputc('\n', stdout);
-            command_print_help(&commands[i]);
-            found = true;
-        }
-    if (found)
-        return EXIT_OK;
-    /* Report the unknown command, with a suggestion. */
-    (void)command_find(session_options(session), argc - 1, argv + 1, &words);
     return EXIT_USAGE;
 }

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* command.h - every command of chapterctl: one row gives dispatch, help and "did you mean".
- * The manual page's test reads the same rows through `chapterctl help`. */
+/* command.h - Define every chapterctl command in one table, and find and run a command.
+ *
+ * main.c calls command_find() and command_run() for the command that the user typed.  Help,
+ * shell completion and "did you mean" read the same table.  To add a command, add a row here
+ * and write its function in this folder. */
 #ifndef CHAPTERCTL_COMMAND_H
 #define CHAPTERCTL_COMMAND_H
 
@@ -8,350 +11,744 @@
 #include "client/base/options.h"
 #include "client/session/session.h"
 
-#define COMMAND_READS 1u    /* may be repeated with -w */
-#define COMMAND_MONITORS 2u /* its exit codes are those of monitoring systems */
+#define COMMAND_READS 1u    /* changes nothing, so -w may repeat it */
+#define COMMAND_MONITORS 2u /* uses the exit codes of monitoring systems */
 
-/* X(function, noun, verb or "", arguments, summary, flags, details) */
+/* The sections of `chapterctl help`, in order.  X(group, heading) */
+#define COMMAND_GROUP_TABLE(X)                                                                 \
+    X(MEMBERS, "Members")                                                                      \
+    X(FILES, "Import and export")                                                              \
+    X(WEB, "Web UI")                                                                           \
+    X(STATUS, "Status and counts")                                                             \
+    X(DAYS, "Count dates, dues and elections")                                                 \
+    X(CHAPTERS, "Chapters and invitations")                                                    \
+    X(GOVERNANCE, "Offices, income and rules")                                                 \
+    X(RECOVERY, "Backup and recovery")                                                         \
+    X(MONITORING, "Monitoring and configuration")                                              \
+    X(HELP, "Help")
+
+/* X(group, function, noun, verb or "", arguments, summary, flags, details)
+ *
+ * Help lists the commands of a group in the order of their rows, so put common commands first.
+ * A summary starts with a verb and has at most 58 characters.  A line of the details has at
+ * most 80.  Shell completion parses the arguments (see usage.h). */
 #define COMMAND_TABLE(X)                                                                       \
-    X(command_status, "status", "", "[CHAPTER] [-v]",                                          \
-      "in step or not; every feed and every peer", COMMAND_READS,                              \
-      "  -v           explains the columns, and prints more of them and the counters\n")       \
-    X(command_explain, "explain", "", "CHAPTER",                                               \
-      "why a chapter is stale or behind here, and what to do", COMMAND_READS,                  \
-      "  -v           explains the columns and every cause that there is\n"                    \
-      "For any chapter, hq and this node's own among them.\n")                                 \
-    X(command_counts, "counts", "",                                                            \
-      "[--by chapter|country|kind|status|month] [--at DATE] [--trend]",                        \
-      "how many members there are", COMMAND_READS,                                             \
-      "  --by WHAT    a row for each chapter, country, kind, status or month of joining\n"     \
-      "  --at DATE    when that day began, by the chapters' tallies\n"                         \
-      "  --trend      growth by month and year; with --by chapter, country or kind\n"          \
-      "Figures are of members with status active; --by status counts the others too.\n")       \
-    X(command_counts_certificate, "counts", "certificate", "DATE -o FILE",                     \
-      "the figures of a closed day in one file", 0,                                            \
-      "It names no person and no country.  Anybody checks it: chapterctl certificate FILE\n")  \
-    X(command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",               \
-      "checks such a file, without a daemon", 0,                                               \
-      "  --federation  the fingerprint that it must have, as status prints it\n"               \
-      "  -v            each chapter's figures\n"                                               \
-      "Exit 1 with the reason if it is not valid.\n")                                          \
-    X(command_days_list, "days", "list", "", "the days that count, past and to come",          \
-      COMMAND_READS,                                                                           \
-      "A day begins at 00:00 UTC.  The first of each month counts, and what HQ declares.\n")   \
-    X(command_days_show, "days", "show", "DATE",                                               \
-      "each chapter's figures of a day, and who is missing", COMMAND_READS,                    \
-      "  -v           explains the columns, and prints more of them\n")                        \
-    X(command_days_declare, "days", "declare",                                                 \
-      "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",           \
-      "makes a day count, at least 7 days before (HQ)", 0,                                     \
-      "  --for        election: each chapter freezes its roll\n"                               \
-      "  --rate       what a chapter owes for each active member; below 0: is owed\n"          \
-      "  e.g. chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"     \
-      "Declared again, what is not named stays as it was.\n")                                  \
-    X(command_days_open, "days", "open", "DATE",                                               \
-      "says that a day has begun, where HQ doubts its clock (HQ)", 0,                          \
-      "Days open by themselves; status says when this is needed.\n")                           \
-    X(command_days_close, "days", "close", "DATE [--without CODES]",                           \
-      "signs the federation's sum of a day, for good (HQ)", 0,                                 \
-      "  --without    those that are missing, such as fr,lu: HQ's own count stands for "       \
-      "them\n")                                                                                \
-    X(command_dues, "dues", "", "DATE [CHAPTER]",                                              \
-      "what each chapter owes or is owed for a closed day", COMMAND_READS,                     \
-      "With CHAPTER: its statement, which every node prints alike.\n")                         \
-    X(command_roll_export, "roll", "export", "DATE [--for plain|belenios]",                    \
-      "who of this chapter was eligible on an election's day", 0,                              \
-      "  --for        plain: CSV, with today's names; belenios: an e-mail address a line\n")   \
-    X(command_roll_quorum, "roll", "quorum", "DATE PERCENT",                                   \
-      "so many of a closed day's individuals, rounded up", COMMAND_READS, "")                  \
-    X(command_roll_prove, "roll", "prove", "DATE ID",                                          \
-      "a line with which a member proves a place on the roll", 0,                              \
-      "It is a ticket: who shows it has it.  Give it to that member alone.\n")                 \
-    X(command_roll_check, "roll", "check",                                                     \
-      "LINE [--certificate FILE] [--federation FINGERPRINT]",                                  \
-      "is such a line on the roll that was signed?", 0,                                        \
-      "  --certificate  by the day's certificate, without a daemon\n"                          \
-      "Exit 1 with the reason if not.  Cross its number off: each is good once.\n")            \
-    X(command_members_list, "members", "list",                                                 \
+    X(MEMBERS, command_members_list, "members", "list",                                        \
       "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] [--limit N]",      \
-      "members, of all chapters or chosen ones", COMMAND_READS,                                \
-      "  --chapter C  of that chapter          --country CC  of that country\n"                \
-      "  --kind K     individual, organization or affiliate\n"                                 \
-      "  --status S   active, pending, lapsed, suspended or left\n"                            \
-      "  --search T   with that text in a field that this node may see\n"                      \
-      "  --limit N    at most so many; else 100, or all with --json\n")                        \
-    X(command_members_show, "members", "show", "ID",                                           \
-      "one member, as far as this node may see", COMMAND_READS, "")                            \
-    X(command_members_add, "members", "add", "[--again] FIELD=VALUE...",                       \
-      "a new member of this chapter", 0,                                                       \
-      "  --again      even if it is somebody who was erased here\n"                            \
-      "  e.g. chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n")     \
-    X(command_members_edit, "members", "edit", "ID FIELD=VALUE...",                            \
-      "changes fields; FIELD= deletes one", 0,                                                 \
-      "  e.g. chapterctl members edit ID country=LU phone=\n")                                 \
-    X(command_members_remove, "members", "remove", "ID [--confirm]",                           \
-      "removes a member of this chapter", 0,                                                   \
-      "  --confirm    even if more than 10 % of the members went within a day\n")              \
-    X(command_members_erase, "members", "erase", "ID [--wait S]",                              \
-      "takes a person out of every node's files, for good", 0,                                 \
-      "  --wait S     so long until every node has confirmed; asked again it only tells\n"     \
-      "Exit 4 as long as a node has not.  The id is not used again; the same e-mail or\n"      \
-      "external id comes back only with members add --again.\n")                               \
-    X(command_members_restore, "members", "restore", "ID",                                     \
-      "puts a removed member back, within 30 days", 0,                                         \
-      "All fields come back, also those that never left this chapter; not of whoever was\n"    \
-      "erased.\n")                                                                             \
-    X(command_members_apply, "members", "apply", "- [--confirm]",                              \
-      "changes as JSON lines from stdin, a result line each", 0,                               \
-      "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}   without id a new member; null "  \
-      "deletes\n"                                                                              \
-      "  {\"op\":\"remove\",\"id\":ID}\n"                                                      \
-      "  --confirm    removals, even of more than 10 % of the members within a day\n"          \
-      "Results come in order, each once it is durable; exit 4 if any failed.\n")               \
-    X(command_members_lapse, "members", "lapse", "[--confirm]",                                \
-      "members past their date of expiry", 0,                                                  \
-      "  --confirm    sets them to lapsed, however many they are\n")                           \
-    X(command_members_transfer, "members", "transfer", "ID --to CHAPTER",                      \
-      "offers a member to another chapter", 0,                                                 \
-      "All fields but external_id go there, notes too, sealed for that chapter alone.\n"       \
-      "The member is counted here until it has accepted and both nodes are heard.\n")          \
-    X(command_members_transfers, "members", "transfers",                                       \
+      "list or search members", COMMAND_READS,                                                 \
+      "Lists the members of all chapters, with the fields that this node may see. At\n"        \
+      "a chapter, its own members come first.\n"                                               \
+      "\n"                                                                                     \
+      "  --chapter C    list only the members of chapter C, such as fr\n"                      \
+      "  --country CC   list only members in this country, such as FR\n"                       \
+      "  --kind K       list only this kind: individual, organization or affiliate\n"          \
+      "  --status S     list only this status: active, pending, lapsed, suspended or\n"        \
+      "                 left\n"                                                                \
+      "  --search TEXT  find members that match every word of TEXT, in any order,\n"           \
+      "                 ignoring case and accents. The search covers name, e-mail,\n"          \
+      "                 city, phone and external id. A member's id also works.\n"              \
+      "  --limit N      list at most N members (default: 100, or all with --json)\n"           \
+      "\n"                                                                                     \
+      "Examples:\n"                                                                            \
+      "  chapterctl members list --search 'durand lyon'\n"                                     \
+      "  chapterctl members list --chapter fr --status lapsed\n")                              \
+    X(MEMBERS, command_members_show, "members", "show", "ID",                                  \
+      "show the details of one member", COMMAND_READS,                                         \
+      "Fields that this node may not see are left out. To find a member's ID, run\n"           \
+      "chapterctl members list --search TEXT.\n"                                               \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members show 01890a5d-ac96-774b-bcce-b302099a8057\n")                      \
+    X(MEMBERS, command_members_add, "members", "add", "[--again] FIELD=VALUE...",              \
+      "add a member to this chapter", 0,                                                       \
+      "Prints the new member's id. The standard fields are name, email, kind, status,\n"       \
+      "country, city, language, phone, joined, expires, external_id and notes. Only\n"         \
+      "name is required. Fields with other names stay in this chapter.\n"                      \
+      "\n"                                                                                     \
+      "  --again  add the person even if this chapter erased them earlier\n"                   \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n")          \
+    X(MEMBERS, command_members_edit, "members", "edit", "ID FIELD=VALUE...",                   \
+      "change a member's details", 0,                                                          \
+      "Changes the fields that you name and keeps the others. To delete a field, give\n"       \
+      "it no value (FIELD=). You can edit only the members of this chapter.\n"                 \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members edit ID country=LU phone=\n")                                      \
+    X(MEMBERS, command_members_remove, "members", "remove", "ID [--confirm]",                  \
+      "remove a member (can be undone for 30 days)", 0,                                        \
+      "Removes a member of this chapter. To undo this, use members restore. To delete\n"       \
+      "a person's data permanently, use members erase.\n"                                      \
+      "\n"                                                                                     \
+      "  --confirm  go ahead even if this removes more than 10% of the members within\n"       \
+      "             one day\n"                                                                 \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members remove ID\n")                                                      \
+    X(MEMBERS, command_members_restore, "members", "restore", "ID",                            \
+      "bring back a member removed in the last 30 days", 0,                                    \
+      "Restores every field, including those that only this chapter can see. Erased\n"         \
+      "members cannot be restored.\n"                                                          \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members restore ID\n")                                                     \
+    X(MEMBERS, command_members_erase, "members", "erase", "ID [--wait S]",                     \
+      "permanently delete a person's data everywhere", 0,                                      \
+      "Deletes the member and their history from the files of every node. This cannot\n"       \
+      "be undone. The id is never used again. To add someone with the same e-mail\n"           \
+      "address or external id later, use members add --again.\n"                               \
+      "\n"                                                                                     \
+      "The exit code is 4 until every node has confirmed the erasure. Run the command\n"       \
+      "again to see which nodes have confirmed.\n"                                             \
+      "\n"                                                                                     \
+      "  --wait S  wait up to S seconds for every node to confirm\n"                           \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members erase ID --wait 60\n")                                             \
+    X(MEMBERS, command_members_lapse, "members", "lapse", "[--confirm]",                       \
+      "mark members whose membership has expired as lapsed", 0,                                \
+      "Sets the status of active members whose expiry date has passed to lapsed.\n"            \
+      "\n"                                                                                     \
+      "  --confirm  go ahead even if this affects more than five members and more\n"           \
+      "             than 10% of the active members\n")                                         \
+    X(MEMBERS, command_members_transfer, "members", "transfer", "ID --to CHAPTER",             \
+      "offer to transfer a member to another chapter", 0,                                      \
+      "The other chapter answers with members transfers. It receives every field\n"            \
+      "except external_id, including the notes. The fields are encrypted so that only\n"       \
+      "that chapter can read them. The member is counted here until the other chapter\n"       \
+      "has accepted and the two nodes have heard from each other.\n"                           \
+      "\n"                                                                                     \
+      "  --to CHAPTER  offer the member to this chapter\n"                                     \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members transfer ID --to lu\n")                                            \
+    X(MEMBERS, command_members_transfers, "members", "transfers",                              \
       "[accept|refuse|withdraw ID] [--again] [--confirm]",                                     \
-      "members on their way, and the answer", 0,                                               \
-      "The new chapter accepts or refuses; the old one may withdraw.\n"                        \
-      "  --again      accepts even somebody erased here, or with a member's e-mail\n"          \
-      "  --confirm    withdraws even somebody who was let go, and has not arrived\n")          \
-    X(command_members_dupes, "members", "dupes", "[keep ID] [--all]",                          \
-      "one e-mail in several chapters (HQ)", 0,                                                \
-      "  keep ID      that person stays in all of them, and is not listed again\n"             \
-      "  --all        lists these, too\n")                                                     \
-    X(command_import, "import", "",                                                            \
+      "list, accept, refuse or withdraw transfers", 0,                                         \
+      "Without arguments, lists the transfers from and to this chapter. The new\n"             \
+      "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"         \
+      "is the id of the transfer, or the member's id at the old chapter.\n"                    \
+      "\n"                                                                                     \
+      "  --again    accept the member even if this chapter erased them earlier, or\n"          \
+      "             already has a member with the same e-mail address\n"                       \
+      "  --confirm  withdraw the transfer even if the member has left this chapter\n"          \
+      "             and has not yet arrived at the new one\n"                                  \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members transfers accept ID\n")                                            \
+    X(MEMBERS, command_members_dupes, "members", "dupes", "[keep ID] [--all]",                 \
+      "find people who belong to several chapters (HQ)", 0,                                    \
+      "Lists active individuals who have the same e-mail address in more than one\n"           \
+      "chapter. The command does not transfer or remove anyone.\n"                             \
+      "\n"                                                                                     \
+      "  keep ID  note that this person belongs to these chapters on purpose, and\n"           \
+      "           stop listing them\n"                                                         \
+      "  --all    also list the people marked with keep\n")                                    \
+    X(MEMBERS, command_members_apply, "members", "apply", "- [--confirm]",                     \
+      "apply many changes from a script, as JSON lines", 0,                                    \
+      "Reads one change per line from standard input:\n"                                       \
+      "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"                                 \
+      "  {\"op\":\"remove\",\"id\":ID}\n"                                                      \
+      "\n"                                                                                     \
+      "A put without an id adds a member. A null value deletes the field. The command\n"       \
+      "prints one result per line, in order, once that change is safely on disk. The\n"        \
+      "exit code is 4 if any change failed.\n"                                                 \
+      "\n"                                                                                     \
+      "  --confirm  go ahead even if this removes more than 10% of the members within\n"       \
+      "             one day\n"                                                                 \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members apply - < changes.jsonl\n")                                        \
+    X(MEMBERS, command_who_sees, "who-sees", "", "ID",                                         \
+      "show who can see each of a member's details", COMMAND_READS,                            \
+      "Lists each field of the member and who receives it. To change who receives a\n"         \
+      "field, use tiers set.\n"                                                                \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl who-sees ID\n")                                                            \
+    X(MEMBERS, command_log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",  \
+      "show the history of changes", 0,                                                        \
+      "  --member ID  show only changes to this member\n"                                      \
+      "  --chapter C  show only changes made by chapter C\n"                                   \
+      "  --since T    start at a date (2026-01-31), at a time (2026-01-31T12:00:00Z)\n"        \
+      "               or some time ago (24h)\n"                                                \
+      "  -n N         show the newest N changes of each chapter (at most 1000)\n"              \
+      "  -f           show the newest 10 changes of each chapter, then keep showing\n"         \
+      "               new changes as they arrive\n"                                            \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl log --chapter fr --since 7d\n")                                            \
+    X(MEMBERS, command_tiers_list, "tiers", "list", "",                                        \
+      "show which member fields this chapter shares", COMMAND_READS,                           \
+      "Each field has a tier, which says who can see it:\n"                                    \
+      "  federation  HQ and every chapter\n"                                                   \
+      "  hq          HQ and this chapter\n"                                                    \
+      "  chapter     this chapter only\n")                                                     \
+    X(MEMBERS, command_tiers_set, "tiers", "set", "FIELD=TIER...",                             \
+      "choose who can see a field of this chapter's members", 0,                               \
+      "TIER is federation (HQ and every chapter), hq (HQ and this chapter) or chapter\n"       \
+      "(this chapter only). To go back to the default, give no tier (FIELD=). The\n"           \
+      "change also applies to existing members. The fields id, kind and status are\n"          \
+      "always shared with the whole federation.\n"                                             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl tiers set country=hq joined=chapter\n")                                    \
+    X(FILES, command_import, "import", "",                                                     \
       "FILE [--apply] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"                        \
       " [--mode update|fill|skip] [--absent keep|lapse] [--force]",                            \
-      N_("members from a list: .xlsx, .ods or CSV; a dry run unless --apply"), 0,              \
-      N_("  --apply      does it; without it nothing changes, and all that would is shown\n"   \
-         "  --map FILE   which column is which field, where the names do not say it: a line\n" \
-         "               for each, such as: first_name = Given names\n"                        \
-         "  --dates      03/04/2024 has the day first (dmy) or the month (mdy)\n"              \
-         "  --encoding   of the file, such as Windows-1250 or IBM850, if it is not found\n"    \
-         "  --mode       of known members: update fields that the file gives, fill empty\n"    \
-         "               ones only, or skip them\n"                                            \
-         "  --absent     what to do with members that are not in the file\n"                   \
-         "  --force      even if they are more than one in ten\n"                              \
-         "Columns: id, external_id, kind, name, email, country, city, language, phone,\n"      \
-         "joined, expires, status, notes, or as CiviCRM, Mailchimp, Salesforce, Fonteva and\n" \
-         "Wild Apricot call them; only a name is required, others are kept.\n"                 \
-         "Rejected rows go to NAME.rejects.csv: mend them there and import that file.\n"       \
-         "Ctrl-C ends it between changes; the same import again makes the rest.\n"))           \
-    X(command_import_list, "import", "list", "", N_("imports of the last 30 days"),            \
-      COMMAND_READS, N_("Also what an undo did is an import, and can be undone.\n"))           \
-    X(command_import_undo, "import", "undo", "N", N_("puts back what an import changed"), 0,   \
-      N_("Whatever somebody has changed since stays, and is listed: exit 4 then.\n"            \
-         "Of members that the import added, those nobody has changed are removed.\n"))         \
-    X(command_import_review, "import", "review", "[ID|all same|new|skip]",                     \
-      N_("rows that may mean a member, and the answer"), 0,                                    \
-      N_("Without an answer: each row that waits, beside the member.\n"                        \
-         "  same   it is that member: the row's fields are theirs\n"                           \
-         "  new    it is somebody else: a new member\n"                                        \
-         "  skip   nothing is done, and the row is not asked about again\n"))                  \
-    X(command_export, "export", "",                                                            \
+      N_("import members from a spreadsheet or CSV file"), 0,                                  \
+      N_("Reads an .xlsx, .ods or CSV file and shows what would change. Nothing changes\n"     \
+         "until you add --apply.\n"                                                            \
+         "\n"                                                                                  \
+         "The standard columns are id, external_id, kind, name, email, country, city,\n"       \
+         "language, phone, joined, expires, status and notes. Only name is required. The\n"    \
+         "column names of CiviCRM, Mailchimp, Salesforce, Fonteva and Wild Apricot also\n"     \
+         "work. Other columns are kept as extra fields.\n"                                     \
+         "\n"                                                                                  \
+         "Rejected rows are saved in NAME.rejects.csv. Fix them there, then import that\n"     \
+         "file. Ctrl-C stops an import safely. Run it again to import the rest.\n"             \
+         "\n"                                                                                  \
+         "  --apply          make the changes\n"                                               \
+         "  --map FILE       say which column holds which field, if the column names are\n"    \
+         "                   not recognized. FILE has one line per column, such as\n"          \
+         "                   \"first_name = Given names\".\n"                                  \
+         "  --dates ORDER    read 03/04/2024 as day first (dmy) or month first (mdy)\n"        \
+         "  --encoding NAME  set the file's character encoding if it is not detected,\n"       \
+         "                   such as Windows-1250 or IBM850\n"                                 \
+         "  --mode MODE      choose what happens to existing members: update their\n"          \
+         "                   fields (the default), fill only their empty fields, or skip\n"    \
+         "                   them\n"                                                           \
+         "  --absent ACTION  choose what happens to members who are not in the file:\n"        \
+         "                   keep them as they are (the default) or lapse them\n"              \
+         "  --force          allow --absent lapse to affect more than 10% of the members\n"    \
+         "\n"                                                                                  \
+         "Examples:\n"                                                                         \
+         "  chapterctl import members.xlsx\n"                                                  \
+         "  chapterctl import members.xlsx --apply\n"))                                        \
+    X(FILES, command_export, "export", "",                                                     \
       "[--for plain|excel|civicrm|mailchimp] [-o FILE] | --diff FILE",                         \
-      N_("members as a file; or what differs from one"), 0,                                    \
-      N_("  --for WHAT   excel: an .xlsx of text; civicrm, mailchimp: CSV as they read it\n"   \
-         "  -o FILE      where to; else standard output\n"                                     \
-         "  --diff FILE  compares that list with this chapter's members, in both "             \
-         "directions;\n"                                                                       \
-         "               exit 4 if anything differs\n"))                                       \
-    X(command_log, "log", "", "[--member ID] [--chapter C] [--since T] [-n N] [-f]",           \
-      "changes as they were applied", 0,                                                       \
-      "  --member ID  of that member           --chapter C  of that chapter\n"                 \
-      "  --since T    from 2026-01-31, 2026-01-31T12:00:00Z or 24h (ago)\n"                    \
-      "  -n N         the newest N of each chapter, at most 1000\n"                            \
-      "  -f           follows: waits for more; begins with the newest 10\n")                   \
-    X(command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",                       \
-      "until this node is in step; exit 1 on time-out", 0,                                     \
-      "  --lag N      so many changes behind are in step, too\n"                               \
-      "  --chapter C  looks at that chapter's feed alone\n"                                    \
-      "  --timeout S  60 seconds unless told\n"                                                \
-      "In step: every chapter is current.  Who is silent for 35 s is named, not waited "       \
-      "for.\n")                                                                                \
-    X(command_verify, "verify", "", "[--deep] [--against hq|CHAPTER]",                         \
-      "proof that this copy is each origin's state", COMMAND_READS,                            \
-      "  --deep       recounts from the rows   --against X  compares heads with that node, "   \
-      "too\n"                                                                                  \
-      "Exit 4 and the origins if it is not.\n")                                                \
-    X(command_check, "check", "", "[-w TIME] [-c TIME]",                                       \
-      "one line for monitoring systems, and their exit codes", COMMAND_MONITORS,               \
-      "  -w TIME      a warning when changes, or HQ, are missing for longer: 60s unless "      \
-      "told\n"                                                                                 \
-      "  -c TIME      the same as a critical state: 10m unless told\n"                         \
-      "Exit 0 ok, 1 warning, 2 critical (also when no daemon answers), 3 unknown.\n")          \
-    X(command_doctor, "doctor", "", "",                                                        \
-      "what stands in this node's way, and the mend for each", COMMAND_READS,                  \
-      "Clock, rights of files, room, names, ports (also from outside), readers of the "        \
-      "store,\n"                                                                               \
-      "versions.  Exit 4 if anything is to be mended.\n")                                      \
-    X(command_metrics, "metrics", "", "[--listen HOST:PORT]", "figures for Prometheus", 0,     \
-      "  --listen     serves them at http://HOST:PORT/metrics, to this machine alone, until\n" \
-      "               it is ended; e.g. 127.0.0.1:7449\n")                                     \
-    X(command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",             \
-      "the page in the browser, for members and lists", 0,                                     \
-      "  --listen     where it is served; 127.0.0.1:7450 unless told, this machine alone\n"    \
-      "  --origin     where browsers find it, if a proxy with TLS stands before it, such as\n" \
-      "               https://members.example.org\n"                                           \
-      "  --read-only  nothing can be changed there\n"                                          \
-      "The address that it prints lets in whoever opens it, until it is ended.\n")             \
-    X(command_web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",                \
-      "a personal link to the page", 0,                                                        \
-      "  --read-only  nothing can be changed with it\n"                                        \
-      "  --origin     where it leads; where the page was served last unless told\n"            \
-      "log shows NAME with each change that is made with it.\n")                               \
-    X(command_web_list, "web", "list", "", "who has a personal link", COMMAND_READS, "")       \
-    X(command_web_revoke, "web", "revoke", "NAME", "ends a personal link at once", 0, "")      \
-    X(command_invite, "invite", "",                                                            \
+      N_("export this chapter's members, or compare with a file"), 0,                          \
+      N_("  --for FORMAT  choose the format: plain (CSV, the default), excel (.xlsx with\n"    \
+         "                every cell as text), civicrm or mailchimp (CSV that those\n"         \
+         "                programs can import)\n"                                              \
+         "  -o FILE       write to FILE instead of standard output\n"                          \
+         "  --diff FILE   show the differences between the list in FILE and this\n"            \
+         "                chapter's members. The exit code is 4 if there are any.\n"           \
+         "\n"                                                                                  \
+         "Examples:\n"                                                                         \
+         "  chapterctl export --for excel -o members.xlsx\n"                                   \
+         "  chapterctl export --diff members.xlsx\n"))                                         \
+    X(FILES, command_import_review, "import", "review", "[ID|all same|new|skip]",              \
+      N_("decide whether imported rows match existing members"), 0,                            \
+      N_("An import holds back a row if it might describe an existing member. Without\n"       \
+         "arguments, this command shows each such row next to that member. To decide,\n"       \
+         "give the row's ID (or all) and one of these answers:\n"                              \
+         "  same  update the existing member with the row's fields\n"                          \
+         "  new   add the row as a new member\n"                                               \
+         "  skip  change nothing, and do not ask about this row again\n"                       \
+         "\n"                                                                                  \
+         "Example:\n"                                                                          \
+         "  chapterctl import review ID same\n"))                                              \
+    X(FILES, command_import_list, "import", "list", "",                                        \
+      N_("list the imports of the last 30 days"), COMMAND_READS,                               \
+      N_("Shows the number of each import, which import undo needs. An undo is listed as\n"    \
+         "an import too, and can itself be undone.\n"))                                        \
+    X(FILES, command_import_undo, "import", "undo", "N", N_("undo an import"), 0,              \
+      N_("Reverts the changes of import number N and removes the members that it added.\n"     \
+         "To find N, run chapterctl import list.\n"                                            \
+         "\n"                                                                                  \
+         "Anything that was edited after the import is left as it is and listed. The\n"        \
+         "exit code is then 4.\n"                                                              \
+         "\n"                                                                                  \
+         "Example:\n"                                                                          \
+         "  chapterctl import undo 3\n"))                                                      \
+    X(WEB, command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",        \
+      "start the web UI, to manage members in a browser", 0,                                   \
+      "Prints an address to open in your browser, and runs until you press Ctrl-C.\n"          \
+      "Anyone who opens that address has access while the command runs, so keep it\n"          \
+      "private.\n"                                                                             \
+      "\n"                                                                                     \
+      "  --listen HOST:PORT  listen at this address (default: 127.0.0.1:7450, which\n"         \
+      "                      only this computer can reach)\n"                                  \
+      "  --origin URL        set the address that browsers use if the web UI is\n"             \
+      "                      behind an HTTPS proxy, such as\n"                                 \
+      "                      https://members.example.org\n"                                    \
+      "  --read-only         allow viewing and exporting, but no changes\n"                    \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl web\n")                                                                    \
+    X(WEB, command_web_invite, "web", "invite", "NAME [--read-only] [--origin URL]",           \
+      "give a person their own link to the web UI", 0,                                         \
+      "The link is printed once and works until you revoke it. The log command shows\n"        \
+      "NAME next to each change made through the link.\n"                                      \
+      "\n"                                                                                     \
+      "  --read-only   allow viewing and exporting, but no changes\n"                          \
+      "  --origin URL  set the address that the link points to (default: where the\n"          \
+      "                web UI was last served)\n"                                              \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl web invite Ana --read-only\n")                                             \
+    X(WEB, command_web_list, "web", "list", "",                                                \
+      "list the people who have a link to the web UI", COMMAND_READS, "")                      \
+    X(WEB, command_web_revoke, "web", "revoke", "NAME",                                        \
+      "cancel a person's link to the web UI", 0,                                               \
+      "The link stops working at once, even in a browser that already has it open.\n"          \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl web revoke Ana\n")                                                         \
+    X(STATUS, command_status, "status", "", "[CHAPTER] [-v]",                                  \
+      "show whether this node is working and up to date", COMMAND_READS,                       \
+      "Shows the state of this node and any alarms. Two tables follow. The first\n"            \
+      "shows how current this node's copy of each chapter's data is. The second shows\n"       \
+      "the connections to other nodes. Give a CHAPTER to see only that chapter.\n"             \
+      "\n"                                                                                     \
+      "  -v  explain the columns, and show more columns and the counters\n"                    \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl status\n")                                                                 \
+    X(STATUS, command_counts, "counts", "",                                                    \
+      "[--by chapter|country|kind|status|month] [--at DATE] [--trend]",                        \
+      "count members, in total or by group", COMMAND_READS,                                    \
+      "Counts active members only, except with --by status.\n"                                 \
+      "\n"                                                                                     \
+      "  --by GROUP  show one row for each chapter, country, kind, status or month of\n"       \
+      "              joining\n"                                                                \
+      "  --at DATE   show the figures that the chapters signed for that count date\n"          \
+      "              (see chapterctl days list)\n"                                             \
+      "  --trend     show growth by month and year. This also works with --by\n"               \
+      "              chapter, country or kind.\n"                                              \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl counts --by country\n")                                                    \
+    X(STATUS, command_explain, "explain", "", "CHAPTER",                                       \
+      "explain why a chapter's data is out of date here", COMMAND_READS,                       \
+      "Says why this node's copy of a chapter's data is out of date, and what to do\n"         \
+      "about it. CHAPTER is the code of any chapter, including this one, or hq.\n"             \
+      "\n"                                                                                     \
+      "  -v  explain the columns and list all possible causes\n"                               \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl explain fr\n")                                                             \
+    X(STATUS, command_doctor, "doctor", "", "",                                                \
+      "look for problems on this computer and suggest fixes", COMMAND_READS,                   \
+      "Checks the clock, file permissions, disk space, host names, ports (also from\n"         \
+      "outside), other programs that read the database, and software versions. The\n"          \
+      "exit code is 4 if something needs fixing.\n")                                           \
+    X(STATUS, command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",               \
+      "wait until this node is up to date", 0,                                                 \
+      "Waits until this node has the latest changes of every chapter. A chapter that\n"        \
+      "has been silent for 35 seconds is reported and not waited for. The exit code\n"         \
+      "is 1 if the time runs out.\n"                                                           \
+      "\n"                                                                                     \
+      "  --lag N      accept being up to N changes behind\n"                                   \
+      "  --chapter C  wait only for the changes of chapter C\n"                                \
+      "  --timeout S  give up after S seconds (default: 60)\n"                                 \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl wait --timeout 30 && chapterctl counts\n")                                 \
+    X(STATUS, command_verify, "verify", "", "[--deep] [--against hq|CHAPTER]",                 \
+      "check that this node's data is complete and unaltered", COMMAND_READS,                  \
+      "Compares this node's copy of each chapter's data with the checksum that the\n"          \
+      "chapter signed. If any copy differs, the command names the chapter and the\n"           \
+      "exit code is 4.\n"                                                                      \
+      "\n"                                                                                     \
+      "  --deep          recompute the checksums from the stored records\n"                    \
+      "  --against NODE  also compare with another node (hq or a chapter's code)\n"            \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl verify --deep\n")                                                          \
+    X(DAYS, command_days_list, "days", "list", "",                                             \
+      "list the dates on which members are officially counted", COMMAND_READS,                 \
+      "On a count date, every chapter counts its active members at 00:00 UTC and\n"            \
+      "signs the result. Dues, elections and reports use these figures. The first day\n"       \
+      "of each month is a count date, and HQ can declare others.\n")                           \
+    X(DAYS, command_days_show, "days", "show", "DATE",                                         \
+      "show each chapter's figures for a count date", COMMAND_READS,                           \
+      "Also lists the chapters whose figures are still missing.\n"                             \
+      "\n"                                                                                     \
+      "  -v  explain the columns and show more of them\n"                                      \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl days show 2027-07-01\n")                                                   \
+    X(DAYS, command_days_declare, "days", "declare",                                           \
+      "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",           \
+      "schedule a count for dues, an election or a report (HQ)", 0,                            \
+      "DATE must be at least 7 days from now. If you declare the same date again, the\n"       \
+      "options that you leave out keep their values.\n"                                        \
+      "\n"                                                                                     \
+      "  --for PURPOSE       set the purpose: dues, election or report. For an\n"              \
+      "                      election, each chapter saves the list of its active\n"            \
+      "                      members on that date (the voter roll).\n"                         \
+      "  --currency CODE     set the currency of the rates, such as EUR\n"                     \
+      "  --rate KIND=AMOUNT  set what a chapter owes for each active member of this\n"         \
+      "                      kind (individual, organization or affiliate). A negative\n"       \
+      "                      amount is owed to the chapter. Repeat the option for\n"           \
+      "                      each kind.\n"                                                     \
+      "\n"                                                                                     \
+      "Examples:\n"                                                                            \
+      "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"          \
+      "  chapterctl days declare 2027-09-15 --for election\n")                                 \
+    X(DAYS, command_days_close, "days", "close", "DATE [--without CODES]",                     \
+      "make the figures of a count date final (HQ)", 0,                                        \
+      "Signs the federation's totals for that date. This cannot be undone.\n"                  \
+      "\n"                                                                                     \
+      "  --without CODES  close the date without the figures of these chapters, such\n"        \
+      "                   as fr,lu. HQ's own count of their members is used instead.\n"        \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl days close 2027-07-01\n")                                                  \
+    X(DAYS, command_days_open, "days", "open", "DATE",                                         \
+      "start a count that did not start automatically (HQ)", 0,                                \
+      "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"         \
+      "for you to confirm that the date has begun, and chapterctl status tells you\n"          \
+      "so. This command opens every count date up to DATE.\n")                                 \
+    X(DAYS, command_dues, "dues", "", "DATE [CHAPTER]",                                        \
+      "show what each chapter owes for a count date", COMMAND_READS,                           \
+      "Shows what each chapter owes or is owed. HQ must have closed the date. Give a\n"        \
+      "CHAPTER to print its statement, which is the same on every node.\n"                     \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl dues 2027-07-01 fr\n")                                                     \
+    X(DAYS, command_counts_certificate, "counts", "certificate", "DATE -o FILE",               \
+      "save a count date's final figures as a signed file", 0,                                 \
+      "HQ must have closed the date. The certificate names no people and no\n"                 \
+      "countries. Anyone can check it with chapterctl certificate FILE.\n"                     \
+      "\n"                                                                                     \
+      "  -o FILE  write the certificate to FILE\n"                                             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl counts certificate 2027-07-01 -o july.cert\n")                             \
+    X(DAYS, command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",         \
+      "check a signed file of membership figures", 0,                                          \
+      "Checks a file made by counts certificate. This needs no daemon and no network.\n"       \
+      "If the file is not valid, the command says why and the exit code is 1.\n"               \
+      "\n"                                                                                     \
+      "  --federation FINGERPRINT  require that the file comes from this federation.\n"        \
+      "                            chapterctl status prints the fingerprint.\n"                \
+      "  -v                        show each chapter's figures\n"                              \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl certificate july.cert\n")                                                  \
+    X(DAYS, command_roll_export, "roll", "export", "DATE [--for plain|belenios]",              \
+      "list this chapter's eligible voters for an election", 0,                                \
+      "Lists the members who were active on the election's count date (the voter\n"            \
+      "roll), with their current names and e-mail addresses.\n"                                \
+      "\n"                                                                                     \
+      "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"         \
+      "                e-mail address per line, for the Belenios voting system)\n"             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl roll export 2027-09-15 > voters.csv\n")                                    \
+    X(DAYS, command_roll_quorum, "roll", "quorum", "DATE PERCENT",                             \
+      "compute the quorum for an election", COMMAND_READS,                                     \
+      "Computes PERCENT of the individual members on a count date, rounded up. HQ\n"           \
+      "must have closed the date.\n"                                                           \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl roll quorum 2027-09-15 10\n")                                              \
+    X(DAYS, command_roll_prove, "roll", "prove", "DATE ID",                                    \
+      "create a member's proof of the right to vote", 0,                                       \
+      "Prints one line of text, which proves that its holder is on the voter roll.\n"          \
+      "Anyone who holds a proof can use it, so give it only to that member.\n"                 \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl roll prove 2027-09-15 ID\n")                                               \
+    X(DAYS, command_roll_check, "roll", "check",                                               \
+      "LINE [--certificate FILE] [--federation FINGERPRINT]",                                  \
+      "check a member's proof of the right to vote", 0,                                        \
+      "LINE is a proof made by roll prove. If it is not on the voter roll that the\n"          \
+      "chapter signed, the command says why and the exit code is 1. Record the number\n"       \
+      "of each valid proof so that you accept it only once.\n"                                 \
+      "\n"                                                                                     \
+      "  --certificate FILE        check against the count date's certificate, which\n"        \
+      "                            needs no daemon\n"                                          \
+      "  --federation FINGERPRINT  require that the certificate comes from this\n"             \
+      "                            federation\n")                                              \
+    X(CHAPTERS, command_chapters_list, "chapters", "list", "",                                 \
+      "list the chapters of the federation", COMMAND_READS,                                    \
+      "  -v  also show each chapter's keys\n")                                                 \
+    X(CHAPTERS, command_chapters_show, "chapters", "show", "CHAPTER",                          \
+      "show the details of one chapter", COMMAND_READS,                                        \
+      "Example:\n"                                                                             \
+      "  chapterctl chapters show fr\n")                                                       \
+    X(CHAPTERS, command_invite, "invite", "",                                                  \
       "CHAPTER [--name N] [--country CC] [--ttl 72h]"                                          \
       " [--records-max N] [--bytes-max SIZE] [--approve]",                                     \
-      "a token with which a chapter joins (HQ)", 0,                                            \
-      "  --name N     the chapter's full name  --country CC  where it is\n"                    \
-      "  --ttl T      how long the token is good for; 72h unless told\n"                       \
-      "  --records-max N     records that its feed may hold; 200000 unless told\n"             \
-      "  --bytes-max SIZE    bytes that it may take at each node; 256M unless told\n"          \
-      "  --approve    whoever comes with it waits until you have compared the keys\n")         \
-    X(command_invite_list, "invite", "list", "", "invitations and who waits (HQ)",             \
-      COMMAND_READS, "KEY is what chapterd join prints at the chapter: compare both.\n")       \
-    X(command_invite_approve, "invite", "approve", "ID",                                       \
-      "takes in the chapter that waits (HQ)", 0,                                               \
-      "Compare the KEY of invite list with the chapter's first, by telephone for example.\n")  \
-    X(command_invite_revoke, "invite", "revoke", "ID", "makes a token worthless (HQ)", 0, "")  \
-    X(command_chapters_list, "chapters", "list", "", "the roster", COMMAND_READS, "")          \
-    X(command_chapters_show, "chapters", "show", "CHAPTER",                                    \
-      "one chapter's entry in the roster", COMMAND_READS, "")                                  \
-    X(command_chapters_edit, "chapters", "edit",                                               \
+      "invite a new chapter to join the federation (HQ)", 0,                                   \
+      "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"       \
+      "the short code that the chapter will have, such as fr.\n"                               \
+      "\n"                                                                                     \
+      "  --name N          set the chapter's full name\n"                                      \
+      "  --country CC      set the chapter's country, such as FR\n"                            \
+      "  --ttl TIME        set how long the token is valid (default: 72h)\n"                   \
+      "  --records-max N   limit the number of records that the chapter may have\n"            \
+      "                    (default: 200000)\n"                                                \
+      "  --bytes-max SIZE  limit the space that the chapter's data may take on each\n"         \
+      "                    node (default: 256M)\n"                                             \
+      "  --approve         make the chapter wait until you have compared its key and\n"        \
+      "                    run invite approve\n"                                               \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl invite fr --name 'Chapter France' --country FR\n")                         \
+    X(CHAPTERS, command_invite_list, "invite", "list", "",                                     \
+      "list invitations and chapters awaiting approval (HQ)", COMMAND_READS,                   \
+      "Before you approve a chapter, compare the KEY column with the key that\n"               \
+      "chapterd join printed at that chapter.\n")                                              \
+    X(CHAPTERS, command_invite_approve, "invite", "approve", "ID",                             \
+      "admit a chapter that is awaiting approval (HQ)", 0,                                     \
+      "First compare the KEY that invite list shows with the key that the chapter\n"           \
+      "sees, for example by phone. invite list also shows the ID.\n")                          \
+    X(CHAPTERS, command_invite_revoke, "invite", "revoke", "ID",                               \
+      "cancel an unused invitation (HQ)", 0,                                                   \
+      "The invitation's token stops working. To find the ID, run chapterctl invite\n"          \
+      "list.\n")                                                                               \
+    X(CHAPTERS, command_chapters_edit, "chapters", "edit",                                     \
       "CHAPTER [--name N] [--country CC] [--records-max N] [--bytes-max N]",                   \
-      "changes what the roster says of a chapter (HQ)", 0,                                     \
-      "  --name N     its full name            --country CC  where it is\n"                    \
-      "  --records-max N, --bytes-max N   the most that its feed may hold; 0: any number\n")   \
-    X(command_chapters_suspend, "chapters", "suspend", "CHAPTER",                              \
-      "takes nothing more of a chapter, for now (HQ)", 0,                                      \
-      "Its links are cut; what all hold of its members stays, and is counted.\n")              \
-    X(command_chapters_rekey, "chapters", "rekey", "CHAPTER [--ttl 72h] [--approve]",          \
-      "a token for new keys of a chapter that lost its own (HQ)", 0,                           \
-      "  --ttl T      how long the token is good for; 72h unless told\n"                       \
-      "  --approve    whoever comes with it waits until you have compared the keys\n"          \
-      "There, in a new directory: chapterd join TOKEN --dir DIR.  The old keys end with "      \
-      "that.\n")                                                                               \
-    X(command_chapters_resume, "chapters", "resume", "CHAPTER", "ends a suspension (HQ)", 0,   \
-      "")                                                                                      \
-    X(command_chapters_revoke, "chapters", "revoke", "CHAPTER",                                \
-      "takes nothing more of a chapter, for good (HQ)", 0,                                     \
-      "Its links are cut; its feed ends with the change that HQ holds now, everywhere.  "      \
-      "What\n"                                                                                 \
-      "is held of its members stays; the chapter counts no more among the chapters.\n")        \
-    X(command_offices_list, "offices", "list",                                                 \
+      "change a chapter's name, country or limits (HQ)", 0,                                    \
+      "  --name N         set the chapter's full name\n"                                       \
+      "  --country CC     set the chapter's country, such as FR\n"                             \
+      "  --records-max N  limit the number of records that the chapter may have (0:\n"         \
+      "                   no limit)\n"                                                         \
+      "  --bytes-max N    limit the space that the chapter's data may take on each\n"          \
+      "                   node (0: no limit)\n"                                                \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl chapters edit fr --records-max 500000\n")                                  \
+    X(CHAPTERS, command_chapters_suspend, "chapters", "suspend", "CHAPTER",                    \
+      "stop accepting a chapter's changes for now (HQ)", 0,                                    \
+      "Disconnects the chapter from all other nodes. Its members stay on record and\n"         \
+      "are still counted. To end the suspension, use chapters resume.\n")                      \
+    X(CHAPTERS, command_chapters_resume, "chapters", "resume", "CHAPTER",                      \
+      "end a chapter's suspension (HQ)", 0, "")                                                \
+    X(CHAPTERS, command_chapters_rekey, "chapters", "rekey",                                   \
+      "CHAPTER [--ttl 72h] [--approve]", "let a chapter rejoin after losing its keys (HQ)", 0, \
+      "Prints a token for a chapter whose keys were lost or stolen. The chapter then\n"        \
+      "runs chapterd join TOKEN --dir DIR with a new directory. From then on, its old\n"       \
+      "keys no longer work.\n"                                                                 \
+      "\n"                                                                                     \
+      "  --ttl TIME  set how long the token is valid (default: 72h)\n"                         \
+      "  --approve   make the chapter wait until you have compared its key and run\n"          \
+      "              invite approve\n")                                                        \
+    X(CHAPTERS, command_chapters_revoke, "chapters", "revoke", "CHAPTER",                      \
+      "permanently exclude a chapter from the federation (HQ)", 0,                             \
+      "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"           \
+      "node keeps the chapter's members as HQ has them now, and accepts no later\n"            \
+      "changes. The chapter is no longer included in the number of chapters.\n")               \
+    X(GOVERNANCE, command_offices_list, "offices", "list",                                     \
       "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                    \
-      "trustees and officers, who leaves next first", COMMAND_READS,                           \
-      "  --body B     of that body             --chapter C  of that chapter, or hq\n"          \
-      "  --expiring   terms that end in that year, and who appoints to those seats\n"          \
-      "  --all        terms that are over, too\n")                                             \
-    X(command_offices_add, "offices", "add", "FIELD=VALUE...", "a term in a seat", 0,          \
-      "Fields: seat, holder; body (board at HQ, else officers), appointed_by, begins\n"        \
-      "(today), ends (the last day).\n"                                                        \
-      "  e.g. chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n")          \
-    X(command_offices_end, "offices", "end", "ID [--on DATE]", "ends a term now", 0,           \
-      "  --on DATE    makes that day its last instead, be it earlier or later\n")              \
-    X(command_offices_remove, "offices", "remove", "ID",                                       \
-      "takes a term and its holder's name out, for good", 0, "")                               \
-    X(command_funding, "funding", "", "[--by source|year]",                                    \
-      "the federation's income; amounts at HQ alone", COMMAND_READS, "")                       \
-    X(command_funding_list, "funding", "list", "", "each entry of income", COMMAND_READS, "")  \
-    X(command_funding_add, "funding", "add", "FIELD=VALUE...", "enters income (HQ)", 0,        \
-      "  e.g. chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")  \
-    X(command_funding_remove, "funding", "remove", "ID", "takes an entry out (HQ)", 0, "")     \
-    X(command_health, "health", "", "[CHAPTER]", "which chapters keep the federation's rules", \
-      COMMAND_READS,                                                                           \
-      "good: all are kept; at-risk: one is not; failing: for grace_days or more.\n")           \
-    X(command_health_rules, "health", "rules", "[set RULE=VALUE...]",                          \
-      "those rules; HQ sets them", 0,                                                          \
-      "  members_min=25           active members\n"                                            \
-      "  offices=chair,treasurer  seats that must be filled\n"                                 \
-      "  days_missed_max=2        of the last days that count, not signed in a row\n"          \
-      "  grace_days=90            from at-risk to failing          RULE= drops a rule\n")      \
-    X(command_keys_show, "keys", "show", "", "the keys of this node", COMMAND_READS, "")       \
-    X(command_keys_rotate, "keys", "rotate", "[--recovery]",                                   \
-      "another signing key in the place of this one", 0,                                       \
-      "  --recovery   at HQ: signed by the recovery key, read from standard input,\n"          \
-      "               when somebody else has HQ's key\n"                                       \
-      "Exit 4 if it is not in force yet: a chapter's needs HQ.\n")                             \
-    X(command_hq, "hq", "", "HOST:PORT", "HQ's new address; kept only if HQ answers there", 0, \
-      "For a chapter that was away while HQ moved, and finds it through no other chapter.\n"   \
-      "HQ proves its key first; what it says of its address later counts for more.")           \
-    X(command_surplus_list, "surplus", "list", "",                                             \
-      "what a state from before a recovery has, for you to decide", COMMAND_READS,             \
-      "THERE: put, a member as it was; remove, it was removed.  HERE: gone, nobody has the\n"  \
-      "member any more (erased since, or never told to anybody); removed; other, changed.\n")  \
-    X(command_surplus_adopt, "surplus", "adopt", "ID|all", "writes it again, as it was there", \
-      0, "")                                                                                   \
-    X(command_surplus_discard, "surplus", "discard", "ID|all", "leaves it as it is here", 0,   \
-      "Of members that are gone, what this node still has of them is deleted.\n")              \
-    X(command_tiers_list, "tiers", "list", "", "which field of a member goes how far",         \
-      COMMAND_READS,                                                                           \
-      "federation: every node; hq: HQ and this chapter; chapter: this chapter alone.\n")       \
-    X(command_tiers_set, "tiers", "set", "FIELD=TIER...",                                      \
-      "how far fields of this chapter's members go", 0,                                        \
-      "  e.g. chapterctl tiers set country=hq joined=chapter      FIELD= is the default\n"     \
-      "The records that it concerns are put anew; id, kind and status go to every node.\n")    \
-    X(command_who_sees, "who-sees", "", "ID", "each field of a member and who receives it",    \
+      "list trustees and officers and their terms", COMMAND_READS,                             \
+      "Lists current and future terms of office. The terms that end soonest come\n"            \
+      "first.\n"                                                                               \
+      "\n"                                                                                     \
+      "  --body B         list only this body, such as board or officers\n"                    \
+      "  --chapter C      list only the offices of chapter C, or of hq\n"                      \
+      "  --expiring YEAR  list the terms that end in that year, and who appoints to\n"         \
+      "                   those seats\n"                                                       \
+      "  --all            also list terms that have ended\n"                                   \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl offices list --expiring 2027\n")                                           \
+    X(GOVERNANCE, command_offices_add, "offices", "add", "FIELD=VALUE...",                     \
+      "record a trustee's or officer's term of office", 0,                                     \
+      "The fields seat and holder are required.\n"                                             \
+      "  seat          the position, such as chair\n"                                          \
+      "  holder        the name of the person who holds it\n"                                  \
+      "  body          the body (default: board at HQ, officers at a chapter)\n"               \
+      "  appointed_by  who appoints to this seat\n"                                            \
+      "  begins        the first day of the term (default: today)\n"                           \
+      "  ends          the last day of the term\n"                                             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl offices add seat=chair holder='Ana Lima' ends=2029-06-30\n")               \
+    X(GOVERNANCE, command_offices_end, "offices", "end", "ID [--on DATE]",                     \
+      "end a term of office, or change its last day", 0,                                       \
+      "Ends the term now. To find the ID, run chapterctl offices list.\n"                      \
+      "\n"                                                                                     \
+      "  --on DATE  make DATE the last day instead. This can shorten or extend the\n"          \
+      "             term.\n")                                                                  \
+    X(GOVERNANCE, command_offices_remove, "offices", "remove", "ID",                           \
+      "permanently delete a term of office", 0,                                                \
+      "Deletes the term and its holder's name from the files of every node. To keep\n"         \
+      "the term on record, use offices end instead.\n")                                        \
+    X(GOVERNANCE, command_funding, "funding", "", "[--by source|year]",                        \
+      "summarize the federation's income", COMMAND_READS,                                      \
+      "Only HQ can see the amounts. Chapters see the sources and years.\n"                     \
+      "\n"                                                                                     \
+      "  --by GROUP  show one row for each source or each year\n")                             \
+    X(GOVERNANCE, command_funding_list, "funding", "list", "",                                 \
+      "list the individual income entries", COMMAND_READS, "Only HQ can see the amounts.\n")   \
+    X(GOVERNANCE, command_funding_add, "funding", "add", "FIELD=VALUE...",                     \
+      "record income (HQ)", 0,                                                                 \
+      "Give the fields source, year, amount and currency.\n"                                   \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")       \
+    X(GOVERNANCE, command_funding_remove, "funding", "remove", "ID",                           \
+      "delete an income entry (HQ)", 0, "To find the ID, run chapterctl funding list.\n")      \
+    X(GOVERNANCE, command_health, "health", "", "[CHAPTER]",                                   \
+      "show which chapters meet the federation's rules", COMMAND_READS,                        \
+      "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"           \
+      "states:\n"                                                                              \
+      "  good     it meets every rule\n"                                                       \
+      "  at-risk  it breaks a rule\n"                                                          \
+      "  failing  it has broken a rule for grace_days or longer (see health rules)\n")         \
+    X(GOVERNANCE, command_health_rules, "health", "rules", "[set RULE=VALUE...]",              \
+      "show the rules for chapters, or set them at HQ", 0,                                     \
+      "These are the rules, with example values. To drop a rule, give it no value\n"           \
+      "(RULE=).\n"                                                                             \
+      "\n"                                                                                     \
+      "  members_min=25           require at least this many active members\n"                 \
+      "  offices=chair,treasurer  require that these seats are filled\n"                       \
+      "  days_missed_max=2        allow a chapter to miss at most this many of the\n"          \
+      "                           latest count dates in a row\n"                               \
+      "  grace_days=90            mark a chapter as failing after it has been at risk\n"       \
+      "                           for this many days\n"                                        \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl health rules set members_min=25 offices=chair,treasurer\n")                \
+    X(RECOVERY, command_backup, "backup", "", "FILE",                                          \
+      "save this node's data and keys to a backup file", 0,                                    \
+      "FILE must not exist yet. The daemon writes the file and keeps working\n"                \
+      "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"        \
+      "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"                \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                         \
+    X(RECOVERY, command_surplus_list, "surplus", "list", "",                                   \
+      "list changes that were left out when this node recovered", COMMAND_READS,               \
+      "After a recovery, for example from a backup, the daemon may find earlier\n"             \
+      "changes that it cannot safely apply by itself. Decide on each with surplus\n"           \
+      "adopt or surplus discard.\n"                                                            \
+      "\n"                                                                                     \
+      "The THERE column shows the change that was left out:\n"                                 \
+      "  put      the member was added or edited\n"                                            \
+      "  remove   the member was removed\n"                                                    \
+      "\n"                                                                                     \
+      "The HERE column shows the member's present state:\n"                                    \
+      "  gone     no node has the member (erased since, or never sent to any node)\n"          \
+      "  removed  the member has been removed\n"                                               \
+      "  other    the member has been changed\n")                                              \
+    X(RECOVERY, command_surplus_adopt, "surplus", "adopt", "ID|all",                           \
+      "re-apply a change that a recovery left out", 0,                                         \
+      "Give an ID from surplus list, or all.\n")                                               \
+    X(RECOVERY, command_surplus_discard, "surplus", "discard", "ID|all",                       \
+      "drop a change that a recovery left out", 0,                                             \
+      "Give an ID from surplus list, or all. The member stays as it is now. If the\n"          \
+      "member is listed as gone, this node deletes what it still has about them.\n")           \
+    X(RECOVERY, command_keys_show, "keys", "show", "", "show this node's public keys",         \
       COMMAND_READS, "")                                                                       \
-    X(command_backup, "backup", "", "FILE", "this node's store and keys in one file", 0,       \
-      "The file must not be there yet; the daemon writes it.  It holds the secret keys.\n"     \
-      "Back: chapterd restore FILE --dir DIR\n")                                               \
-    X(command_compact, "compact", "", "", "the store without the room of what was deleted", 0, \
-      "Deleted bytes are gone from the disk then.  Nothing is written or read meanwhile.\n")   \
-    X(command_feeds_export, "feeds", "export", "FILE",                                         \
-      "all that this node may hand on, in a file for a USB stick or an e-mail", 0,             \
-      "For a chapter without a line.  It holds what every node sees; names and e-mail\n"       \
-      "addresses of this chapter's members go in, too, sealed for HQ alone.\n")                \
-    X(command_feeds_import, "feeds", "import", "FILE",                                         \
-      "takes over such a file, proven like what comes over the network", 0,                    \
-      "Only what is newer than what this node has.  Exit 4 if something was not taken.\n")     \
-    X(command_report, "report", "", "FILE",                                                    \
-      "one file for whoever helps, without personal data", 0,                                  \
-      "Versions, settings, status, causes and the last lines of the log; no names, e-mail\n"   \
-      "addresses or ids of members, and no keys.  It is text: read it before it leaves.\n")    \
-    X(command_config_show, "config", "show", "", "the daemon's settings", COMMAND_READS, "")   \
-    X(command_config_check, "config", "check", "[FILE]",                                       \
-      "what a configuration file would do, before it is in force", COMMAND_READS,              \
-      "Each wrong line with its remedy, exit 1 then; else what would change, and what of it\n" \
-      "needs a restart.  Without FILE: the file that the daemon reads.\n")                     \
-    X(command_config_reload, "config", "reload", "",                                           \
-      "reads the configuration file again, as SIGHUP does", 0,                                 \
-      "What can change without a restart changes; the rest is named.  If a line is wrong,\n"   \
-      "nothing changes.\n")                                                                    \
-    X(command_completion, "completion", "", "bash|zsh|fish",                                   \
-      "a script with which that shell completes commands", 0,                                  \
-      "Installed packages bring it.  By hand, for this shell: source <(chapterctl completion " \
-      "bash)\n"                                                                                \
-      "It offers commands, options and the codes of chapters that the daemon knows.\n")        \
-    X(command_help, "help", "", "[COMMAND]", "this list, or one command", 0, "")               \
-    X(command_version, "version", "", "", "of chapterctl and of the daemon", COMMAND_READS, "")
+    X(RECOVERY, command_keys_rotate, "keys", "rotate", "[--recovery]",                         \
+      "replace the key with which this node signs its changes", 0,                             \
+      "A chapter's new key takes effect once HQ has accepted it. If that has not\n"            \
+      "happened yet, the exit code is 4. Make a new backup afterward, because older\n"         \
+      "backups contain the old key.\n"                                                         \
+      "\n"                                                                                     \
+      "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"       \
+      "              the recovery key on standard input.\n")                                   \
+    X(RECOVERY, command_hq, "hq", "", "HOST:PORT", "tell this node HQ's new address", 0,       \
+      "Use this if HQ changed its address while this chapter was offline, and no\n"            \
+      "other chapter can pass the new address on. The address is saved only if HQ\n"           \
+      "answers there and proves its identity. An address that HQ announces later\n"            \
+      "replaces it.\n"                                                                         \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl hq hq.example.org:7440\n")                                                 \
+    X(RECOVERY, command_feeds_export, "feeds", "export", "FILE",                               \
+      "save data to a file, to sync without a network", 0,                                     \
+      "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"            \
+      "offline. The other node reads it with feeds import.\n"                                  \
+      "\n"                                                                                     \
+      "The file contains the data that every node may see. It also contains the names\n"       \
+      "and e-mail addresses of this chapter's members, encrypted so that only HQ can\n"        \
+      "read them.\n"                                                                           \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl feeds export fr.feeds\n")                                                  \
+    X(RECOVERY, command_feeds_import, "feeds", "import", "FILE",                               \
+      "load a file that another node made with feeds export", 0,                               \
+      "The data is verified in the same way as data from the network. Only data that\n"        \
+      "is newer than this node's copy is used. The exit code is 4 if part of the file\n"       \
+      "was not accepted.\n")                                                                   \
+    X(RECOVERY, command_compact, "compact", "", "",                                            \
+      "shrink the database and wipe deleted data from it", 0,                                  \
+      "Rewrites the database without the space that deleted data took up. The disk\n"          \
+      "needs enough free space for a second copy. The daemon does nothing else until\n"        \
+      "this is done.\n")                                                                       \
+    X(MONITORING, command_check, "check", "", "[-w TIME] [-c TIME]",                           \
+      "print a one-line status for Nagios or a similar monitor", COMMAND_MONITORS,             \
+      "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"        \
+      "It is also 2 if the daemon does not answer.\n"                                          \
+      "\n"                                                                                     \
+      "  -w TIME  warn when changes are delayed or HQ is offline for longer than TIME\n"       \
+      "           (default: 60s)\n"                                                            \
+      "  -c TIME  report the same problems as critical after TIME (default: 10m)\n"            \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl check -w 5m -c 1h\n")                                                      \
+    X(MONITORING, command_metrics, "metrics", "", "[--listen HOST:PORT]",                      \
+      "print or serve metrics for Prometheus", 0,                                              \
+      "  --listen HOST:PORT  serve the metrics at http://HOST:PORT/metrics until the\n"        \
+      "                      command is stopped. Only this computer can reach them.\n"         \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl metrics --listen 127.0.0.1:7449\n")                                        \
+    X(MONITORING, command_report, "report", "", "FILE",                                        \
+      "write a troubleshooting report without personal data", 0,                               \
+      "The report contains versions, settings, the status, the causes of any delays,\n"        \
+      "and the last lines of the log. It contains no keys, and no names, e-mail\n"             \
+      "addresses or ids of members. It is plain text, so you can read it before you\n"         \
+      "send it.\n"                                                                             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl report report.txt\n")                                                      \
+    X(MONITORING, command_config_show, "config", "show", "",                                   \
+      "show the daemon's current settings", COMMAND_READS, "")                                 \
+    X(MONITORING, command_config_check, "config", "check", "[FILE]",                           \
+      "check a configuration file without applying it", COMMAND_READS,                         \
+      "Shows which settings would change and which of them need a restart. If the\n"           \
+      "file has errors, the command shows how to fix each one and the exit code is 1.\n"       \
+      "Without FILE, it checks the file that the daemon uses.\n")                              \
+    X(MONITORING, command_config_reload, "config", "reload", "",                               \
+      "make the daemon reload its configuration file", 0,                                      \
+      "Applies the settings that can change without a restart, and lists the others.\n"        \
+      "If the file has an error, nothing changes. Sending SIGHUP to the daemon has\n"          \
+      "the same effect.\n")                                                                    \
+    X(HELP, command_help, "help", "", "[COMMAND]",                                             \
+      "list the commands, or explain one of them", 0,                                          \
+      "Examples:\n"                                                                            \
+      "  chapterctl help members\n"                                                            \
+      "  chapterctl help members list\n")                                                      \
+    X(HELP, command_version, "version", "", "",                                                \
+      "show the versions of chapterctl and the daemon", COMMAND_READS, "")                     \
+    X(HELP, command_completion, "completion", "", "bash|zsh|fish",                             \
+      "print a script that adds Tab completion to your shell", 0,                              \
+      "The script completes commands, options and chapter codes. The chapterd package\n"       \
+      "installs it for you. To load it by hand in bash, run:\n"                                \
+      "  source <(chapterctl completion bash)\n")
 
-/* The options before a command.  X(option with its value, text) */
+/* The global options, which go before the command.  X(option with its value, description) */
 #define COMMAND_OPTION_TABLE(X)                                                                \
-    X("-s SOCKET", "of the daemon; else $CHAPTERD_SOCKET, the state directory's of this "      \
-                   "user,\n              or /run/chapterd/control.sock")                       \
-    X("--json", "one JSON value (log: one a line)")                                            \
-    X("--csv", "tables as CSV")                                                                \
-    X("-w[SECONDS]", "again and again")                                                        \
-    X("-q", "fewer messages")                                                                  \
-    X("-t SECONDS", "how long to wait for an answer")                                          \
-    X("-v", "more detail")                                                                     \
-    X("--color=auto|always|never", "auto: on a terminal")
+    X("-s SOCKET", "use the daemon at this control socket")                                    \
+    X("--json", "print JSON (log and members apply print one value per line)")                 \
+    X("--csv", "print tables as CSV")                                                          \
+    X("-w[SECONDS]", "repeat a read-only command every SECONDS (default: 2)")                  \
+    X("-q", "print fewer messages")                                                            \
+    X("-t SECONDS", "wait this long for the daemon to answer (default: 10)")                   \
+    X("-v", "show more detail")                                                                \
+    X("--color=auto|always|never", "choose when to use color (auto: only on a terminal)")
+
+#define COMMAND_GROUP_ENUM(group, heading) COMMAND_GROUP_##group,
+enum command_group { COMMAND_GROUP_TABLE(COMMAND_GROUP_ENUM) COMMAND_GROUP_COUNT };
+#undef COMMAND_GROUP_ENUM
 
 typedef enum exit_code command_function(struct session *session, int argc, char **argv);
 
 struct command {
+    enum command_group group;
     command_function *function;
     const char *noun;
-    const char *verb; /* "" if it has none */
+    const char *verb; /* the subcommand, or "" if the noun alone names the command */
     const char *arguments;
     const char *summary;
     unsigned flags;
@@ -363,23 +760,26 @@ struct command_option {
     const char *summary;
 };
 
-/* Both tables, for whoever completes what is typed. */
+/* Return the table of commands and the table of global options. */
 const struct command *command_list(size_t *out_count);
 const struct command_option *command_options(size_t *out_count);
 
-/* The command that argv[0] names, with argv[1] if the noun has verbs.  *out_words is the number
- * of words in its name.  NULL if there is none, which has been reported. */
+/* Return whether any command starts with this word. */
+bool command_is_noun(const char *noun);
+/* Find the command named by argv[0], and by argv[1] if that is one of the noun's verbs.
+ * *out_words is the number of words in its name.  If there is no such command, report an error
+ * and return NULL. */
 const struct command *command_find(const struct options *options, int argc, char **argv,
                                    int *out_words);
-/* Runs it in a session of its own.  argv[0] is the command's whole name, for messages.  The
- * words after it may be reordered. */
+/* Run a command in a new session.  argv[0] is the command's full name, for messages.  The
+ * arguments after it may be reordered. */
 enum exit_code command_run(const struct options *options, const struct command *command,
                            int argc, char **argv);
-void command_print_help(const struct command *command);
-/* How chapterctl exits when it was used wrongly; noun may be NULL, or none. */
+/* Return the exit code for a usage error in this noun's commands.  noun may be NULL or
+ * unknown. */
 enum exit_code command_usage_code(const char *noun);
 
-#define COMMAND_DECLARE(function, noun, verb, arguments, summary, flags, details)              \
+#define COMMAND_DECLARE(group, function, noun, verb, arguments, summary, flags, details)       \
     command_function function;
 COMMAND_TABLE(COMMAND_DECLARE)
 #undef COMMAND_DECLARE

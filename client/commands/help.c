@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* help.c - Print the list of all commands, the subcommands of a noun, or one command's help. */
+#include "client/commands/help.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "client/commands/command.h"
+
+#define COMMAND_COLUMN_WIDTH 18
+#define OPTION_COLUMN_WIDTH 11
+
+#define HEADING_ROW(group, heading) heading,
+static const char *const headings[COMMAND_GROUP_COUNT] = { COMMAND_GROUP_TABLE(HEADING_ROW) };
+
+static const char *verb_separator(const struct command *command)
+{
+    return command->verb[0] == '\0' ? "" : " ";
+}
+
+static void print_row(const struct command *command)
+{
+    char name[64];
+
+    (void)snprintf(name, sizeof name, "%s%s%s", command->noun, verb_separator(command),
+                   command->verb);
+    printf("  %-*s  %s\n", COMMAND_COLUMN_WIDTH, name, language_text(command->summary));
+}
+
+static void print_options(void)
+{
+    size_t count;
+    const struct command_option *rows = command_options(&count);
+
+    puts("\nOptions:");
+    for (size_t i = 0; i < count; i++)
+        printf("  %-*s  %s\n", OPTION_COLUMN_WIDTH, rows[i].usage, rows[i].summary);
+    puts("\nOptions go before the command. --json, --csv, -q and -v may also follow it.\n"
+         "Without -s, chapterctl uses $CHAPTERD_SOCKET, then the socket in your state\n"
+         "directory (~/.local/state/chapterd), then /run/chapterd/control.sock.\n"
+         "Run \"chapterctl help COMMAND\" for details, or \"man chapterctl\" for the manual.");
+}
+
+static void print_all(void)
+{
+    size_t count;
+    const struct command *commands = command_list(&count);
+
+    puts("Usage: chapterctl [OPTIONS] COMMAND [ARGUMENTS]\n"
+         "\n"
+         "chapterctl manages the member lists of a federation of chapters. It talks to\n"
+         "chapterd, the background program (daemon) on this computer. Each chapter and\n"
+         "the headquarters (HQ) runs its own chapterd, called a node. Commands marked\n"
+         "(HQ) work only at headquarters. If you prefer a browser, run \"chapterctl web\".");
+    for (enum command_group group = 0; group < COMMAND_GROUP_COUNT; group++) {
+        printf("\n%s:\n", headings[group]);
+        for (size_t i = 0; i < count; i++)
+            if (commands[i].group == group)
+                print_row(&commands[i]);
+    }
+    print_options();
+}
+
+static void print_command(const struct command *command)
+{
+    printf("Usage: chapterctl [OPTIONS] %s%s%s%s%s\n%s\n", command->noun,
+           verb_separator(command), command->verb, command->arguments[0] == '\0' ? "" : " ",
+           command->arguments, language_text(command->summary));
+    if (command->details[0] != '\0')
+        printf("\n%s", language_text(command->details));
+}
+
+/* A noun may be a command itself (status), have subcommands (members), or both (import). */
+static void print_noun(const char *noun)
+{
+    size_t count;
+    const struct command *commands = command_list(&count);
+    const struct command *plain = NULL;
+    bool has_verbs = false;
+
+    for (size_t i = 0; i < count; i++) {
+        if (strcmp(commands[i].noun, noun) != 0)
+            continue;
+        if (commands[i].verb[0] == '\0')
+            plain = &commands[i];
+        else
+            has_verbs = true;
+    }
+    if (plain != NULL)
+        print_command(plain);
+    else
+        printf("Usage: chapterctl [OPTIONS] %s SUBCOMMAND [ARGUMENTS]\n", noun);
+    if (!has_verbs)
+        return;
+    puts("\nSubcommands:");
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(commands[i].noun, noun) == 0 && commands[i].verb[0] != '\0')
+            print_row(&commands[i]);
+    printf("\nRun \"chapterctl help %s SUBCOMMAND\" for details.\n", noun);
+}
+
+enum exit_code help_print(const struct options *options, int argc, char **argv)
+{
+    const struct command *command;
+    int words;
+
+    if (command_is_noun(argv[0]) && (argc == 1 || argv[1][0] == '-')) {
+        print_noun(argv[0]);
+        return EXIT_OK;
+    }
+    if ((command = command_find(options, argc, argv, &words)) == NULL)
+        return EXIT_USAGE;
+    print_command(command);
+    return EXIT_OK;
+}
+
+enum exit_code command_help(struct session *session, int argc, char **argv)
+{
+    if (argc > 1)
+        return help_print(session_options(session), argc - 1, argv + 1);
+    print_all();
+    return EXIT_OK;
+}

@@ -1,0 +1,98 @@
+#!/bin/sh
+# SPDX-License-Identifier: MPL-2.0
+# Check the layout of `chapterctl help`, and that every noun and every command has help.
+set -u
+bin=${CHAPTERD_BIN:-$(dirname "$0")/../../build/release/bin}
+export LC_ALL=C.UTF-8 LANGUAGE=en
+# Help must work without a daemon.
+export CHAPTERD_SOCKET=/nonexistent/control.sock
+failed=0
+
+fail() {
+    echo "$*"
+    failed=1
+}
+
+# rows TEXT: print the name of each command that TEXT lists.
+rows() {
+    printf '%s\n' "$1" | sed -n 's/^  \([a-z][a-z-]*\( [a-z][a-z]*\)\{0,1\}\)   *[a-z].*/\1/p'
+}
+
+# check_help WORDS...: check that the three ways to ask for help agree, and set $text.
+check_help() {
+    text=$("$bin/chapterctl" help "$@") || fail "help $* failed"
+    for flag in --help -h; do
+        other=$("$bin/chapterctl" "$@" "$flag") || fail "$* $flag failed"
+        [ "$other" = "$text" ] || fail "$* $flag differs from help $*"
+    done
+    case "$(printf '%s\n' "$text" | head -n 1) " in
+    "Usage: chapterctl [OPTIONS] $* "*) ;;
+    *) fail "help $* does not start with its usage" ;;
+    esac
+    if printf '%s\n' "$text" | sed 1d | grep '.\{81\}'; then
+        fail "help $* is wider than 80 columns"
+    fi
+}
+
+all=$("$bin/chapterctl" help) || fail "help failed"
+[ "$(printf '%s\n' "$all" | grep '^[A-Z].*:$')" = "Members:
+Import and export:
+Web UI:
+Status and counts:
+Count dates, dues and elections:
+Chapters and invitations:
+Offices, income and rules:
+Backup and recovery:
+Monitoring and configuration:
+Help:
+Options:" ] || fail "help does not have the expected headings"
+if printf '%s\n' "$all" | grep '.\{81\}'; then
+    fail "help is wider than 80 columns"
+fi
+
+commands=$(rows "$all")
+[ "$(printf '%s\n' "$commands" | head -n 1)" = "members list" ] ||
+    fail "help does not start with members list"
+[ -z "$(printf '%s\n' "$commands" | sort | uniq -d)" ] || fail "help lists a command twice"
+
+# Shell completion gives a second list of the nouns, so a noun that help omits is noticed.
+nouns=$("$bin/chapterctl" completion offer -- "" | cut -f 1 | sort)
+[ "$(printf '%s\n' "$commands" | cut -d ' ' -f 1 | sort -u)" = "$nouns" ] ||
+    fail "help and completion list different nouns"
+
+for noun in $nouns; do
+    subcommands=$(printf '%s\n' "$commands" | grep "^$noun ")
+    check_help "$noun"
+    [ "$(rows "$(printf '%s\n' "$text" | sed -n '/^Subcommands:$/,$p')")" = "$subcommands" ] ||
+        fail "help $noun does not list its subcommands"
+
+    # A noun that is not a command itself is a usage error that names the subcommands.
+    printf '%s\n' "$commands" | grep -qx "$noun" && continue
+    error=$("$bin/chapterctl" "$noun" 2>&1 >/dev/null)
+    [ $? -eq 2 ] || fail "$noun alone is not a usage error"
+    for verb in $(printf '%s\n' "$subcommands" | cut -d ' ' -f 2); do
+        printf '%s\n' "$error" | grep -qw "$verb" || fail "$noun alone does not name $verb"
+    done
+done
+
+while read -r command; do
+    # shellcheck disable=SC2086 # a noun and a verb
+    check_help $command
+    case $command in
+    *" "*) printf '%s\n' "$text" | grep -q '^Subcommands:' && fail "help $command lists others" ;;
+    esac
+    for option in $(printf '%s\n' "$text" | head -n 1 | grep -oE -- '[[ ]--?[a-z][a-z-]*' |
+        tr -d '['); do
+        printf '%s\n' "$text" | grep -q -- "^  $option " ||
+            fail "help $command does not explain $option"
+    done
+done <<END
+$commands
+END
+
+for words in "help memebrs" "memebrs --help" "help members lsit" "members lsit --help"; do
+    # shellcheck disable=SC2086 # several words
+    "$bin/chapterctl" $words >/dev/null 2>&1
+    [ $? -eq 2 ] || fail "$words is not a usage error"
+done
+exit $failed
