@@ -1,11 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
-# Debian packages: `cpack -G DEB` in the directory of a build.  It is included last, when all
-# install rules are known.  What has no component belongs to the package chapterd; the component
-# `dev` (headers, static library) becomes a second package as soon as somebody installs it.
+# Describes the Debian packages, which `cpack -G DEB` creates in a build directory.  This file is
+# included last, when all install rules are known.  Files without a component go into the package
+# chapterd.  The components `dev` (headers and static library) and `pg` are separate packages.
 set(CHAPTERD_MAINTAINER "chapterd <chapterd@example.org>" CACHE STRING
-    "Who answers for the packages: Name <address>")
+    "Maintainer of the packages, as Name <address>")
 
-# A package depends on the libraries of the release that it was built on, so its version names it.
+# A package depends on the libraries of the release on which it was built, so its version includes
+# the name of that release.
 set(release local)
 if(EXISTS /etc/os-release)
     file(STRINGS /etc/os-release os_release REGEX "^(ID|VERSION_ID)=")
@@ -32,7 +33,7 @@ get_cmake_property(CPACK_COMPONENTS_ALL COMPONENTS)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_RELEASE 1~${release})
 set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
-if(CMAKE_CROSSCOMPILING) # else cpack takes this system's
+if(CMAKE_CROSSCOMPILING) # otherwise cpack uses the build machine's architecture
     execute_process(COMMAND dpkg-architecture -f -t${CMAKE_LIBRARY_ARCHITECTURE} -qDEB_HOST_ARCH
         OUTPUT_VARIABLE CPACK_DEBIAN_PACKAGE_ARCHITECTURE OUTPUT_STRIP_TRAILING_WHITESPACE)
 endif()
@@ -44,12 +45,13 @@ set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS
     "systemd | systemd-standalone-sysusers, systemd | systemd-standalone-tmpfiles")
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SUGGESTS "pkexec, xdg-utils") # for the menu entry
 set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
-"membership of a federated association, kept in step
-Each chapter of a federation runs one daemon, chapterd.  It stores the
-chapter's own members, follows everybody else's, and proves its copies.
-There is no central database.
+"membership database for associations with many chapters
+Each chapter of a federation runs one daemon, chapterd.  The daemon stores
+the chapter's own members and keeps verified copies of the data that the
+other chapters publish.  There is no central database.
 .
-chapterctl tells an operator who is in step, who is behind, and what to do.")
+The client, chapterctl, manages members from the command line or in a
+browser, and shows whether all chapters are in sync.")
 file(WRITE ${PROJECT_BINARY_DIR}/generated/conffiles "/etc/chapterd/chapterd.conf\n")
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_CONTROL_EXTRA
     ${PROJECT_BINARY_DIR}/generated/conffiles
@@ -59,11 +61,11 @@ set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_CONTROL_EXTRA
 
 set(CPACK_DEBIAN_DEV_PACKAGE_NAME libchapterd-client-dev)
 set(CPACK_DEBIAN_DEV_PACKAGE_SECTION libdevel)
-set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libzmq3-dev, libsodium-dev") # as its pkg-config file says
+set(CPACK_DEBIAN_DEV_PACKAGE_DEPENDS "libzmq3-dev, libsodium-dev") # as in its pkg-config file
 set(CPACK_DEBIAN_DEV_DESCRIPTION
-"programs of your own that talk to chapterd (development files)
-Headers and static library for programs that ask the daemon chapterd on the
-same machine.")
+"client library for chapterd (development files)
+This package has the headers and the static library for writing programs
+that talk to the chapterd daemon on the same machine.")
 
 set(CPACK_DEBIAN_PG_PACKAGE_NAME chapterd-pg)
 set(CPACK_DEBIAN_PG_PACKAGE_SECTION database)
@@ -71,8 +73,9 @@ set(CPACK_DEBIAN_PG_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_PG_PACKAGE_DEPENDS "chapterd (>= ${PROJECT_VERSION})")
 set(CPACK_DEBIAN_PG_PACKAGE_SUGGESTS postgresql)
 set(CPACK_DEBIAN_PG_DESCRIPTION
-"members of a federated association, in PostgreSQL
-chapterd-pg keeps a PostgreSQL database equal to what the daemon chapterd on
-the same machine may see, for mailing lists, reports and maps.")
+"PostgreSQL mirror of a federation's membership data
+chapterd-pg copies the data that the local chapterd daemon may see into a
+PostgreSQL database and keeps it up to date.  Use the database for mailing
+lists, reports and maps.")
 file(GLOB CPACK_DEBIAN_PG_PACKAGE_CONTROL_EXTRA ${PROJECT_SOURCE_DIR}/client/pg/package/*)
 include(CPack)

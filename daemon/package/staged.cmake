@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: MPL-2.0
-# Run by cpack over the installed files, before they are packed: what Debian wants otherwise than
-# `cmake --install` leaves it, in each package that there is.
+# cpack runs this script on the installed files before it packs them.  For each package, the script
+# adjusts the result of `cmake --install` to Debian's conventions.
 set(here ${CMAKE_CURRENT_LIST_DIR})
 set(CMAKE_INSTALL_FULL_BINDIR /usr/bin)
 string(TIMESTAMP now "%a, %d %b %Y %H:%M:%S +0000" UTC)
