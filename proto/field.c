@@ -99,23 +99,23 @@ static const char *form_objection(const struct field_rule *rule, struct slice te
 
     switch (rule->form) {
     case FIELD_COUNTRY:
-        return country_valid(text) ? NULL : "is not an ISO 3166 country code of two letters";
+        return country_valid(text) ? NULL : "is not a two-letter country code (ISO 3166)";
     case FIELD_DATE:
-        return date_parse(text, &days) ? NULL : "is not a real date written YYYY-MM-DD";
+        return date_parse(text, &days) ? NULL : "is not a valid date in the format YYYY-MM-DD";
     case FIELD_KIND:
         return member_kind_of(text) != KIND_NONE
                    ? NULL
-                   : "is not individual, organization or affiliate";
+                   : "must be individual, organization or affiliate";
     case FIELD_STATUS:
         return member_status_of(text) != MEMBER_NONE
                    ? NULL
-                   : "is not active, pending, lapsed, suspended or left";
+                   : "must be active, pending, lapsed, suspended or left";
     case FIELD_LANGUAGE:
-        return language_plausible(text) ? NULL : "is not a language tag such as fr or pt-BR";
+        return language_plausible(text) ? NULL : "is not a language code such as fr or pt-BR";
     case FIELD_EMAIL:
         return email_plausible(text) ? NULL : "is not an e-mail address";
     case FIELD_TIME:
-        return "is set by the daemon itself";
+        return "is set automatically and cannot be changed";
     case FIELD_TEXT:
         break;
     }
@@ -132,11 +132,11 @@ enum status field_check(const struct field_rule *rule, struct slice text,
         rule = &unknown_rule;
     notes = strcmp(rule->name, "notes") == 0;
     if (has_control(text, notes))
-        objection = "holds a control character";
+        objection = "contains a control character";
     else
         objection = form_objection(rule, text);
     if (objection == NULL && text.size > rule->size_max)
-        objection = "is longer than its limit";
+        objection = "is too long";
     if (objection == NULL)
         return OK;
     *out_reason = objection;

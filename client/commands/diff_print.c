@@ -109,20 +109,27 @@ static void print_sums(const struct diff_print *print, const struct import *impo
     const struct import_counts *counts = &import->counts;
 
     if (print->total == 0) {
-        print_line("%s: %" PRIu64 " rows; nothing differs", import->path, counts->rows);
+        print_line(ngettext("%s: %" PRIu64 " row, no differences",
+                            "%s: %" PRIu64 " rows, no differences", counts->rows),
+                   import->path, counts->rows);
         return;
     }
     if (table_print(print->table) != EXIT_OK)
         return;
     if (print->total > SHOWN_MAX)
         report_notice(import->options,
-                      "the first %d of %" PRIu64 "; all of them: %s --csv export --diff FILE",
+                      "showing the first %d of %" PRIu64
+                      " differences. To see all of them, run: %s --csv export --diff FILE",
                       SHOWN_MAX, print->total, import->options->program);
-    print_line("%s: %" PRIu64 " rows; %" PRIu64 " only in the file, %" PRIu64
-               " only here, %" PRIu64 " fields differ, %" PRIu64 " rows are unclear",
-               import->path, counts->rows, counts->different[DIFFERS_ONLY_IN_FILE],
-               counts->different[DIFFERS_ONLY_HERE], counts->different[DIFFERS_FIELD],
-               counts->different[DIFFERS_UNCLEAR]);
+    print_line(
+        ngettext("%s: %" PRIu64 " row (only in the file: %" PRIu64 ", only here: %" PRIu64
+                 ", different fields: %" PRIu64 ", unclear rows: %" PRIu64 ")",
+                 "%s: %" PRIu64 " rows (only in the file: %" PRIu64 ", only here: %" PRIu64
+                 ", different fields: %" PRIu64 ", unclear rows: %" PRIu64 ")",
+                 counts->rows),
+        import->path, counts->rows, counts->different[DIFFERS_ONLY_IN_FILE],
+        counts->different[DIFFERS_ONLY_HERE], counts->different[DIFFERS_FIELD],
+        counts->different[DIFFERS_UNCLEAR]);
 }
 
 static void print_result(void *context, struct import *import)

@@ -27,8 +27,8 @@ static int choose(const struct options *options, const json_t *args, const char 
     for (int at = 0; words[at] != NULL; at++)
         if (strcmp(words[at], given) == 0)
             return at;
-    report_error(options, "chapterctl help import", "--%s is one of %s, not \"%s\"", option,
-                 list, given);
+    report_error(options, "chapterctl help import", "--%s must be one of %s, not \"%s\"",
+                 option, list, given);
     return -1;
 }
 
@@ -36,27 +36,27 @@ static int choose(const struct options *options, const json_t *args, const char 
 static bool read_map(const struct options *options, const char *path,
                      struct column_map *out_map)
 {
-    static const char remedy[] =
-        "write a line for each column that is not understood: field = column";
+    static const char remedy[] = "give --map a text file with one line for each column that is "
+                                 "not recognized: field = column";
     char text[MAP_SIZE_MAX];
     char reason[MAP_REASON_SIZE];
     FILE *file = fopen(path, "re");
     size_t size;
 
     if (file == NULL) {
-        report_error(options, remedy, "%s cannot be read: %s", path, strerror(errno));
+        report_error(options, remedy, "cannot read %s: %s", path, strerror(errno));
         return false;
     }
     size = fread(text, 1, sizeof text, file);
     if (ferror(file) != 0) {
-        report_error(options, remedy, "%s cannot be read: %s", path, strerror(errno));
+        report_error(options, remedy, "cannot read %s: %s", path, strerror(errno));
         (void)fclose(file);
         return false;
     }
     (void)fclose(file);
     if (map_read(slice_of(text, size), out_map, reason) == OK)
         return true;
-    report_error(options, remedy, "%s cannot be used: %s", path, reason);
+    report_error(options, remedy, "cannot use %s: %s", path, reason);
     return false;
 }
 
@@ -147,10 +147,10 @@ static const struct form *choose_form(const struct options *options, const char 
 
     if (form == NULL)
         report_error(options, "chapterctl export --for plain",
-                     "--for is one of plain, excel, civicrm, mailchimp, not \"%s\"", name);
+                     "--for must be one of plain, excel, civicrm, mailchimp, not \"%s\"", name);
     else if (options->form == OUTPUT_JSON && strcmp(form->name, "plain") != 0) {
-        report_error(options, "one of the two",
-                     "--for %s makes a file for that program, and --json another", form->name);
+        report_error(options, "use either --for or --json",
+                     "--for %s and --json ask for different file formats", form->name);
         return NULL;
     }
     return form;
@@ -171,8 +171,9 @@ enum exit_code command_export(struct session *session, int argc, char **argv)
         return EXIT_USAGE;
     diff = json_string_value(json_object_get(arguments.args, "diff"));
     if (diff != NULL && json_object_size(arguments.args) > 1) {
-        report_error(options, "chapterctl export --diff FILE",
-                     "--diff compares and writes no file; it goes without --for and -o");
+        report_error(
+            options, "chapterctl export --diff FILE",
+            "--diff only compares and writes no file, so it cannot be used with --for or -o");
         return EXIT_USAGE;
     }
     if (diff != NULL)

@@ -67,9 +67,12 @@ static void print_hidden_notices(const struct import_print *print)
 {
     for (size_t i = 0; i < PRINT_CODES_MAX && !print->verbose; i++)
         if (print->codes[i].count > NOTICES_MAX)
-            report_notice(print->options,
-                          "... and %" PRIu64 " notices more like this (%s); -v shows all",
-                          print->codes[i].count - NOTICES_MAX, print->codes[i].code);
+            report_notice(
+                print->options,
+                ngettext("... and %" PRIu64 " more notice like this (%s). Add -v to show all",
+                         "... and %" PRIu64 " more notices like this (%s). Add -v to show all",
+                         print->codes[i].count - NOTICES_MAX),
+                print->codes[i].count - NOTICES_MAX, print->codes[i].code);
 }
 
 /* The object with one member more: the notices.  There may be one for each row, so they are
@@ -195,17 +198,19 @@ static void print_absent(const struct import *import)
     const uint64_t absent = counts->absent;
 
     if (import->lapse && import->apply)
-        print_line("active members that are not in the file: %" PRIu64 "; lapsed: %" PRIu64,
+        print_line("active members not in the file: %" PRIu64 ", marked as lapsed: %" PRIu64,
                    absent, counts->lapsed);
     else if (import->lapse)
-        print_line("active members that are not in the file: %" PRIu64 "; they would lapse",
-                   absent);
-    else if (absent > 0)
-        print_line(ngettext("%" PRIu64 " active member is not in the file; it stays as it is",
-                            "%" PRIu64
-                            " active members are not in the file; they stay as they are",
+        print_line(ngettext("%" PRIu64 " active member is not in the file and would lapse",
+                            "%" PRIu64 " active members are not in the file and would lapse",
                             absent),
                    absent);
+    else if (absent > 0)
+        print_line(
+            ngettext("%" PRIu64 " active member is not in the file and is left unchanged",
+                     "%" PRIu64 " active members are not in the file and are left unchanged",
+                     absent),
+            absent);
 }
 
 /* In few rows an encoding is harder to find, so it is named. */
@@ -216,9 +221,11 @@ static void print_rejects(const struct import *import)
     if (import->rejects.path == NULL)
         return;
     if (strncmp(encoding, "UTF-", 4) == 0)
-        print_line("the rejected rows are in %s; mend and import them", import->rejects.path);
+        print_line("the rejected rows are saved in %s. Fix them there, then import that file",
+                   import->rejects.path);
     else
-        print_line("the rejected rows are in %s; mend and import them with --encoding %s",
+        print_line("the rejected rows are saved in %s. Fix them there, then import that file "
+                   "with --encoding %s",
                    import->rejects.path, encoding);
 }
 
@@ -233,29 +240,34 @@ static void print_sums(const struct import_print *print, const struct import *im
     if (!print->verbose && print->refusals_shown > SHOWN_MAX)
         hidden += print->refusals_shown - SHOWN_MAX;
     if (hidden > 0)
-        print_line("... and %" PRIu64 " more; -v shows all", hidden);
+        print_line(ngettext("... and %" PRIu64 " more row. Add -v to show all",
+                            "... and %" PRIu64 " more rows. Add -v to show all", hidden),
+                   hidden);
     if (import->sheet.count > 0)
-        print_line("%s: %" PRIu64 " rows of sheet %s", import->path, counts->rows,
-                   import->sheet.name);
+        print_line(ngettext("%s: %" PRIu64 " row in sheet %s",
+                            "%s: %" PRIu64 " rows in sheet %s", counts->rows),
+                   import->path, counts->rows, import->sheet.name);
     else
-        print_line("%s: %" PRIu64 " rows, %s, separated by %s", import->path, counts->rows,
-                   import->input.encoding.name,
+        print_line(ngettext("%s: %" PRIu64 " row, %s, separated by %s",
+                            "%s: %" PRIu64 " rows, %s, separated by %s", counts->rows),
+                   import->path, counts->rows, import->input.encoding.name,
                    separator_name(csv_reader_separator(import->reader)));
     print_line(import->apply ? _("%" PRIu64 " added, %" PRIu64 " changed, %" PRIu64
-                                 " the same, %" PRIu64 " rejected")
+                                 " unchanged, %" PRIu64 " rejected")
                              : _("%" PRIu64 " to add, %" PRIu64 " to change, %" PRIu64
-                                 " the same, %" PRIu64 " rejected"),
+                                 " unchanged, %" PRIu64 " rejected"),
                counts->added, counts->changed, counts->same, counts->rejected);
     print_absent(import);
     print_rejects(import);
     if (import->number != 0)
-        print_line("this is import %" PRIu64 "; to take it back: %s import undo %" PRIu64,
+        print_line("this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
                    import->number, import->options->program, import->number);
     if (!import->apply && import->columns.any_unknown)
-        print_line("a column that was not understood can be explained in a file: --map FILE,"
-                   " see chapterctl help import");
+        print_line("if a column was not recognized, use --map FILE to say what it contains "
+                   "(see chapterctl help import)");
     if (!import->apply)
-        print_line("nothing was changed: this was a dry run; --apply does it");
+        print_line(
+            "this was a dry run, so nothing was changed. To import the file, add --apply");
 }
 
 static json_t *sums(const struct import *import)
@@ -316,8 +328,8 @@ static void print_result(void *context, struct import *import)
         return;
     }
     if ((object = sums(import)) == NULL) {
-        report_error(print->options, "give the file a name in UTF-8",
-                     "the result cannot be shown");
+        report_error(print->options, "rename the file so that its name is valid UTF-8",
+                     "cannot show the result");
         return;
     }
     if (print->options->form == OUTPUT_JSON)

@@ -19,10 +19,10 @@ static const struct table_column columns[] = {
     { N_("FILE"), "file", NULL, COLUMN_SHRINKS, 0 },
     { N_("ADDED"), "added", NULL, COLUMN_RIGHT, 0 },
     { N_("CHANGED"), "changed", NULL, COLUMN_RIGHT, 0 },
-    { N_("REMOVED"), "removed", N_("members that an undo took away again"), COLUMN_RIGHT, 3 },
-    { N_("UNDOES"), "undoes", N_("the import that this one took back"), COLUMN_RIGHT, 4 },
-    { N_("UNDONE BY"), "undone_by", N_("the import that took this one back"), COLUMN_RIGHT, 2 },
-    { N_("WHO"), "who", N_("the user of this computer who made it"), 0, 5 }
+    { N_("REMOVED"), "removed", N_("members removed by undoing an import"), COLUMN_RIGHT, 3 },
+    { N_("UNDOES"), "undoes", N_("the import that this one undid"), COLUMN_RIGHT, 4 },
+    { N_("UNDONE BY"), "undone_by", N_("the import that undid this one"), COLUMN_RIGHT, 2 },
+    { N_("WHO"), "who", N_("the user on this computer who ran the import"), 0, 5 }
 };
 
 enum exit_code command_import_list(struct session *session, int argc, char **argv)
@@ -44,7 +44,7 @@ enum exit_code command_import_list(struct session *session, int argc, char **arg
         code =
             table_print_objects(options, columns, sizeof columns / sizeof columns[0], imports);
     if (json_array_size(imports) == 0)
-        report_notice(options, "nothing was imported within %d days", UNDO_DAYS);
+        report_notice(options, "nothing was imported in the last %d days", UNDO_DAYS);
     json_decref(result);
     return code;
 }
@@ -67,11 +67,11 @@ static void print_left(const json_t *left)
     const char *field = json_text(left, "field");
 
     if (field[0] == '\0') {
-        print_line("stays    %s  %s: %s", json_text(left, "id"), json_text(left, "name"),
+        print_line("kept     %s  %s: %s", json_text(left, "id"), json_text(left, "name"),
                    json_text(left, "reason"));
         return;
     }
-    print_line("stays    %s  %s: %s %s", json_text(left, "id"), json_text(left, "name"), field,
+    print_line("kept     %s  %s: %s %s", json_text(left, "id"), json_text(left, "name"), field,
                json_text(left, "reason"));
     print_value(_("now"), json_object_get(left, "now"));
     print_value(_("before the import"), json_object_get(left, "before"));
@@ -138,7 +138,7 @@ enum exit_code command_import_undo(struct session *session, int argc, char **arg
     if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
         return EXIT_USAGE;
     if (!size_parse(arguments.words[0], &number) || number == 0) {
-        report_error(options, "chapterctl import list", "\"%s\" is not the number of an import",
+        report_error(options, "chapterctl import list", "\"%s\" is not an import number",
                      arguments.words[0]);
         return EXIT_USAGE;
     }
@@ -149,9 +149,9 @@ enum exit_code command_import_undo(struct session *session, int argc, char **arg
         printf("],\"done\":%" JSON_INTEGER_FORMAT ",\"import\":%" JSON_INTEGER_FORMAT "}\n",
                undoing.done, undoing.import);
     else
-        print_line("members put back: %lld, changes that stay: %lld", (long long)undoing.done,
+        print_line("members reverted: %lld, changes kept: %lld", (long long)undoing.done,
                    (long long)undoing.left);
-    report_notice(options, "to take that back: %s import undo %lld", options->program,
+    report_notice(options, "to reverse this undo, run: %s import undo %lld", options->program,
                   (long long)undoing.import);
     return undoing.left == 0 ? EXIT_OK : EXIT_DIFFERENCES;
 }

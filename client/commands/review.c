@@ -119,9 +119,9 @@ static enum exit_code show_all(struct session *session)
     if (options->form == OUTPUT_JSON)
         fputs(count == 0 ? "[]\n" : "]\n", stdout);
     if (count == 0)
-        report_notice(options, "no row waits for an answer");
+        report_notice(options, "no rows are waiting for review");
     else
-        report_notice(options, "to answer: %s import review ID same|new|skip",
+        report_notice(options, "to decide on a row, run: %s import review ID same|new|skip",
                       options->program);
     return EXIT_OK;
 }
@@ -218,7 +218,7 @@ enum exit_code command_import_review(struct session *session, int argc, char **a
     if (strcmp(answer, "same") != 0 && strcmp(answer, "new") != 0 &&
         strcmp(answer, "skip") != 0) {
         report_error(options, "chapterctl help import review",
-                     "the answer is same, new or skip, not \"%s\"", answer);
+                     "the answer must be same, new or skip, not \"%s\"", answer);
         return EXIT_USAGE;
     }
     if (strcmp(arguments.words[0], "all") == 0)

@@ -161,11 +161,11 @@ enum status csv_broken_after_error(struct csv_reader *reader)
     const bool full = csv_get_buffer_size(&reader->parser) == CSV_CELL_SIZE_MAX;
 
     if (csv_error(&reader->parser) == CSV_EPARSE) {
-        csv_cells_mark_broken(&reader->row, N_("a quote stands where none may be"));
+        csv_cells_mark_broken(&reader->row, N_("the row has a misplaced quotation mark"));
         return csv_broken_resume(reader);
     }
     if (csv_error(&reader->parser) == CSV_ENOMEM && full) {
-        csv_cells_mark_broken(&reader->row, N_("a field is larger than 16 KiB"));
+        csv_cells_mark_broken(&reader->row, N_("a cell is larger than 16 KiB"));
         mark_loss(reader);
         return skip_row(reader);
     }

@@ -66,7 +66,7 @@ void csv_cells_take(struct csv_reader *reader, const void *data, size_t size)
     reader->cells_size += size;
     row->count++;
     if (size > 0 && memchr(data, '\0', size) != NULL)
-        mark_cell(row, N_("holds a NUL byte"));
+        mark_cell(row, N_("contains a NUL byte"));
     else if (size > 0 && u8_check(data, size) != NULL)
-        mark_cell(row, N_("is not UTF-8"));
+        mark_cell(row, N_("is not valid UTF-8"));
 }

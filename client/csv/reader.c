@@ -64,7 +64,8 @@ static enum status end_of_source(struct csv_reader *reader, bool begun)
         return NOT_FOUND;
     if (csv_fini(&reader->parser, on_cell, on_row, reader) == 0)
         return csv_cells_begin(reader);
-    csv_cells_mark_broken(&reader->row, N_("a quote is opened and never closed"));
+    csv_cells_mark_broken(&reader->row,
+                          N_("the row has a quotation mark that is never closed"));
     return csv_broken_resume(reader);
 }
 

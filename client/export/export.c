@@ -203,15 +203,15 @@ static enum exit_code report_workbook(const struct export *export, enum status s
     if (status == NO_MEMORY)
         return no_memory(export);
     if (status == TOO_LARGE)
-        report_error(export->options, "chapterctl export -o FILE.csv   has no limit",
-                     "a spreadsheet takes no more than %d rows, %d columns and 32767 characters"
-                     " in a cell",
-                     WORKBOOK_ROWS_MAX, WORKBOOK_COLUMNS_MAX);
+        report_error(
+            export->options, "chapterctl export -o FILE.csv   (CSV files have no such limits)",
+            "a spreadsheet is limited to %d rows, %d columns and 32767 characters per cell",
+            WORKBOOK_ROWS_MAX, WORKBOOK_COLUMNS_MAX);
     else
         report_error(export->options,
-                     "make room on the disk, also for working files: TMPDIR=DIR names another"
-                     " directory for them",
-                     "the spreadsheet cannot be written: %s", strerror(errno));
+                     "free some disk space, including space for temporary files. To put those "
+                     "in another directory, set TMPDIR=DIR",
+                     "cannot write the spreadsheet: %s", strerror(errno));
     return EXIT_FAILED;
 }
 
@@ -248,9 +248,10 @@ static enum exit_code check_stream(const struct export *export)
 {
     if (ferror(export->stream) == 0)
         return EXIT_OK;
-    report_error(export->options, "make room there, then run the same command again",
-                 "%s cannot be written: %s",
-                 export->path == NULL ? _("the output") : export->path, strerror(errno));
+    report_error(export->options,
+                 "free some space on that disk, then run the same command again",
+                 "cannot write %s: %s", export->path == NULL ? _("the output") : export->path,
+                 strerror(errno));
     return EXIT_FAILED;
 }
 
@@ -279,7 +280,8 @@ static enum exit_code write_member(void *context, struct slice member)
         exit_code = write_json(export, member);
     } else if (!take_values(export, member)) {
         report_error(export->options, "run the same command again",
-                     "a member was given a new field while the list was read");
+                     "the export stopped because a new field was added to a member while it "
+                     "was running");
         return EXIT_FAILED;
     } else {
         exit_code = write_line(export);
@@ -357,13 +359,14 @@ static enum exit_code write_all(struct export *export)
 
 static enum exit_code report_output(const struct export *export, enum status status)
 {
-    const char *remedy = N_("name a directory where you may write, with room on its disk");
+    const char *remedy =
+        N_("choose a directory that you can write to and that has free disk space");
 
     if (status == INVALID)
-        remedy =
-            N_("name a file, or leave -o away and write to a program: chapterctl export | ...");
-    report_error(export->options, remedy, "%s cannot be written: %s", export->path,
-                 status == INVALID && errno != EISDIR ? _("it is no regular file")
+        remedy = N_(
+            "give the name of a file, or leave out -o and use a pipe: chapterctl export | ...");
+    report_error(export->options, remedy, "cannot write %s: %s", export->path,
+                 status == INVALID && errno != EISDIR ? _("it is not a regular file")
                                                       : strerror(errno));
     return EXIT_FAILED;
 }
@@ -376,7 +379,7 @@ static enum exit_code run(struct export *export)
     export->terminal = export->stream == stdout && isatty(STDOUT_FILENO) == 1;
     if (export->terminal && export->form->workbook) {
         report_error(export->options, "chapterctl export --for excel -o members.xlsx",
-                     "a spreadsheet is no text for a terminal");
+                     "a spreadsheet file cannot be shown in a terminal");
         return EXIT_USAGE;
     }
     if (export->path != NULL) {
@@ -386,21 +389,28 @@ static enum exit_code run(struct export *export)
     }
     exit_code = write_all(export);
     if (exit_code == EXIT_FAILED && interrupted())
-        report_error(export->options, "the same command again", "interrupted: %s",
-                     export->path == NULL ? _("the output is not complete")
-                                          : _("nothing was written"));
+        report_error(
+            export->options, "run the same command again", "the export was interrupted, so %s",
+            export->path == NULL ? _("the output is incomplete") : _("no file was written"));
     if (exit_code != EXIT_OK)
         return exit_code;
     if (export->path != NULL) {
         if ((status = csv_output_commit(&export->output)) != OK)
             return report_output(export, status);
-        report_notice(export->options, "%" PRIu64 " members in %s", export->count,
-                      export->path);
+        report_notice(export->options,
+                      ngettext("exported %" PRIu64 " member to %s",
+                               "exported %" PRIu64 " members to %s", export->count),
+                      export->count, export->path);
     }
     if (export->left_out > 0)
-        report_notice(export->options,
-                      "%" PRIu64 " left out: without an e-mail address, with mail=no, or gone",
-                      export->left_out);
+        report_notice(
+            export->options,
+            ngettext("skipped %" PRIu64
+                     " member who has no e-mail address, wants no mail (mail=no) or has left",
+                     "skipped %" PRIu64
+                     " members who have no e-mail address, want no mail (mail=no) or have left",
+                     export->left_out),
+            export->left_out);
     return EXIT_OK;
 }
 

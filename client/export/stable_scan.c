@@ -29,9 +29,9 @@ static enum exit_code report_spool(const struct walk *walk, enum status status)
     if (status == NO_MEMORY)
         report_error(options, NULL, "out of memory");
     else
-        report_error(options, "name another directory, with room: TMPDIR=DIR chapterctl export",
-                     "working files in %s cannot be written: %s", temporary_directory(),
-                     strerror(errno));
+        report_error(
+            options, "choose a directory with free disk space: TMPDIR=DIR chapterctl export",
+            "cannot write temporary files in %s: %s", temporary_directory(), strerror(errno));
     return EXIT_FAILED;
 }
 

@@ -190,12 +190,12 @@ static bool admit_reader(const struct http_request *request, struct http_answer 
     const char *host = http_header(request, "Host");
 
     if (strcmp(request->method, "GET") != 0 && strcmp(request->method, "HEAD") != 0) {
-        http_say(out, MHD_HTTP_METHOD_NOT_ALLOWED, "this is for reading");
+        http_say(out, MHD_HTTP_METHOD_NOT_ALLOWED, "only GET and HEAD requests are allowed");
         out->headers = allow;
         return false;
     }
     if (host != NULL && !http_host_is_local(host)) {
-        http_say(out, MHD_HTTP_FORBIDDEN, "ask for it as localhost");
+        http_say(out, MHD_HTTP_FORBIDDEN, "use localhost as the host name");
         return false;
     }
     return true;
@@ -224,7 +224,8 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     bool admitted;
 
     if (!read_size(request, &request->body_size)) {
-        http_say(&out, MHD_HTTP_LENGTH_REQUIRED, "the request must state its size");
+        http_say(&out, MHD_HTTP_LENGTH_REQUIRED,
+                 "the request must have a valid Content-Length header");
         return send_answer(request->connection, &out);
     }
     admitted = settings->admit == NULL ? admit_reader(request, &out)
@@ -234,7 +235,7 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     if (settings->admit == NULL)
         request->body_size = 0; /* nobody reads it */
     if (request->body_size > BODIES_SIZE_MAX - http->bodies_size) {
-        http_say(&out, MHD_HTTP_SERVICE_UNAVAILABLE, "too much at once; try again");
+        http_say(&out, MHD_HTTP_SERVICE_UNAVAILABLE, "the server is busy, so try again later");
         return send_answer(request->connection, &out);
     }
     if ((exchange = calloc(1, sizeof *exchange)) == NULL ||

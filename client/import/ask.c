@@ -61,12 +61,13 @@ enum exit_code ask_reviews(struct import *import)
         return EXIT_OK;
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
     if ((exit_code = send_all(import, &rows)) == EXIT_OK)
-        notices_add(&import->notices, 0, NULL, "reviews-wait",
-                    ngettext("%" PRIu64 " row may mean a member that there is; to answer: %s"
-                             " import review",
-                             "%" PRIu64 " rows may mean members that there are; to answer: %s"
-                             " import review",
-                             total),
-                    total, import->options->program);
+        notices_add(
+            &import->notices, 0, NULL, "reviews-wait",
+            ngettext("%" PRIu64
+                     " row may match an existing member. To decide, run: %s import review",
+                     "%" PRIu64
+                     " rows may match existing members. To decide, run: %s import review",
+                     total),
+            total, import->options->program);
     return exit_code;
 }

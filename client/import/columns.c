@@ -65,7 +65,7 @@ static enum status read_name(struct slice cell, size_t at, struct import_column 
     enum status status;
 
     if (has_control(header))
-        return fail(out_reason, at, N_("holds a control character"));
+        return fail(out_reason, at, N_("contains a control character"));
     if (!slice_copy_text(header, column->header, sizeof column->header))
         return fail(out_reason, at, N_("is longer than 64 bytes"));
     memcpy(column->name, column->header, sizeof column->name);
@@ -146,7 +146,7 @@ enum status columns_find(struct import_columns *columns, char out_reason[COLUMNS
     if (columns->name != COLUMN_NONE)
         return OK;
     size = (size_t)snprintf(out_reason, COLUMNS_REASON_SIZE, "%s",
-                            _("no column is called name; they are"));
+                            _("no name column was found. The columns are"));
     for (size_t i = 0; i < columns->count &&
                        size + strlen(columns->column[i].header) + 2 < COLUMNS_REASON_SIZE;
          i++)
@@ -222,7 +222,7 @@ enum status columns_finish(struct import_columns *columns, char out_reason[COLUM
             (column->spelling != SPELLING_OF_BOTH ||
              strcmp(column->name, columns->column[first].name) == 0)) {
             (void)snprintf(out_reason, COLUMNS_REASON_SIZE,
-                           _("columns %zu and %zu are both %s"), first + 1, i + 1,
+                           _("columns %zu and %zu both contain the field %s"), first + 1, i + 1,
                            column->folded);
             return INVALID;
         }

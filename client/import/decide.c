@@ -65,8 +65,8 @@ enum exit_code decide_matches(struct import *import)
 /* --- rejected before ---------------------------------------------------------------------- */
 
 #define STILL_REMNANT                                                                          \
-    N_("seems to belong to the broken row before it; if it is a row of its own, empty this"    \
-       " cell")
+    N_("seems to belong to the broken row before it. If it is a separate row, clear this "     \
+       "cell")
 
 /* How these reasons begin in each language of client/po: whoever imports the file of rejects
  * may speak another one than whoever made it. */
@@ -229,9 +229,10 @@ static enum status stop_mail(struct import *import, const struct csv_row *row,
     existing_values(&member, &import->columns, import->values);
     if (slice_is_text(import->values[mail], "no"))
         return OK;
-    notices_add(&import->notices, row->line, "mail", "unsubscribed",
-                "who has this e-mail address has unsubscribed: the member that has it gets no"
-                " more mail, whoever the row means");
+    notices_add(
+        &import->notices, row->line, "mail", "unsubscribed",
+        "the owner of this e-mail address has unsubscribed. The member with this address will "
+        "get no more mail, even if the row turns out to be a different person");
     if (!import->apply)
         return OK;
     plan->change_count = 1;
@@ -350,35 +351,35 @@ static void note_guesses(struct import *import)
     const struct import_counts *counts = &import->counts;
 
     if (counts->guessed > 0)
-        notices_add(
-            &import->notices, 0, NULL, "matched-by-name",
-            ngettext("%" PRIu64 " row was matched with a member by name and by what else"
-                     " agrees, for want of a known e-mail: line %" PRIu64,
-                     "%" PRIu64 " rows were matched with members by name and by what else"
-                     " agrees, for want of a known e-mail; the first is line %" PRIu64,
-                     counts->guessed),
-            counts->guessed, counts->first_guessed);
+        notices_add(&import->notices, 0, NULL, "matched-by-name",
+                    ngettext("%" PRIu64 " row has no known e-mail address and was matched to a "
+                             "member by name and other details (line %" PRIu64 ")",
+                             "%" PRIu64
+                             " rows have no known e-mail address and were matched to members "
+                             "by name and other details (the first is on line %" PRIu64 ")",
+                             counts->guessed),
+                    counts->guessed, counts->first_guessed);
     if (counts->lapsed_rows > 0)
         notices_add(
             &import->notices, 0, NULL, "still-lapsed",
-            ngettext("%" PRIu64 " row means a member who has lapsed and stays so: line"
-                     " %" PRIu64 "; an end date or a status in the list can say that they"
-                     " have renewed",
-                     "%" PRIu64 " rows mean members who have lapsed and stay so; the"
-                     " first is line %" PRIu64 "; an end date or a status in the list can"
-                     " say that they have renewed",
-                     counts->lapsed_rows),
+            ngettext(
+                "%" PRIu64 " row matches a lapsed member, who stays lapsed (line %" PRIu64
+                "). To record a renewal, add an end date or a status to the list",
+                "%" PRIu64
+                " rows match lapsed members, who stay lapsed (the first is on line %" PRIu64
+                "). To record renewals, add an end date or a status to the list",
+                counts->lapsed_rows),
             counts->lapsed_rows, counts->first_lapsed);
     if (counts->namesakes > 0)
         notices_add(
             &import->notices, 0, NULL, "namesakes",
             ngettext(
-                "%" PRIu64 " new member has the name of a member of whom too little is known"
-                " to compare: line %" PRIu64 "; a column phone, joined or city can tell"
-                " whether it is the same person",
-                "%" PRIu64 " new members have the name of a member of whom too little is"
-                " known to compare; the first is line %" PRIu64 "; a column phone, joined or"
-                " city can tell whether they are the same people",
+                "%" PRIu64 " new member has the same name as an existing member, but there are "
+                "too few details to compare them (line %" PRIu64
+                "). A phone, joined or city column can show whether they are the same person",
+                "%" PRIu64 " new members have the same names as existing members, but there "
+                "are too few details to compare them (the first is on line %" PRIu64
+                "). A phone, joined or city column can show whether they are the same people",
                 counts->namesakes),
             counts->namesakes, counts->first_namesake);
 }

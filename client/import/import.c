@@ -104,23 +104,30 @@ static enum exit_code check_lapse(struct import *import)
         return EXIT_OK;
     if (!import->apply) {
         notices_add(&import->notices, 0, NULL, "needs-force",
-                    "--apply will be refused without --force: %s",
+                    "--apply will also need --force, because %s",
                     many ? _("more than a tenth of the active members would lapse")
-                         : _("rejected rows may mean members that would lapse"));
+                         : _("rejected rows may belong to members who would lapse"));
         return EXIT_OK;
     }
     if (many)
-        report_error(import->options,
-                     "look at the file; if it is right, the same command with --force",
-                     "%llu of %llu active members are not in %s; more than 10 %% never lapse at"
-                     " once by themselves, nothing was changed",
-                     (unsigned long long)absent,
-                     (unsigned long long)import->members.active_count, import->path);
+        report_error(
+            import->options,
+            "check that the file is complete. If it is, run the command again with --force",
+            ngettext("%llu of %llu active members is not in %s. Lapsing more than 10%% at once "
+                     "needs confirmation. Nothing was changed",
+                     "%llu of %llu active members are not in %s. Lapsing more than 10%% at "
+                     "once needs confirmation. Nothing was changed",
+                     absent),
+            (unsigned long long)absent, (unsigned long long)import->members.active_count,
+            import->path);
     else
         report_error(
             import->options,
-            "mend the rejected rows in the file and import it again; or --force",
-            "%llu rejected rows may mean members that would lapse, nothing was changed",
+            "fix the rejected rows in the file and import it again, or add --force",
+            ngettext(
+                "%llu rejected row may belong to a member who would lapse. Nothing was changed",
+                "%llu rejected rows may belong to members who would lapse. Nothing was changed",
+                import->unknown_rejects),
             (unsigned long long)import->unknown_rejects);
     return EXIT_FAILED;
 }
@@ -166,8 +173,8 @@ static enum exit_code run(struct import *import)
     enum exit_code exit_code = run_steps(import);
 
     if (!import->checked && interrupted())
-        report_error(import->options, "the same command again",
-                     "interrupted: nothing was changed");
+        report_error(import->options, "run the same command again",
+                     "the import was interrupted. Nothing was changed");
     /* The operator gets the rejects even if the daemon went away half-way. */
     if (import->checked) {
         const enum exit_code rejects_code = rejects_finish(import);
@@ -201,8 +208,8 @@ static enum exit_code compare(struct import *import)
             exit_code = diff_tell(import);
     }
     if (exit_code == EXIT_FAILED && interrupted())
-        report_error(import->options, "the same command again",
-                     "interrupted: not everything was compared");
+        report_error(import->options, "run the same command again",
+                     "the comparison was interrupted before it finished");
     if (exit_code != EXIT_OK)
         return exit_code;
     if (import->view.finished != NULL)

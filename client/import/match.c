@@ -45,12 +45,11 @@ static void ask(struct match_verdict *verdict, uint64_t candidate, const char *r
 }
 
 /* reason is one of these. */
-#define SAME_MEMBER N_("duplicate: the same member as in line")
-#define SAME_ID N_("duplicate: the same id as in line")
-#define SAME_EXTERNAL_ID N_("duplicate: the same external id as in line")
-#define SAME_PERSON N_("duplicate: the same e-mail and name as in line")
-#define SAME_NAME                                                                              \
-    N_("duplicate: the same name, with nothing else to tell them apart, as in line")
+#define SAME_MEMBER N_("duplicate: same member as line")
+#define SAME_ID N_("duplicate: same id as line")
+#define SAME_EXTERNAL_ID N_("duplicate: same external id as line")
+#define SAME_PERSON N_("duplicate: same e-mail address and name as line")
+#define SAME_NAME N_("duplicate: no detail distinguishes this row from the same name on line")
 
 static void reject_as_duplicate(struct match_verdict *verdict, const char *reason,
                                 uint64_t line)
@@ -109,10 +108,10 @@ static void find_by_ids(const struct row_keys *keys, const struct findings *find
         ask(verdict, 0, N_("two members have this external id"));
     else if (id->member == 0 && external_id->member != 0 && keys->has_id)
         ask(verdict, external_id->member,
-            N_("the member with this external id has another id"));
+            N_("the member with this external id has a different id"));
     else if (id->member != 0 && external_id->member != 0 && external_id->member != id->member &&
              !shared)
-        ask(verdict, external_id->member, N_("another member has this external id"));
+        ask(verdict, external_id->member, N_("this external id belongs to a different member"));
     else
         verdict->number = id->member != 0 ? id->member : external_id->member;
 }
@@ -127,13 +126,12 @@ static void check_mailbox(const struct row_keys *keys, const struct findings *fi
     if (findings->has[FINDING_MEMBERS_MAILBOX]) {
         verdict->same_mailbox = true;
         ask(verdict, findings->by[FINDING_MEMBERS_MAILBOX].member,
-            N_("a member of another name has this e-mail; the same person? Answer after "
-               "--apply:"
-               " chapterctl import review"));
+            N_("a member with a different name has this e-mail address; to say whether it is "
+               "the same person, import with --apply and then run chapterctl import review"));
     } else if (findings->has[FINDING_FILES_MAILBOX])
         ask(verdict, 0,
-            N_("the file has this e-mail with different names; if these are different people,"
-               " give each row a number of its own (external_id)"));
+            N_("the file has this e-mail address under different names; if they are different "
+               "people, give each row its own member number (external_id)"));
 }
 
 static enum status find_by_person(struct import_members *members, const struct row_keys *keys,
@@ -152,9 +150,10 @@ static enum status find_by_person(struct import_members *members, const struct r
     } else if (person->member == 0) {
         check_mailbox(keys, findings, verdict);
     } else if (keys->has_id) {
-        ask(verdict, person->member, N_("the member with this e-mail and name has another id"));
+        ask(verdict, person->member,
+            N_("the member with this e-mail address and name has a different id"));
     } else if (person->member == MEMBER_AMBIGUOUS) {
-        ask(verdict, 0, N_("two members have this e-mail and name"));
+        ask(verdict, 0, N_("two members have this e-mail address and name"));
     } else {
         verdict->by_name = true;
         status = take(members, person->member, findings->line, verdict);
@@ -235,11 +234,14 @@ static void ask_about(const struct row_keys *keys, const struct candidate *candi
 
     if (differs == NULL) {
         ask(verdict, candidate->number,
-            N_("a member has this name, and nothing else tells whether it is the same person"));
+            N_("a member has the same name, and no other detail shows whether it is the same "
+               "person"));
         return;
     }
-    (void)snprintf(reason, sizeof reason,
-                   _("a member has this name, but another %s; the same person?"), differs);
+    (void)snprintf(
+        reason, sizeof reason,
+        _("a member has the same name but a different value for %s; is it the same person?"),
+        differs);
     ask(verdict, candidate->number, reason);
 }
 
@@ -272,7 +274,8 @@ static enum status find_by_name(struct import_members *members, const struct row
     bool tie;
 
     if (findings->namesake_count > NAMESAKES_MAX) {
-        ask(verdict, 0, N_("many members have this name, and none of this e-mail"));
+        ask(verdict, 0,
+            N_("many members have this name, and none of them has this e-mail address"));
         return OK;
     }
     for (size_t i = 0; i < findings->namesake_count; i++)
@@ -281,7 +284,7 @@ static enum status find_by_name(struct import_members *members, const struct row
     best = best_of(candidates, findings->namesake_count, &tie);
     if (tie) {
         ask(verdict, best->number,
-            N_("two members have this name, and nothing tells them apart"));
+            N_("two members have this name, and no other detail tells them apart"));
         return OK;
     }
     if (best != NULL) {
@@ -311,7 +314,8 @@ static enum status compare_with_earlier(struct import_members *members,
         reject_as_duplicate(verdict, SAME_NAME, name->first);
     } else {
         (void)snprintf(reason, sizeof reason,
-                       _("line %llu has the same name, but another %s; the same person?"),
+                       _("line %llu has the same name but a different value for %s; is it the "
+                         "same person?"),
                        (unsigned long long)name->first,
                        trait_field((enum trait)(name->member - 1)));
         ask(verdict, 0, reason);
@@ -354,9 +358,8 @@ static enum status take_by_number(struct import_members *members, const struct r
         if (person->member == 0 || person->member == MEMBER_AMBIGUOUS ||
             person->first != findings->line) {
             ask(verdict, verdict->number,
-                N_("the member with this number has another name, and no e-mail that agrees; "
-                   "the"
-                   " same person?"));
+                N_("the member with this member number has a different name and no matching "
+                   "e-mail address; is it the same person?"));
             return OK;
         }
         verdict->number = person->member;

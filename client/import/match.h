@@ -14,8 +14,8 @@ enum status match_keys_of(const struct import_columns *columns, const struct csv
 enum match_result { MATCH_NONE, MATCH_MEMBER, MATCH_REJECT };
 /* Why a row of a file of rejects is rejected again. */
 #define MATCH_STILL_THERE                                                                      \
-    N_("duplicate: still the same as a member that there is; if that one is to be changed,"    \
-       " empty this cell")
+    N_("duplicate: this row still matches an existing member. To update that member, clear "   \
+       "this cell")
 
 #define MATCH_REASON_SIZE 240
 struct match_verdict {

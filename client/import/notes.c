@@ -19,18 +19,20 @@ void note_columns(struct import *import)
 
         if (column_is_daemons(column->folded))
             notices_add(&import->notices, 0, column->header, "column-not-read",
-                        "column %s is not read: the daemon sets it", column->name);
+                        "column %s is ignored because chapterd sets this field automatically",
+                        column->name);
         if (column->role != COLUMN_FIELD || column->rule != NULL ||
             strcmp(column->name, "mail") == 0)
             continue;
         meant = words_nearest(column->folded, columns_canonical, columns_canonical_count);
         if (meant == NULL)
             notices_add(&import->notices, 0, column->header, "column-kept",
-                        "column %s is kept as a field of this chapter alone", column->name);
+                        "column %s is kept as a custom field that only this chapter can see",
+                        column->name);
         else
             notices_add(&import->notices, 0, column->header, "column-kept",
-                        "column %s is kept as a field of this chapter alone (or did you mean"
-                        " %s?)",
+                        "column %s is kept as a custom field that only this chapter can see "
+                        "(did you mean %s?)",
                         column->name, meant);
     }
 }
@@ -60,9 +62,12 @@ enum exit_code note_followed(struct import *import)
             has_column(&import->columns, name))
             notices_add(
                 &import->notices, 0, name, "tier-followed",
-                "column %s goes no further than %s since the recovery, for no member had it"
-                " further then; say how far: %s tiers set %s=TIER",
-                name, strcmp(json_text(field, "tier"), "hq") == 0 ? _("HQ") : _("this chapter"),
+                "since the recovery, column %s is shared no further than %s, because no "
+                "member's value was shared more widely at that time. To choose how widely it "
+                "is shared, run: %s tiers set %s=TIER",
+                name,
+                strcmp(json_text(field, "tier"), "hq") == 0 ? _("headquarters")
+                                                            : _("this chapter"),
                 import->options->program, name);
     }
     json_decref(result);
@@ -75,8 +80,15 @@ void note_erased_unknown(struct import *import)
     if (import->erased_unknown && import->counts.added > 0)
         notices_add(
             &import->notices, 0, NULL, "erased-unknown",
-            "whoever joined after the restored copy was made and was erased since is not"
-            " known here: are there such people among the %" PRIu64 " new ones? Take them"
-            " out of the file before --apply, or erase them again: %s members erase ID",
+            ngettext(
+                "this node was restored from an older copy, so it cannot recognize people who "
+                "joined after that copy was made and were erased later. Check the %" PRIu64
+                " new member. Take erased people out of the file before --apply, or erase them "
+                "again with: %s members erase ID",
+                "this node was restored from an older copy, so it cannot recognize people who "
+                "joined after that copy was made and were erased later. Check the %" PRIu64
+                " new members. Take erased people out of the file before --apply, or erase "
+                "them again with: %s members erase ID",
+                import->counts.added),
             import->counts.added, import->options->program);
 }

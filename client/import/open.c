@@ -19,22 +19,23 @@
 
 enum exit_code open_report_unreadable(const struct import *import, int error)
 {
-    const char *remedy = N_("check the disk that holds it");
+    const char *remedy = N_("check the disk that the file is on");
 
     if (error == ENOENT || error == ENOTDIR)
-        remedy = N_("check the name, and the directory that you are in");
+        remedy = N_("check the file name and your current directory");
     else if (error == EACCES || error == EPERM)
-        remedy = N_("run this as a user who may read it, or allow it: chmod u+r FILE");
-    report_error(import->options, remedy, "%s cannot be read: %s", import->path,
-                 error == ENOENT ? _("there is no such file") : strerror(error));
+        remedy = N_("run the command as a user who can read the file, or make it readable: "
+                    "chmod u+r FILE");
+    report_error(import->options, remedy, "cannot read %s: %s", import->path,
+                 error == ENOENT ? _("the file does not exist") : strerror(error));
     return EXIT_FAILED;
 }
 
 static enum exit_code report_header(const struct import *import, enum status status,
                                     const char *reason, int error)
 {
-    static const char *const as_utf8 =
-        N_("open it in a spreadsheet and save it as \"CSV UTF-8\", then import that file");
+    static const char *const as_utf8 = N_("open the file in a spreadsheet program, save it as "
+                                          "\"CSV UTF-8\", and import that file");
 
     switch (status) {
     case IO:
@@ -43,13 +44,14 @@ static enum exit_code report_header(const struct import *import, enum status sta
         return state_no_memory(import);
     case NOT_FOUND:
         report_error(import->options,
-                     "export the list once more; its first line names the columns, one of them"
-                     " name",
+                     "export the list again. Its first line must contain the column names, "
+                     "including a name column",
                      "%s is empty", import->path);
         return EXIT_FAILED;
     default:
-        report_error(import->options, as_utf8, "the header of %s cannot be read: %s",
-                     import->path, reason[0] == '\0' ? _("it is in another encoding") : reason);
+        report_error(import->options, as_utf8, "cannot read the header row of %s: %s",
+                     import->path,
+                     reason[0] == '\0' ? _("it is in a different encoding") : reason);
         return EXIT_FAILED;
     }
 }
@@ -68,12 +70,12 @@ static enum exit_code ask_for_encoding(struct import *import)
                                  i == 0 ? "" : ", ", guess->readings[i].example,
                                  guess->readings[i].encoding);
     state_ask(import, QUESTION_ENCODING);
-    report_error(
-        import->options,
-        "look which one is spelled right, and name it: chapterctl import FILE"
-        " --encoding NAME; lists of East Asia may be GB18030, Big5, Shift_JIS or EUC-KR,"
-        " Thai ones Windows-874",
-        "the encoding of %s is not certain; a cell would be %s", import->path, readings);
+    report_error(import->options,
+                 "pick the encoding with the correct spelling and run: chapterctl import FILE "
+                 "--encoding NAME. East Asian lists may use GB18030, Big5, Shift_JIS or "
+                 "EUC-KR, and Thai lists Windows-874",
+                 "cannot determine the character encoding of %s. One cell could be read as %s",
+                 import->path, readings);
     return EXIT_FAILED;
 }
 
@@ -81,13 +83,13 @@ static enum exit_code report_encoding(const struct import *import)
 {
     if (import->encoding != NULL)
         report_error(import->options,
-                     "a name like Windows-1250 or IBM852; without --encoding it is looked for",
-                     "\"%s\" is no encoding that this system can read a list in",
-                     import->encoding);
+                     "use a name such as Windows-1250 or IBM852, or leave out --encoding to "
+                     "detect the encoding automatically",
+                     "this system cannot read lists in the encoding \"%s\"", import->encoding);
     else
         report_error(import->options,
-                     "install the C library's converters (libc-gconv-modules-extra,"
-                     " glibc-gconv-extra); or save the file as \"CSV UTF-8\"",
+                     "save the file as \"CSV UTF-8\", or install the C library's converters "
+                     "(libc-gconv-modules-extra or glibc-gconv-extra)",
                      "%s is not in UTF-8, and this system cannot convert it", import->path);
     return EXIT_FAILED;
 }
@@ -100,8 +102,8 @@ static enum exit_code decode_file(struct import *import)
 
     if (status == OK && guess->count > 0)
         notices_add(&import->notices, 0, NULL, "encoding-guessed",
-                    "the file was read as %s, for example \"%s\"; if that is wrong, name the"
-                    " encoding with --encoding",
+                    "the file was read in the encoding %s, which gives text such as \"%s\". If "
+                    "that looks wrong, choose the encoding with --encoding",
                     import->input.encoding.name, guess->readings[0].example);
     if (status == OK)
         return EXIT_OK;
@@ -151,8 +153,8 @@ static enum exit_code report_sheet(const struct import *import, enum status stat
         report_error(import->options, sheet->remedy, "%s %s", import->path, sheet->reason);
         return EXIT_FAILED;
     case NOT_FOUND:
-        report_error(import->options, "put the list into the first sheet, and save the file",
-                     "%s has no sheet with anything in it", import->path);
+        report_error(import->options, "put the list in the first sheet and save the file",
+                     "all sheets of %s are empty", import->path);
         return EXIT_FAILED;
     case INTERRUPTED:
         return EXIT_FAILED;
@@ -231,8 +233,8 @@ static enum exit_code read_sheet(struct import *import)
         return report_sheet(import, status);
     if (import->sheet.count > 1)
         notices_add(&import->notices, 0, NULL, "sheet-chosen",
-                    "the file has %zu sheets; the members are taken from %s; to take them from"
-                    " another one, move it to the front",
+                    "the file has %zu sheets, and the members were read from the sheet %s. To "
+                    "use a different sheet, move it to the first position",
                     import->sheet.count, import->sheet.name);
     status = csv_encoding_open("UTF-8", true, &import->input.encoding);
     return status == OK ? EXIT_OK : state_no_memory(import);
@@ -242,14 +244,14 @@ static enum exit_code read_sheet(struct import *import)
 
 static enum exit_code report_kind(const struct import *import, enum sheet_kind kind)
 {
-    report_error(
-        import->options,
-        "open it in a spreadsheet, save it as .xlsx or as \"CSV UTF-8\", and import that"
-        " file",
-        "%s is %s", import->path,
-        kind == SHEET_OLD    ? _("an old workbook (.xls), or has a password")
-        : kind == SHEET_PAGE ? _("a web page or XML, whatever its name says")
-                             : _("a PDF document"));
+    report_error(import->options,
+                 "open the file in a spreadsheet program, save it as .xlsx or \"CSV UTF-8\", "
+                 "and import that file",
+                 "cannot import %s because it is %s", import->path,
+                 kind == SHEET_OLD
+                     ? _("an old Excel workbook (.xls) or a password-protected file")
+                 : kind == SHEET_PAGE ? _("a web page or an XML file")
+                                      : _("a PDF document"));
     return EXIT_FAILED;
 }
 
@@ -279,9 +281,10 @@ enum exit_code open_list(struct import *import)
         return open_report_unreadable(import, errno);
     if (status != OK) {
         report_error(
-            import->options, "name a file; what comes through a pipe, save as one first",
-            "%s is %s", import->path,
-            S_ISDIR(import->input.state.st_mode) ? _("a directory") : _("no regular file"));
+            import->options,
+            "give the name of a file. If the data comes from a pipe, save it to a file first",
+            "cannot import %s because it is %s", import->path,
+            S_ISDIR(import->input.state.st_mode) ? _("a directory") : _("not a regular file"));
         return EXIT_FAILED;
     }
     if ((exit_code = read_kind(import)) != EXIT_OK)

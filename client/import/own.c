@@ -14,8 +14,9 @@
 
 enum exit_code own_malformed(struct session *session)
 {
-    report_error(session_options(session), "the chapterctl that came with this chapterd",
-                 "the daemon's answer is not what this version expects");
+    report_error(session_options(session),
+                 "use the chapterctl that was installed with this chapterd",
+                 "this version of chapterctl does not understand the daemon's reply");
     return EXIT_FAILED;
 }
 

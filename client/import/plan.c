@@ -67,7 +67,7 @@ static const char *objection_to(const struct import_column *column, struct slice
 
     if (memchr(text.data, CSV_LOST[0], text.size) != NULL &&
         memmem(text.data, text.size, CSV_LOST, sizeof CSV_LOST - 1) != NULL)
-        return N_("holds U+FFFD, the mark of a lost character");
+        return N_("contains an unreadable character (U+FFFD)");
     if (column->rule != NULL && column->rule->form == FIELD_EMAIL &&
         (objection = email_objection(text)) != NULL)
         return objection;
@@ -106,7 +106,7 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     if (mode == PLAN_LEAVE || (mode == PLAN_FILL && old.size > 0) || stays(column, old))
         return true;
     if (plan->change_count == PLAN_FIELDS_MAX) {
-        reject(plan, "", N_("more than 120 columns are filled"));
+        reject(plan, "", N_("the row has more than 120 filled cells"));
         return false;
     }
     plan->changes[plan->change_count++] = (struct plan_change){ at, old, text };
@@ -214,7 +214,7 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
         const struct slice value = old == NULL ? SLICE_NONE : old[i];
 
         if (columns->column[i].role == COLUMN_NAMELESS && columns_cell(row, i).size > 0) {
-            reject(plan, "", N_("a cell stands in a column without a name"));
+            reject(plan, "", N_("the row has a value in a column that has no name"));
             return;
         }
         if (columns->column[i].role == COLUMN_FIELD &&
@@ -227,7 +227,7 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
     if (old == NULL && columns_cell(row, columns->name).size == 0)
         reject(plan, "name", N_("is missing"));
     else if (!fits(columns, plan))
-        reject(plan, "", N_("the row's fields together are larger than 16 KiB"));
+        reject(plan, "", N_("the row's fields add up to more than 16 KiB"));
     else if (old == NULL)
         plan->action = PLAN_ADD;
     else

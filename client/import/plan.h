@@ -19,7 +19,7 @@ enum plan_action { PLAN_ADD, PLAN_CHANGE, PLAN_SAME, PLAN_REJECT };
 /* Fields that a row may fill.  The rest is for fields that the member has and the file has
  * not. */
 #define PLAN_FIELDS_MAX (RECORD_FIELDS_MAX - 8)
-#define PLAN_REASON_SIZE 160
+#define PLAN_REASON_SIZE 256
 
 struct plan_change {
     size_t column;

@@ -146,7 +146,7 @@ static char *free_name_in(struct import *import, const char *dir)
     }
     if (name != first && name != NULL)
         notices_add(&import->notices, 0, NULL, "rejects-kept",
-                    "%s was changed since it was written, and is kept", first);
+                    "%s has been edited, so it was not overwritten", first);
     if (name != first)
         free(first);
     return name;
@@ -169,8 +169,8 @@ static enum exit_code open_rejects(struct import *import)
             rejects->path = path;
             if (i > 0)
                 notices_add(&import->notices, 0, NULL, "rejects-elsewhere",
-                            "the rejected rows cannot be written beside the file (%s); they go"
-                            " to %s",
+                            "cannot save the rejected rows next to the imported file (%s). "
+                            "They are saved in %s instead",
                             strerror(first_error), path);
             return EXIT_OK;
         }
@@ -178,8 +178,8 @@ static enum exit_code open_rejects(struct import *import)
             first_error = errno;
         free(path);
     }
-    report_error(import->options, "run this where you may write files",
-                 "the rejected rows cannot be written beside %s: %s", import->path,
+    report_error(import->options, "run the command in a directory where you can write files",
+                 "cannot save the rejected rows next to %s: %s", import->path,
                  strerror(first_error));
     return EXIT_FAILED;
 }
@@ -210,9 +210,9 @@ enum exit_code rejects_finish(struct import *import)
         mark_as_written(import->rejects.output.stream);
     if (import->rejects.path == NULL || csv_output_commit(&import->rejects.output) == OK)
         return EXIT_OK;
-    report_error(import->options, "make room on that disk, then run the same command again",
-                 "the rejected rows cannot be written to %s: %s", import->rejects.path,
-                 strerror(errno));
+    report_error(
+        import->options, "free some space on that disk, then run the same command again",
+        "cannot save the rejected rows in %s: %s", import->rejects.path, strerror(errno));
     return EXIT_FAILED;
 }
 

@@ -55,8 +55,8 @@ static void take_lines(struct import *import, const json_t *lines)
         return;
     import->map = map;
     notices_add(&import->notices, 0, NULL, "map-remembered",
-                "the columns are read as in the last import of such a file: %s; another --map"
-                " changes it, an empty one forgets it",
+                "using the column map from the last import of a file with these columns: %s. "
+                "Use --map to replace it, or --map with an empty file to forget it",
                 map_summary(map, text, sizeof text));
 }
 

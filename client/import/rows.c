@@ -13,11 +13,10 @@
 enum exit_code rows_report_columns(struct import *import, const char *reason)
 {
     state_ask(import, QUESTION_COLUMNS);
-    report_error(
-        import->options,
-        "say in a file which column is which, with lines such as \"name = NAME OF THE COLUMN\""
-        " or \"nothing = A COLUMN\", and add --map FILE; or mend the first line",
-        "the header of %s cannot be used: %s", import->path, reason);
+    report_error(import->options,
+                 "fix the header row, or add --map FILE, where FILE has lines such as \"name = "
+                 "COLUMN NAME\" or \"nothing = COLUMN TO IGNORE\"",
+                 "cannot use the header row of %s: %s", import->path, reason);
     return EXIT_FAILED;
 }
 
@@ -51,7 +50,7 @@ static enum exit_code visit_rows(struct import *import, rows_visit *visit, void 
     if (!csv_input_changed(&import->input))
         return EXIT_OK;
     report_error(import->options, "run the same command again",
-                 "%s was changed while it was being read", import->path);
+                 "%s changed while it was being read", import->path);
     return EXIT_FAILED;
 }
 
@@ -94,7 +93,7 @@ enum exit_code rows_decide(struct import *import)
     enum exit_code exit_code;
     enum status status;
 
-    if ((exit_code = rows_each(import, "looking at the columns", look, NULL)) != EXIT_OK)
+    if ((exit_code = rows_each(import, "analyzing columns", look, NULL)) != EXIT_OK)
         return exit_code;
     if (values_decide(import->row_values, &question) != OK) {
         if (question.about_dates)

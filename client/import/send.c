@@ -241,7 +241,7 @@ static enum exit_code write_refusals(struct application *application)
         return EXIT_OK;
     if ((exit_code = take_next(import, &pass)) != EXIT_OK)
         return exit_code;
-    return rows_each(import, "writing rejects", write_refusal, &pass);
+    return rows_each(import, "saving rejected rows", write_refusal, &pass);
 }
 
 /* --- all of it ---------------------------------------------------------------------------- */
@@ -256,15 +256,24 @@ static void report_part(const struct application *application, uint64_t total)
     for (size_t i = 0; i < REQUEST_SORTS; i++)
         made += application->done[i];
     if (refused > 0)
-        (void)snprintf(more, sizeof more, _(", %" PRIu64 " were refused"), refused);
+        (void)snprintf(
+            more, sizeof more,
+            ngettext(" (%" PRIu64 " was refused)", " (%" PRIu64 " were refused)", refused),
+            refused);
     if (interrupted())
-        report_error(options, "the same import again: it makes the rest",
-                     "interrupted: %s%" PRIu64 " of %" PRIu64 " changes were made%s",
-                     application->under_way > 0 ? _("at least ") : "", made, total, more);
+        report_error(
+            options, "run the same import again to make the remaining changes",
+            ngettext("the import was interrupted after %s%" PRIu64 " of %" PRIu64 " change%s",
+                     "the import was interrupted after %s%" PRIu64 " of %" PRIu64 " changes%s",
+                     total),
+            application->under_way > 0 ? _("at least ") : "", made, total, more);
     else
         notices_add(&application->import->notices, 0, NULL, "made-in-part",
-                    "%" PRIu64 " of %" PRIu64 " changes were made for certain%s; the same"
-                    " import again makes the rest",
+                    ngettext("at least %" PRIu64 " of %" PRIu64
+                             " change was made%s. Run the same import again to finish",
+                             "at least %" PRIu64 " of %" PRIu64
+                             " changes were made%s. Run the same import again to finish",
+                             total),
                     made, total, more);
 }
 
@@ -282,7 +291,10 @@ static enum exit_code conclude(struct application *application, enum exit_code e
     }
     exit_code = write_refusals(application);
     if (exit_code == EXIT_OK && application->lapses_refused > 0) {
-        report_error(import->options, "chapterctl status", "%" PRIu64 " members did not lapse",
+        report_error(import->options, "chapterctl status",
+                     ngettext("%" PRIu64 " member could not be marked as lapsed",
+                              "%" PRIu64 " members could not be marked as lapsed",
+                              application->lapses_refused),
                      application->lapses_refused);
         exit_code = EXIT_FAILED;
     }

@@ -16,7 +16,8 @@ void state_ask(struct import *import, enum import_question question)
 
 enum exit_code state_no_memory(const struct import *import)
 {
-    report_error(import->options, "free memory, or import the file in parts", "out of memory");
+    report_error(import->options, "free some memory, or split the file and import the parts",
+                 "out of memory");
     return EXIT_FAILED;
 }
 
@@ -27,14 +28,15 @@ enum exit_code state_spool_failed(const struct import *import, enum status statu
     if (status == NO_MEMORY)
         return state_no_memory(import);
     if (status == NO_SPACE)
-        report_error(
-            import->options,
-            "free space there, or name another directory: TMPDIR=DIR chapterctl import",
-            "there is no room for the import's working files in %s", temporary_directory());
+        report_error(import->options,
+                     "free some disk space there, or choose another directory: TMPDIR=DIR "
+                     "chapterctl import",
+                     "there is not enough disk space in %s for the import's temporary files",
+                     temporary_directory());
     else
         report_error(import->options,
-                     "name a directory where you may write: TMPDIR=DIR chapterctl import",
-                     "the import's working files in %s cannot be used: %s",
-                     temporary_directory(), strerror(errno));
+                     "choose a directory that you can write to: TMPDIR=DIR chapterctl import",
+                     "cannot use the import's temporary files in %s: %s", temporary_directory(),
+                     strerror(errno));
     return EXIT_FAILED;
 }

@@ -8,9 +8,8 @@
 #include "client/base/language.h"
 #include "client/sheet/forms.h"
 
-static const char as_xlsx[] =
-    "open it in a spreadsheet, save it as .xlsx or as \"CSV UTF-8\", and"
-    " import that file";
+static const char as_xlsx[] = N_("open the file in a spreadsheet program, save it as .xlsx or "
+                                 "\"CSV UTF-8\", and import that file");
 
 static bool begins(const uint8_t *data, size_t size, const char *with, size_t with_size)
 {
@@ -48,14 +47,15 @@ static enum status refuse(const struct package *package, struct sheet *sheet)
     sheet->remedy = as_xlsx;
     if (list != NULL) {
         (void)snprintf(sheet->reason, sizeof sheet->reason,
-                       _("is an archive with files in it, such as %.80s"), list);
-        sheet->remedy = N_("unpack it, and import the file in it");
+                       _("is an archive that contains other files, such as %.80s"), list);
+        sheet->remedy = N_("unpack the archive and import the list that it contains");
     } else
-        (void)snprintf(sheet->reason, sizeof sheet->reason, _("is %s"),
+        (void)snprintf(sheet->reason, sizeof sheet->reason,
+                       _("cannot be imported because it is %s"),
                        package_has(package, "xl/workbook.bin") ? _("a binary workbook (.xlsb)")
-                       : package_has(package, "Index/Document.iwa") ? _("a file of Numbers")
-                       : package_has(package, "word/document.xml")  ? _("a text of Word")
-                                                                    : _("no spreadsheet"));
+                       : package_has(package, "Index/Document.iwa") ? _("an Apple Numbers file")
+                       : package_has(package, "word/document.xml")  ? _("a Word document")
+                                                                    : _("not a spreadsheet"));
     return INVALID;
 }
 
@@ -95,12 +95,14 @@ enum status sheet_read(int fd, size_t from, FILE *stream, struct progress *progr
         return status;
     if (status == INVALID) {
         (void)snprintf(out_sheet->reason, sizeof out_sheet->reason,
-                       _("is damaged, or no spreadsheet"));
+                       _("is damaged or is not a spreadsheet"));
         out_sheet->remedy = as_xlsx;
     } else if (status == TOO_LARGE) {
-        (void)snprintf(out_sheet->reason, sizeof out_sheet->reason,
-                       _("is larger than 4 GiB unpacked, or has more than 200 million cells"));
-        out_sheet->remedy = N_("save the list alone as \"CSV UTF-8\", and import that file");
+        (void)snprintf(
+            out_sheet->reason, sizeof out_sheet->reason,
+            _("is larger than 4 GiB when unpacked, or has more than 200 million cells"));
+        out_sheet->remedy =
+            N_("save only the member list as \"CSV UTF-8\", and import that file");
     }
     return status;
 }

@@ -54,6 +54,6 @@ void reply_failed(const struct reply *reply, enum exit_code exit_code, json_t *o
     if (reply->error != NULL)
         (void)json_object_update(all, reply->error);
     else
-        (void)json_object_set_new(all, "error", json_string("this was interrupted"));
+        (void)json_object_set_new(all, "error", json_string(_("the request was interrupted")));
     reply_json(out, exit_code == EXIT_UNREACHABLE ? 502 : 422, all);
 }

@@ -130,14 +130,14 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
     settings.dates = date_order_of(json_text(choices, "dates"));
     settings.map = lines == NULL ? NULL : &map;
     if (choices == NULL)
-        reply_error(out, 400, "the request has no line of JSON before the file", "");
+        reply_error(out, 400, "the request must have a line of JSON before the file", "");
     else if (settings.apply && read_only)
-        reply_error(out, 403, "this page is for reading", "");
+        reply_error(out, 403, "you have read-only access", "");
     else if (lines != NULL && !read_map(lines, &map, reason))
         reply_error(out, 400, reason, "");
     else if (keep(file, &settings.fd) != OK)
-        reply_error(out, 507, "the file cannot be kept while it is read",
-                    "make room on the disk of this server's temporary files");
+        reply_error(out, 507, "the server cannot store a temporary copy of the file",
+                    "free some disk space in the server's directory for temporary files");
     else {
         run(reply, &settings, json_is_true(json_object_get(choices, "rejects")), out);
         (void)close(settings.fd);

@@ -8,9 +8,9 @@
 
 static void refuse_stranger(struct http_answer *out)
 {
-    reply_error(out, 401, "this browser has not been let in",
-                "open your personal link again, or the address that the page's server printed; "
-                "if the link was revoked, ask for a new one");
+    reply_error(out, 401, "this browser is not signed in",
+                "open your personal link again, or the address that was printed when the web "
+                "UI started. If your link was revoked, ask for a new one");
 }
 
 static bool ask_daemon(struct reply *reply, const char *secret, struct visitor *out_visitor,
@@ -23,7 +23,8 @@ static bool ask_daemon(struct reply *reply, const char *secret, struct visitor *
     const json_t *link = json_array_get(json_object_get(result, "links"), 0);
 
     if (exit_code != EXIT_OK) { /* a stranger is not told where the socket is */
-        reply_error(out, 502, "the daemon does not answer", "tell whoever runs this computer");
+        reply_error(out, 502, "the chapterd service is not responding",
+                    "contact the administrator of this computer");
         return false;
     }
     if (link == NULL) {

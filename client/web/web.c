@@ -118,14 +118,16 @@ static bool admit_api(const struct web *web, const struct http_request *request,
 
     if (!guard_knows_origin(&web->guard, http_header(request, "Host"),
                             http_header(request, "Origin")))
-        return refuse(out, 403, "another page has asked for this", "");
+        return refuse(out, 403, "the request was refused because it came from another website",
+                      "");
     /* Everybody is looked up when the body is there; a large one is not even read before. */
     if (request->body_size > CALL_SIZE_MAX && !is_known(web, request, &visitor, out))
         return false;
     if (request->body_size > (uploads ? UPLOAD_SIZE_MAX : CALL_SIZE_MAX))
-        return refuse(out, 413, "this is too large for the page",
-                      uploads ? "import the file in parts, or with: chapterctl import FILE"
-                              : "");
+        return refuse(
+            out, 413, "the request is too large for the web UI",
+            uploads ? "split the file and import the parts, or run: chapterctl import FILE"
+                    : "");
     return true;
 }
 
@@ -135,17 +137,17 @@ bool web_admit(void *context, const struct http_request *request, struct http_an
 
     use_language(web, request);
     if (!guard_knows_host(&web->guard, http_header(request, "Host")))
-        return refuse(out, 403, "this server goes by another name",
-                      "open the address that chapterctl web printed; behind a proxy, name its"
-                      " address with --origin");
+        return refuse(out, 403, "the server does not accept this host name",
+                      "open the address that chapterctl web printed. If you use a proxy, give "
+                      "its address with --origin");
     if (strcmp(request->method, "POST") == 0 && api_name(request) != NULL)
         return admit_api(web, request, out);
     if (strcmp(request->method, "GET") != 0 && strcmp(request->method, "HEAD") != 0)
-        return refuse(out, 405, "this can only be read", "");
+        return refuse(out, 405, "this address is read-only", "");
     if (request->body_size != 0)
-        return refuse(out, 413, "nobody reads this", "");
+        return refuse(out, 413, "this request must not have a body", "");
     if (api_name(request) != NULL)
-        return refuse(out, 405, "the page may not ask for that", "");
+        return refuse(out, 405, "the web UI does not allow this request", "");
     return true;
 }
 
@@ -159,7 +161,7 @@ static void answer_file(const struct web *web, const struct http_request *reques
     const struct web_file *file = web_files_find(&web->files, request->path);
 
     if (file == NULL) {
-        http_say(out, 404, "there is no such page");
+        http_say(out, 404, "page not found");
         return;
     }
     out->code = 200;
@@ -183,14 +185,14 @@ static void answer_token(struct web *web, const struct http_request *request, co
     if (!visitor_find(&web->guard, &web->options, secret, &visitor, &refusal)) {
         free(refusal.body);
         if (refusal.code != 401) { /* the link may be good */
-            http_say(out, 502, _("the daemon does not answer"));
+            http_say(out, 502, _("the chapterd service is not responding"));
             return;
         }
         answer_file(web, request, out);
         out->code = 403;
         return;
     }
-    http_say(out, 303, "go on to the page");
+    http_say(out, 303, "redirecting to the web UI");
     out->headers = go_on;
     out->cookie = guard_cookie(&web->guard, http_header(request, "Host"), secret);
 }
@@ -228,7 +230,7 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
     enum exit_code exit_code;
 
     if (!call_takes(call, args)) {
-        reply_error(out, 400, "the page may not ask for that", "");
+        reply_error(out, 400, "the web UI does not allow this request", "");
         return;
     }
     /* One request is served at a time: none may keep the others waiting. */
@@ -259,9 +261,9 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
     json_t *args = json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, NULL);
 
     if (!json_is_object(args))
-        reply_error(out, 400, "the request is no JSON object", "");
+        reply_error(out, 400, "the request is not a JSON object", "");
     else if (call != NULL && call->writes && visitor->read_only)
-        reply_error(out, 403, "this page is for reading", "");
+        reply_error(out, 403, "you have read-only access", "");
     else if (call != NULL)
         answer_call(reply, call, args, out);
     else if (strcmp(name, "currency") == 0)
@@ -271,7 +273,7 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
                    json_pack("{s:s, s:b, s:s}", "who", visitor->name, "read_only",
                              visitor->read_only, "version", CHAPTERD_VERSION));
     else
-        reply_error(out, 404, "the page may not ask for that", "");
+        reply_error(out, 404, "the web UI does not allow this request", "");
     json_decref(args);
 }
 

@@ -65,21 +65,21 @@ const char *email_objection(struct slice text)
     if (at == NULL)
         return N_("is not an e-mail address: it has no @");
     if (count(text, '@') > 1)
-        return at[1] == '@' ? N_("is not an e-mail address: it has an @ too many")
-                            : N_("holds several addresses: leave one");
+        return at[1] == '@' ? N_("is not an e-mail address: it has an extra @")
+                            : N_("contains several addresses: keep only one");
     domain = from(text, (size_t)(at - text.data) + 1);
     if (count(text, ' ') > 0)
-        return N_("is not an e-mail address: it has a space");
+        return N_("is not an e-mail address: it contains a space");
     if (count(domain, ',') > 0)
-        return N_("is not an e-mail address: it has a comma where a dot belongs");
+        return N_("is not an e-mail address: it has a comma instead of a dot");
     if (at == text.data || domain.size == 0)
-        return N_("is not an e-mail address: something is missing beside the @");
+        return N_("is not an e-mail address: the part before or after the @ is missing");
     if (count(domain, '.') == 0)
         return N_("is not an e-mail address: it has no ending such as .org");
     if (memmem(text.data, text.size, "..", 2) != NULL || domain.data[0] == '.' ||
         domain.data[domain.size - 1] == '.')
-        return N_("is not an e-mail address: it has a dot too many");
+        return N_("is not an e-mail address: it has an extra dot");
     if (domain.size > 4 && strncasecmp((const char *)text.data + text.size - 4, ".con", 4) == 0)
-        return N_("ends with .con: is it .com?");
+        return N_("ends with .con: did you mean .com?");
     return NULL;
 }

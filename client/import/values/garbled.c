@@ -172,7 +172,7 @@ static void tell(const struct csv_row *row, struct slice was, struct slice is,
                  struct notices *notices)
 {
     notices_add(notices, row->line, NULL, "text-mended",
-                "%.*s was garbled by another program; it is read as %.*s",
+                "%.*s was garbled by another program and is read as %.*s",
                 was.size > 80 ? 80 : (int)was.size, (const char *)was.data,
                 is.size > 80 ? 80 : (int)is.size, (const char *)is.data);
 }
@@ -198,7 +198,7 @@ const struct csv_row *garbled_mend(struct garbled *garbled, const struct csv_row
             garbled->whole++;
             if (telling && seems_garbled(cell))
                 notices_add(notices, row->line, NULL, "text-garbled",
-                            "%.*s seems to be garbled by another program; type it again",
+                            "%.*s seems to have been garbled by another program. Type it again",
                             cell.size > 80 ? 80 : (int)cell.size, (const char *)cell.data);
             continue;
         }

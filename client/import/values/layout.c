@@ -192,12 +192,11 @@ static void note_parts(const struct csv_row *header, const struct layout *layout
                                  (const char *)name.data);
     }
     if (layout->part_count > 1)
-        notices_add(notices, 0, NULL, "names-joined", "this file has %s; they were joined",
-                    list);
+        notices_add(notices, 0, NULL, "names-joined",
+                    "the columns %s were combined into one name", list);
     else
         notices_add(notices, 0, NULL, "name-of-one-part",
-                    "this file has no other name than %s; it was taken as the whole name",
-                    list);
+                    "%s is the only name column, so it is used as the full name", list);
 }
 
 /* What else than a field's value a column holds is kept, too: why somebody unsubscribed. */
@@ -304,7 +303,8 @@ static void name_own(const struct csv_row *header, size_t from, bool chosen,
     tell_apart(layout, chosen, out);
     if (text.size > FIELD_NAME_MAX)
         notices_add(notices, 0, out, "column-shortened",
-                    "the name of column %zu is long; here it is %s", from + 1, out);
+                    "the name of column %zu is too long and was shortened to %s", from + 1,
+                    out);
 }
 
 /* --- the columns -------------------------------------------------------------------------- */
@@ -395,7 +395,7 @@ enum status layout_finish(const struct csv_row *header, struct survey *survey,
         }
     }
     if (!fits || !add_made(survey, layout)) {
-        (void)snprintf(out_reason, COLUMNS_REASON_SIZE, _("there are too many columns"));
+        (void)snprintf(out_reason, COLUMNS_REASON_SIZE, _("the file has too many columns"));
         return INVALID;
     }
     if (layout->part_count > 0)

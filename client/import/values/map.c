@@ -102,7 +102,8 @@ enum status map_read(struct slice text, struct column_map *out_map,
             continue;
         if (!split(line, field, &column) || column.size == 0) {
             (void)snprintf(out_reason, MAP_REASON_SIZE,
-                           _("line %d is not \"field = column\", such as \"name = Nom\""),
+                           _("line %d must have the format \"field = column\", for example "
+                             "\"name = Nom\""),
                            number);
             return INVALID;
         }
@@ -110,8 +111,9 @@ enum status map_read(struct slice text, struct column_map *out_map,
             out_map->has_countries = true;
         } else if (!header_holds_of(field, &holds) && !take_dates(field, column, out_map)) {
             (void)snprintf(out_reason, MAP_REASON_SIZE,
-                           strcmp(field, "dates") == 0 ? _("line %d: %s is dmy or mdy")
-                                                       : _("line %d: there is no field %s"),
+                           strcmp(field, "dates") == 0
+                               ? _("line %d: %s must be dmy or mdy")
+                               : _("line %d: there is no field named %s"),
                            number, field);
             return INVALID;
         }

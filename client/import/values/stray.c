@@ -174,7 +174,7 @@ void stray_tell(const struct csv_row *row, struct notices *notices)
     const struct slice text = columns_cell(row, first_filled(row, &filled));
 
     notices_add(notices, row->line, NULL, "row-is-no-member",
-                "%.*s is taken for a heading, a total or a remark, not for a member; if it is"
-                " one, fill another cell of the row, such as the country",
+                "%.*s was skipped because it looks like a heading, a total or a comment. If it "
+                "is a member, fill in another cell of the row, such as the country",
                 text.size > 80 ? 80 : (int)text.size, (const char *)text.data);
 }

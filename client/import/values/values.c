@@ -105,8 +105,7 @@ static bool decide_dates(struct values *values, size_t column, struct values_que
         values->dates[column] = day > 0 ? DATES_DAY_FIRST : DATES_MONTH_FIRST;
         if (own->dates[DATE_OPEN] > 0)
             notices_add(values->notices, 0, header_holds_name(own->holds), "dates-decided",
-                        "%s: %s is read with the %s first, as other dates of the file are"
-                        " written",
+                        "%s: %s is read with the %s first, like the other dates in the file",
                         header_holds_name(own->holds), own->open_date,
                         day > 0 ? _("day") : _("month"));
         return true;
@@ -118,13 +117,13 @@ static bool decide_dates(struct values *values, size_t column, struct values_que
         return true;
     }
     (void)snprintf(question->text, sizeof question->text,
-                   _("%s: does the day or the month come first in dates such as %s? The file"
-                     " does not tell"),
+                   _("%s: the file does not show whether the day or the month comes first in "
+                     "dates such as %s"),
                    header_holds_name(own->holds),
                    own->dates[DATE_OPEN] > 0 ? own->open_date : _("25/12/2020 and 12/25/2020"));
     question->about_dates = true;
-    question->remedy = N_("the same command with --dates dmy (the day first) or --dates mdy"
-                          " (the month first)");
+    question->remedy =
+        N_("run the command again with --dates dmy (day first) or --dates mdy (month first)");
     return false;
 }
 
@@ -140,7 +139,7 @@ static void decide_names(struct values *values)
         return;
     values->rules.last_first = true;
     notices_add(values->notices, 0, "name", "names-turned",
-                "names are written \"Last, First\"; they are read as \"First Last\"");
+                "names written as \"Last, First\" are imported as \"First Last\"");
 }
 
 enum status values_decide(struct values *values, struct values_question *out_question)
@@ -152,7 +151,7 @@ enum status values_decide(struct values *values, struct values_question *out_que
 
     values->rules.exported = id != COLUMN_NONE && survey->column[id].ids > 0;
     out_question->about_dates = false;
-    out_question->remedy = N_("leave out columns that are not needed");
+    out_question->remedy = N_("remove the columns that you do not need");
     status = layout_finish(values->header, &values->survey, values->notices, &values->layout,
                            out_question->text);
     if (status != OK)
@@ -230,12 +229,12 @@ static void note_loss(struct values *values, size_t column, struct slice text,
         return;
     if (loss == CELL_NUMBER_LOST)
         notices_add(values->notices, values->row.line, name, "number-lost",
-                    "%s is %.*s: a spreadsheet has destroyed the number, so it is not taken;"
-                    " look it up and type it again",
+                    "%s is %.*s, a number that a spreadsheet program has damaged. It is not "
+                    "imported. Look up the original number and type it again",
                     name, size, (const char *)text.data);
     else
         notices_add(values->notices, values->row.line, name, "no-value",
-                    "%s is %.*s, which is no value: it is taken as empty", name, size,
+                    "%s is %.*s, which is treated as an empty cell", name, size,
                     (const char *)text.data);
 }
 
@@ -264,7 +263,7 @@ static void note_period(struct values *values, size_t column, struct slice text,
     if (values->telling &&
         date_period(text, values->layout.column[column].holds == HOLDS_EXPIRES, date))
         notices_add(values->notices, values->row.line, name, "date-completed",
-                    "%s is %.*s: it is taken for %.*s", name, (int)text.size,
+                    "%s is %.*s, which is read as %.*s", name, (int)text.size,
                     (const char *)text.data, (int)value.size, (const char *)value.data);
 }
 
@@ -447,7 +446,7 @@ static struct slice read_remark(struct values *values, const struct csv_row *row
         return row->cells[from];
     if (values->telling)
         notices_add(values->notices, row->line, NULL, "remark-left-out",
-                    "%.*s stands beside the table, in a column without a name; it is not taken",
+                    "%.*s is ignored because it is in a column that has no name",
                     text.size > 80 ? 80 : (int)text.size, (const char *)text.data);
     return SLICE_NONE;
 }
@@ -567,7 +566,7 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
                         : stray_row(&values->rows, &values->survey, values->header, row);
     if (values->stray == STRAY_HEADER && values->telling)
         notices_add(values->notices, row->line, NULL, "row-is-header",
-                    "the header stands here once more; it is no member");
+                    "this row repeats the header row and was skipped");
     for (size_t i = 0; i < out->count; i++) {
         out->cells[i] = make_cell(values, row, i);
         size += out->cells[i].size;

@@ -19,7 +19,7 @@ export function showChapter(main, page, code) {
                el("div", { class: "apart" },
                   el("div", {}, el("h1", {}, el("bdi", {}, chapter.name)), markState(chapter),
                      el("p", { class: "detail" },
-                        fill(_("Last sign of life: {when}"), { when: chapter.heard }))),
+                        fill(_("Last contact: {when}"), { when: chapter.heard }))),
                   figures([_("Members"), chapter.members])),
                why.cause !== "none" && drawAlarms([why]),
                chapter.health && drawHealth(chapter.health),

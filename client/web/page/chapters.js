@@ -11,7 +11,7 @@ import { ask } from "./server.js";
 const states = {
     current: ["good", _("Up to date"), 0],
     behind: ["warn", _("Catching up"), 0],
-    stale: ["warn", _("Not heard"), 2],
+    stale: ["warn", _("No contact"), 2],
     suspended: ["warn", _("Suspended"), 2],
     forked: ["bad", _("Frozen"), 4],
     revoked: ["off", _("Revoked"), -2],
@@ -31,7 +31,7 @@ export async function askChapters() {
         name: feed.name || feed.chapter,
         members: counts.rows.find((row) => row.key === feed.chapter)?.memberships ?? 0,
         health: health.find((row) => row.chapter === feed.chapter),
-        heard: feed.head_time === null ? _("not known") : ago(feed.head_time, counts.as_of),
+        heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
     }));
 
     nodes.sort((a, b) => attention(b) - attention(a) || b.members - a.members);
@@ -53,7 +53,7 @@ export function drawChapters(chapters) {
             [_("State"), markState],
             [_("Members"), ({ members }) => number(members), "figure"],
             [_("Health"), ({ health }) => health && markHealth(health)],
-            [_("Last sign of life"), ({ heard }) => heard, "detail"],
+            [_("Last contact"), ({ heard }) => heard, "detail"],
         ], chapters);
 }
 

@@ -6,22 +6,22 @@ import { _, countries, country } from "./language.js";
 
 /* What a column can hold, in the words of the import's own table (headers.h). */
 const meanings = {
-    own: _("Keep it, for this chapter alone"),
+    own: _("Keep, for this chapter only"),
     nothing: _("Leave it out"),
     first_name: _("First name"),
     middle_name: _("Middle name"),
     last_name: _("Last name"),
     second_last_name: _("Second last name"),
-    organization_name: _("Name of an organisation"),
+    organization_name: _("Organization name"),
     chapter: _("Chapter"),
-    id: _("Number given by chapterd"),
-    opt_out: _("Yes: wants no mail"),
-    opt_in: _("No: wants no mail"),
+    id: _("ID assigned by chapterd"),
+    opt_out: _("Opt-out (yes means no mail)"),
+    opt_in: _("Opt-in (no means no mail)"),
     unsubscribed: _("Has unsubscribed"),
-    cleaned: _("Mail does not arrive"),
-    gone: _("Yes: has left"),
-    enrolled: _("No: is no member"),
-    paused: _("Yes: is suspended"),
+    cleaned: _("Mail bounces"),
+    gone: _("Has left (yes or no)"),
+    enrolled: _("Is a member (yes or no)"),
+    paused: _("Is suspended (yes or no)"),
 };
 const fields = ["name", "first_name", "last_name", "middle_name", "second_last_name",
                 "organization_name", "email", "phone", "city", "country", "language", "kind",
@@ -65,7 +65,7 @@ export function drawColumns(list, picture) {
 /* A list of all countries is long: each choice gets its own only when somebody comes to it. */
 function drawCountry(list, picture, [name, code], at) {
     const id = `country-${at}`;
-    const select = drawSelect(id, name, [[code, code ? country(code) : _("not known")]], code,
+    const select = drawSelect(id, name, [[code, code ? country(code) : _("unknown")]], code,
         (chosen) => list.choose({ map: mapWith(picture, { name }, chosen) }, `#${id}`));
     const offerAll = () => select.length === 1 && select.append(
         ...countries().map(([value, text]) => el("option", { value }, text)));
@@ -96,14 +96,14 @@ export function drawReading(list, picture) {
         list.reading = event.target.open;
     } },
     el("summary", {}, _("How the file was read")),
-    el("p", {}, _("Is a column something else? Say what it is, and look at the changes again.")),
+    el("p", {}, _("If a column was read incorrectly, choose what it contains. Then check the changes again.")),
     drawColumns(list, picture),
     el("div", { class: "tools" },
        el("label", {}, _("Dates"), " ", drawSelect("dates", _("Dates"),
-           [["", _("As the file tells")], ["dmy", _("The day first: 25/12/2020")],
-            ["mdy", _("The month first: 12/25/2020")]], dates,
+           [["", _("Detect from the file")], ["dmy", _("Day first: 25/12/2020")],
+            ["mdy", _("Month first: 12/25/2020")]], dates,
            (value) => list.choose({ dates: value }, "#dates"))),
-       isText && el("label", {}, _("Letters"), " ", drawSelect("encoding", _("Letters"),
+       isText && el("label", {}, _("Character encoding"), " ", drawSelect("encoding", _("Character encoding"),
            found.map((name) => [name, name]), encoding,
            (value) => list.choose({ encoding: value }, "#encoding")))));
 }

@@ -16,7 +16,7 @@ function markTally(row) {
         return mark("bad", _("Signed twice"));
     }
     if (row.compared === false) {
-        return mark("bad", _("Differs from its list"));
+        return mark("bad", _("Differs from member list"));
     }
     if (row.counted_by !== "chapter") {
         return mark("warn", row.counted_by === "hq" ? _("Counted by headquarters") : _("Missing"));
@@ -37,11 +37,12 @@ function drawTallies(day, nameOf) {
 
 function drawClosing(day, nameOf, redraw) {
     const without = day.missing.length > 0 &&
-        fillText(_("The count of headquarters will stand in for: {names}."),
+        fillText(_("The count made by headquarters will be used for: {names}."),
                  { names: day.missing.map(nameOf).join(", ") });
 
-    return el("div", { class: "tools" }, action(_("Close this day"), async () => {
-        if (confirm([_("A closed day can never be changed. Close it?"), without || ""].join("\n"))) {
+    return el("div", { class: "tools" }, action(_("Close this count date"), async () => {
+        if (confirm([_("Once a count date is closed, its figures can never be changed."
+          + " Close it?"), without || ""].join("\n"))) {
             await ask("days.close", { date: day.date, without: without ? day.missing : undefined });
             await redraw();
         }
@@ -52,14 +53,14 @@ function drawCertificate(day, page) {
     const name = `${day.date}.certificate`;
 
     return el("section", { class: "card" }, el("h2", {}, _("Certificate")),
-        el("p", {}, _("These figures with all signatures, in one file without any member's name."
-                      + " Anybody can check it:")),
+        el("p", {}, _("The certificate is a file with these figures and all signatures. It contains no"
+          + " member names. Anyone can verify it with this command:")),
         el("p", {}, el("code", {}, `chapterctl certificate ${name} --federation ${page.federation}`)),
         action(_("Save the certificate"), async () => {
             const { certificate, sha256 } = await ask("days.certificate", { date: day.date });
 
             save(name, new Blob([Uint8Array.from(atob(certificate), (byte) => byte.charCodeAt(0))]));
-            say(fill(_("For the minutes, its SHA-256: {hash}"), { hash: sha256 }));
+            say(fill(_("Record the certificate's SHA-256 checksum in the minutes: {hash}"), { hash: sha256 }));
         }, "main"));
 }
 
@@ -74,7 +75,7 @@ async function drawDues(day, page) {
 
     return el("section", { class: "dues" },
         el("div", { class: "apart" }, el("h2", {}, _("Dues")),
-           dues && el("strong", {}, fill(_("In all: {amount}"), { amount: money(dues.total) }))),
+           dues && el("strong", {}, fill(_("Total: {amount}"), { amount: money(dues.total) }))),
         !dues && el("ul", {}, rated.map(([kind, text]) => el("li", {}, text, " ", money(day.rates[kind])))),
         dues && table(_("Dues"), [
             [_("Chapter"), nameCell],
@@ -83,7 +84,7 @@ async function drawDues(day, page) {
             [_("Owes"), (row) => el("strong", {}, money(row.amount)), "figure"],
         ], dues.rows),
         rated.some(([kind]) => day.rates[kind] < 0) &&
-            el("p", { class: "small" }, _("An amount below zero is owed by headquarters.")));
+            el("p", { class: "small" }, _("A negative amount is owed by headquarters to the chapter.")));
 }
 
 export async function showDay(main, page, when) {
@@ -96,7 +97,7 @@ export async function showDay(main, page, when) {
                   el("div", {}, el("h1", {}, date(day.date)),
                      el("p", { class: "tools" }, markDay(day), el("span", { class: "detail" }, purposeOf(day)))),
                   day.opened && figures([_("Members"), day.memberships],
-                                        [_("Organisations"), day.organizations])),
+                                        [_("Organizations"), day.organizations])),
                day.opened && !day.closed && page.isHq && !page.readOnly && drawClosing(day, nameOf, redraw),
                day.closed && drawCertificate(day, page),
                day.currency && await drawDues(day, page).catch(trouble),

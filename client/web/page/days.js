@@ -18,7 +18,7 @@ export function markDay(day) {
         return day.closed_twice ? mark("bad", _("Closed twice")) : mark("good", _("Closed"));
     }
     if (!day.opened) {
-        return mark("off", _("To come"));
+        return mark("off", _("Upcoming"));
     }
     return day.missing.length === 0 ? mark("good", _("All have signed"))
         : mark("warn", fill(_("Missing: {count}"), { count: number(day.missing.length) }));
@@ -29,7 +29,7 @@ function readAmount(text, decimals) {
     const [, whole, part = ""] = text.match(/^(-?\d{1,9})(?:[.,](\d+))?$/) ?? [];
 
     if (whole === undefined || part.length > decimals) {
-        throw new Error(fillText(_("{text} is no amount: write it like {example}"),
+        throw new Error(fillText(_("{text} is not a valid amount. Write it like this: {example}"),
                                  { text, example: (1250).toFixed(decimals) }));
     }
     return Number(whole + part.padEnd(decimals, "0"));
@@ -46,28 +46,28 @@ async function declare({ date: day, purpose, currency: typed, ...amounts }) {
 }
 
 function drawForm() {
-    return el("details", {}, el("summary", {}, _("Declare a day")),
-        el("p", {}, _("At least a week ahead. For dues, give the currency and what a chapter owes for"
-                      + " each member of a kind.")),
-        form([field("date", _("Day"), { type: "date", required: true }),
-              field("purpose", _("What for"), {}, Object.entries(purposes)),
+    return el("details", {}, el("summary", {}, _("Declare a count date")),
+        el("p", {}, _("Choose a date at least a week from now. For dues, enter the currency and the"
+          + " amount that a chapter owes for each kind of member.")),
+        form([field("date", _("Date"), { type: "date", required: true }),
+              field("purpose", _("Purpose"), {}, Object.entries(purposes)),
               field("currency", _("Currency, such as EUR"), { maxlength: 3 }),
               Object.entries(kinds).map(([kind, text]) => field(kind, text, { inputmode: "decimal" }))],
-             _("Declare this day"), declare));
+             _("Declare this count date"), declare));
 }
 
 export async function showDays(main, page) {
     const list = el("div", {});
 
-    await follow(list, page, async () => update(list, table(_("Days"), [
-        [_("Day"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date))],
+    await follow(list, page, async () => update(list, table(_("Count dates"), [
+        [_("Date"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date))],
         [_("State"), markDay],
-        [_("What for"), purposeOf],
+        [_("Purpose"), purposeOf],
         [_("Members"), (day) => day.opened && number(day.memberships), "figure"],
     ], (await ask("days.list")).days.reverse())), LOOK_MS);
-    replace(main, el("h1", {}, _("Days")),
+    replace(main, el("h1", {}, _("Count dates")),
             el("p", { class: "lead" },
-               _("When one of these days begins, at 00:00 UTC, each chapter counts its members and signs"
-                 + " the figure. Dues, elections and reports rest on it.")),
+               _("At 00:00 UTC on each count date, every chapter counts its members and signs the"
+                 + " result. Dues, elections and reports are based on these counts.")),
             list, page.isHq && !page.readOnly && drawForm());
 }

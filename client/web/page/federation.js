@@ -18,7 +18,7 @@ function drawState(place, { counts, status }) {
     update(place,
            el("div", { class: "apart" },
               el("div", {}, headline(counts.memberships), inStep(counts)),
-              figures([_("Persons"), counts.persons], [_("Organisations"), counts.organizations],
+              figures([_("Persons"), counts.persons], [_("Organizations"), counts.organizations],
                       [_("Countries"), counts.countries], [_("Chapters"), counts.chapters_total])),
            drawAlarms(status.alarms));
 }

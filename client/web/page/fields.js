@@ -14,14 +14,14 @@ const names = {
     language: _("Language"),
     joined: _("Member since"),
     expires: _("Paid until"),
-    external_id: _("Your own number"),
+    external_id: _("Member number"),
     notes: _("Notes"),
     mail: _("Wants mail"),
 };
 
 export const kinds = {
     individual: _("Person"),
-    organization: _("Organisation"),
+    organization: _("Organization"),
     affiliate: _("Affiliate"),
 };
 
@@ -36,7 +36,7 @@ export const statuses = {
 export const tiers = {
     federation: _("Every chapter"),
     hq: _("This chapter and headquarters"),
-    chapter: _("This chapter alone"),
+    chapter: _("This chapter only"),
 };
 
 /* Set by the daemon, or no matter for people. */

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* growth.js - one line: the members over the years, and in what time they double. */
 import { el, fill, fillText, svg, update } from "./dom.js";
-import { _, date, number } from "./language.js";
+import { _, n_, date, number } from "./language.js";
 import { table } from "./pieces.js";
 
 const SIZE = 1000; /* of the drawing, both ways: it is stretched to its place */
 
 function sayDoubling(months) {
-    return months < 24 ? fill(_("Doubles in {count} months"), { count: number(months) })
+    return months < 24 ? fill(n_("Doubles in {count} month", "Doubles in {count} months", months),
+                              { count: number(months) })
                        : fill(_("Doubles in {count} years"), { count: number(months / 12) });
 }
 
@@ -19,7 +20,7 @@ function drawLine(points) {
     const age = (point) => Date.parse(point.date) - Date.parse(first.date);
     const line = points.map((point) => [SIZE * age(point) / (age(last) || 1),
                                         SIZE * (1 - point.memberships / top)].map(Math.round)).join(" ");
-    const label = fillText(_("From {first} members on {begin} to {last} on {end}"), {
+    const label = fillText(_("Number of members: {first} on {begin}, {last} on {end}"), {
         first: number(first.memberships), begin: date(first.date),
         last: number(last.memberships), end: date(last.date) });
 
@@ -40,12 +41,14 @@ export function drawGrowth(place, { points, doubling_months: months }) {
     update(place,
            el("div", { class: "apart" }, el("h2", {}, _("Growth")),
               months !== null && el("span", { class: "doubling" }, sayDoubling(months))),
-           points.length < 2 ? el("p", { class: "detail" }, _("The line begins with the second month.")) : [
+           points.length < 2 ? el("p", { class: "detail" }, _("The chart appears from the second"
+             + " month on.")) : [
                drawLine(points),
                points.some((point) => point.source === "joined") && el("p", { class: "small" },
-                   _("Before the first day that was counted: today's members, by when they joined.")),
+                   _("Figures before the first count date are based on the dates on which today's"
+                     + " members joined.")),
                el("details", {}, el("summary", {}, _("Year by year")),
-                  table(_("Growth"), [[_("Day"), (point) => date(point.date)],
+                  table(_("Growth"), [[_("Date"), (point) => date(point.date)],
                                       [_("Members"), (point) => number(point.memberships), "figure"]],
                         years.reverse()))]);
 }

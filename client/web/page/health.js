@@ -21,15 +21,15 @@ export function markHealth({ state, rules }) {
 function sayRule({ rule, kept, wanted, found, remedy }) {
     switch (rule) {
     case "members_min":
-        return [fill(_("Members: {found}, of at least {wanted}."),
+        return [fill(_("Members: {found} (minimum: {wanted})."),
                      { found: number(found), wanted: number(wanted) }),
-                !kept && [" ", _("Win new members, or renew those who have lapsed.")]];
+                !kept && [" ", _("Recruit new members, or ask lapsed members to renew.")]];
     case "offices":
-        return kept ? _("All seats that must be filled are filled.")
-            : fill(_("Nobody holds: {seats}. The chapter enters its officers under Seats."),
+        return kept ? _("All required seats are filled.")
+            : fill(_("Vacant seats: {seats}. The chapter can enter its officers under Seats."),
                    { seats: wanted.filter((seat) => !found.includes(seat)).join(", ") });
     case "days_missed_max":
-        return [fill(_("Days not signed: {found}, of at most {wanted}."),
+        return [fill(_("Count dates not signed: {found} (maximum: {wanted})."),
                      { found: number(found), wanted: number(wanted) }),
                 !kept && [" ", _("Keep the chapter's computer on and connected.")]];
     default:

@@ -12,13 +12,13 @@ import { ask } from "./server.js";
 
 function atHeadquarters({ at_hq: there }) {
     if (there.behind_changes === 0) {
-        return { well: true, text: _("Headquarters has all of them.") };
+        return { well: true, text: _("Headquarters is up to date.") };
     }
     const missing = there.behind_changes;
     return {
         well: false,
         text: missing === null
-            ? _("Headquarters does not have all of them yet.")
+            ? _("Headquarters has not received all changes yet.")
             : fill(n_("Headquarters has not confirmed the last change yet.",
                       "Headquarters has not confirmed the last {count} changes yet.", missing),
                    { count: number(missing) }),

@@ -38,7 +38,7 @@ function drawChanges(picture, action, title, count, ...more) {
     return count > 0 && el("details", { open: action !== "add" },
         el("summary", {}, fill(title, { count: number(count) })), more,
         el("ul", { class: "changes" }, rows.map(drawChange)),
-        count > rows.length && el("p", {}, fill(_("and {count} more like these"),
+        count > rows.length && el("p", {}, fill(_("and {count} more"),
                                                 { count: number(count - rows.length) })));
 }
 
@@ -88,15 +88,15 @@ class List {
     drawQuestion(error) {
         const picture = error.answer ?? {};
         const answers = {
-            dates: () => [[_("The day first: 25/12/2020"), { dates: "dmy" }],
-                          [_("The month first: 12/25/2020"), { dates: "mdy" }]],
+            dates: () => [[_("Day first: 25/12/2020"), { dates: "dmy" }],
+                          [_("Month first: 12/25/2020"), { dates: "mdy" }]],
             encoding: () => picture.readings.map(
                 ({ encoding, example }) => [`${example} (${encoding})`, { encoding }]),
         };
         const questions = {
-            dates: _("Does the day or the month come first in its dates?"),
-            encoding: _("Which of these is spelled right?"),
-            columns: _("What do its columns hold?"),
+            dates: _("Does the day or the month come first in this file's dates?"),
+            encoding: _("Which of these is spelled correctly?"),
+            columns: _("What does each column contain?"),
         };
         const { question } = picture;
 
@@ -114,10 +114,10 @@ class List {
         const sums = [
             [picture.added, n_("{count} new member", "{count} new members", picture.added)],
             [picture.changed, n_("{count} changed", "{count} changed", picture.changed)],
-            [picture.same, n_("{count} as before", "{count} as before", picture.same)],
+            [picture.same, n_("{count} unchanged", "{count} unchanged", picture.same)],
             [picture.doubtful, n_("{count} question", "{count} questions", picture.doubtful)],
             [picture.rejected - picture.doubtful,
-             n_("{count} row to mend", "{count} rows to mend",
+             n_("{count} row to fix", "{count} rows to fix",
                 picture.rejected - picture.doubtful)],
         ];
 
@@ -135,24 +135,25 @@ class List {
                    (event) => busy(event.target, () => this.apply()), "main");
 
         replace(this.place,
-                this.title(fill(_("What {file} changes"), { file: this.file.name })),
+                this.title(fill(_("Preview of {file}"), { file: this.file.name })),
                 this.drawSums(picture),
-                changes + picture.rejected === 0 && el("p", {}, _("All of it is here already.")),
+                changes + picture.rejected === 0 && el("p", {}, _("There is nothing new in this file.")),
                 this.drawEnd(go),
                 drawReading(this, picture),
                 drawCountries(this, picture),
                 drawNotices(picture),
                 drawChanges(picture, "ask", _("Questions: {count}"), picture.doubtful,
-                            el("p", {}, _("You are asked when the others are imported."))),
-                drawChanges(picture, "reject", _("Rows to mend: {count}"), wrong,
+                            el("p", {}, _("You can answer these questions after the other rows are"
+                              + " imported."))),
+                drawChanges(picture, "reject", _("Rows to fix: {count}"), wrong,
                             this.drawRejects()),
                 drawChanges(picture, "change", _("Changed: {count}"), picture.changed),
                 drawChanges(picture, "add", _("New: {count}"), picture.added));
     }
 
     drawRejects() {
-        return el("p", {}, _("These rows are left out. Mend them in a file of their own, and import"
-                             + " that."), " ",
+        return el("p", {}, _("These rows are not imported. Save them to a separate file, fix them"
+          + " there, and import that file."), " ",
                   button(_("Save these rows"), async () => {
                       const rows = await (await this.send({ rejects: true })).blob();
 
@@ -196,7 +197,7 @@ export function drawImport(place, page, imported) {
         }
         if (file.size > SIZE_MAX) {
             replace(problems, el("p", { class: "trouble", role: "alert" },
-                                 _("This file is too large for the page. Import it in parts.")));
+                                 _("This file is too large to upload. Split it and import the parts.")));
             return;
         }
         try { /* now: it may be changed or gone later */
@@ -221,8 +222,8 @@ export function drawImport(place, page, imported) {
         },
     },
     el("label", { for: "file" }, _("Drop a list of members here, or choose the file")), input,
-    el("p", {}, _("From Excel, LibreOffice, CiviCRM, Mailchimp and others. You see what would change"
-                  + " before anything does.")));
+    el("p", {}, _("You can use files from Excel, LibreOffice, CiviCRM, Mailchimp and other programs."
+      + " You will see a preview before anything is changed.")));
 
     replace(place, problems, drop);
 }

@@ -7,7 +7,7 @@ import { action, say } from "./message.js";
 import { field, form, mark } from "./pieces.js";
 import { ask } from "./server.js";
 
-const states = { waiting: ["warn", _("Waits for approval")], open: ["good", _("Open")],
+const states = { waiting: ["warn", _("Awaiting approval")], open: ["good", _("Open")],
                  expired: ["off", _("Expired")], used: ["off", _("Has joined")] };
 
 function letterOf(page, name, { token, expires }) {
@@ -15,11 +15,11 @@ function letterOf(page, name, { token, expires }) {
                      time: `${date(expires.slice(0, 10))}, ${expires.slice(11, 16)} UTC` };
 
     return [
-        _("{federation} invites {name}. This invitation is good once, until {time}.")
+        _("{federation} invites {name} to join. This invitation can be used once and expires on {time}.")
             .replace(/\{(\w+)\}/g, (whole, key) => values[key]),
         `1. ${_("Install the package on a computer that stays on:")}\nsudo apt install ./chapterd_*.deb`,
         `2. ${_("Join the federation:")}\nsudo chapterd join ${token}`,
-        `3. ${_("Open the page, and drop your list of members on it:")}\nsudo chapterctl web`,
+        `3. ${_("Open the web UI and import your list of members:")}\nsudo chapterctl web`,
     ].join("\n\n");
 }
 
@@ -27,7 +27,8 @@ function drawLetter(place, letter) {
     const text = el("textarea", { id: "letter", readonly: true, rows: 13 }, letter);
 
     replace(place, el("div", { class: "card" },
-        el("label", { for: "letter" }, _("Send this by a way that you both trust. It is shown only now.")),
+        el("label", { for: "letter" }, _("Send this text through a channel that you both trust. It will"
+          + " not be shown again.")),
         text,
         el("div", { class: "tools" }, action(_("Copy"), async () => {
             text.select(); /* for Ctrl-C, where the browser keeps its clipboard to itself */
@@ -44,9 +45,9 @@ function drawInvitation({ id, chapter, name, state, expires, key }, page, redraw
     return el("li", { id },
               el("div", {}, el("span", { class: "who" }, el("bdi", {}, name || chapter)),
                  state === "open" && el("span", { class: "detail" },
-                                        fill(_("Good until {time}"), { time: time(expires) })),
+                                        fill(_("Valid until {time}"), { time: time(expires) })),
                  state === "waiting" && el("span", { class: "detail" },
-                     _("Compare this key with the chapter's, by telephone:"), " ", el("code", {}, key))),
+                     _("Call the chapter and check that it has this key:"), " ", el("code", {}, key))),
               mark(...states[state] ?? ["off", state]),
               state === "waiting" && act(_("Approve"), "invite.approve", "main"),
               ["open", "waiting"].includes(state) && act(_("Revoke"), "invite.revoke"));
@@ -60,7 +61,7 @@ export async function showInvitations(main, page) {
         const { invitations } = await ask("invite.list");
 
         invitations.sort((a, b) => place(a) - place(b) || b.expires.localeCompare(a.expires));
-        update(list, el("h2", {}, _("Who was invited")),
+        update(list, el("h2", {}, _("Invited chapters")),
                invitations.length === 0 ? el("p", { class: "detail" }, _("Nothing yet."))
                    : el("ul", { class: "pasts" }, invitations.map((one) => drawInvitation(one, page, redraw))));
     };
@@ -71,7 +72,7 @@ export async function showInvitations(main, page) {
         field("chapter", _("Short code, such as fr"), { required: true, maxlength: 15 }),
         field("country", _("Country"), {}, [["", ""], ...countries()]),
         el("label", { class: "choice wide" }, el("input", { type: "checkbox", name: "approve" }),
-           _("Ask me before it is taken in")),
+           _("Require my approval before the chapter joins")),
     ], _("Invite a chapter"), async (given) => {
         drawLetter(letter, letterOf(page, given.name, await ask("invite", {
             ...given, chapter: given.chapter?.toLowerCase(), approve: "approve" in given })));

@@ -39,7 +39,7 @@ function drawReview(review, answered) {
     }), look);
 
     return el("li", {},
-              el("h3", {}, review.member ? fill(_("Is {name} this member?"), { name })
+              el("h3", {}, review.member ? fill(_("Is {name} the same person as this member?"), { name })
                                          : fill(_("Is {name} a new member?"), { name })),
               el("p", {}, review.reason),
               drawPair(review), problems,
@@ -60,7 +60,7 @@ async function drawReviews(place) {
         return;
     }
     const title = el("h2", { tabindex: "-1" },
-                     fill(n_("One row waits for an answer", "{count} rows wait for an answer",
+                     fill(n_("One row needs your answer", "{count} rows need your answer",
                              reviews.length), { count: number(reviews.length) }));
 
     replace(place, title,
@@ -81,10 +81,11 @@ export async function undo(target) {
         done += page.done;
         left.push(...page.left);
     }
-    say(fill(n_("One member is as before.", "{count} members are as before.", done),
+    say(fill(n_("The changes to one member were undone.", "The changes to {count} members were undone.", done),
              { count: number(done) }),
         left.length > 0 && el("details", {},
-            el("summary", {}, fill(n_("One change stays", "{count} changes stay", left.length),
+            el("summary", {}, fill(n_("One change was not undone", "{count} changes were"
+              + " not undone", left.length),
                                    { count: number(left.length) })),
             el("ul", {}, left.slice(0, 100).map((one) => el("li", {}, el("bdi", {}, one.name ?? ""),
                 ": ", one.field ? [fieldName(one.field), " "] : "", one.reason)))));
@@ -99,7 +100,7 @@ function drawPast(list, page, redraw) {
               el("div", {}, el("bdi", { class: "who" }, list.file || _("A list")),
                  el("span", { class: "detail" }, time(list.time))),
               el("span", { class: "detail" }, undone
-                  ? _("Taken back")
+                  ? _("Undone")
                   : fill(_("{added} added, {changed} changed"),
                          { added: number(list.added), changed: number(list.changed) })),
               undone ? act(_("Import it again"), list.undone_by) : act(_("Undo"), list.import));
@@ -110,7 +111,7 @@ async function drawPasts(place, page, redraw) {
     const lists = imports.filter((one) => one.undoes === null || one.undoes === undefined);
 
     replace(place, lists.length > 0 && [
-        el("h2", {}, _("Imported within 30 days")),
+        el("h2", {}, _("Imports in the last 30 days")),
         el("ul", { class: "pasts" }, lists.map((list) => drawPast(list, page, redraw))),
     ]);
 }

@@ -29,8 +29,8 @@ const parts = [
 /* The first is where the page opens. */
 const waysOf = (page) => page.isHq
     ? [["federation", _("Federation")], ["chapters", _("Chapters")], ["members", _("Members")],
-       ["days", _("Days")], ["seats", _("Seats")], ["lists", _("Import")]]
-    : [["members", _("Members")], ["lists", _("Import")], ["days", _("Days")],
+       ["days", _("Count dates")], ["seats", _("Seats")], ["lists", _("Import")]]
+    : [["members", _("Members")], ["lists", _("Import")], ["days", _("Count dates")],
        ["seats", _("Seats")], ["federation", _("Federation")]];
 
 let ending = new AbortController();
@@ -39,15 +39,15 @@ function drawHeader(page, here) {
     replace(document.querySelector("header"),
             el("a", { href: "#/", class: "name" }, el("img", { src: "icon.svg", alt: "" }),
                el("bdi", {}, page.name)),
-            el("nav", { "aria-label": _("Parts of this page") }, waysOf(page).map(([way, text]) =>
+            el("nav", { "aria-label": _("Main menu") }, waysOf(page).map(([way, text]) =>
                 el("a", { href: `#/${way}`, "aria-current": here === way && "page" }, text))));
 }
 
 function drawFooter(about) {
     replace(document.querySelector("footer"),
             el("span", {}, `chapterd ${about.version}`),
-            about.who !== "" && el("span", {}, fill(_("The link of {name}"), { name: about.who })),
-            about.read_only && el("span", {}, _("For reading only")),
+            about.who !== "" && el("span", {}, fill(_("Signed in as {name}"), { name: about.who })),
+            about.read_only && el("span", {}, _("Read-only")),
             drawPause());
 }
 
@@ -65,12 +65,12 @@ async function show(page) {
     replace(main, view);
     try {
         if (address === undefined) {
-            replace(view, el("h1", {}, _("There is no such page")));
+            replace(view, el("h1", {}, _("Page not found")));
         } else {
             await (await import(`./${file}.js`))[name](view, { ...page, signal }, here.match(address)[1]);
         }
     } catch (error) {
-        replace(view, el("h1", {}, _("That did not work")), trouble(error),
+        replace(view, el("h1", {}, _("Something went wrong")), trouble(error),
                 button(_("Try again"), () => location.reload()));
     }
     document.title = fillText("{title} - {name}", {

@@ -19,14 +19,14 @@ async function drawShapes() {
     const { size, shapes, dots } = await (await fetch("/world.json")).json();
 
     return svg("svg", { viewBox: `0 0 ${size.join(" ")}`, role: "img",
-                        "aria-label": _("A map of the world; the list after it has its figures") },
+                        "aria-label": _("World map. The list that follows has the same figures.") },
         Object.entries(shapes).map(([code, d]) => svg("path", { d, "data-country": code })),
         Object.entries(dots).map(
             ([code, [cx, cy]]) => svg("circle", { cx, cy, r: DOT_RADIUS, "data-country": code })));
 }
 
 function drawCountry(row, most) {
-    const line = el("li", {}, el("span", {}, row.key ? country(row.key) : _("Not told")), " ",
+    const line = el("li", {}, el("span", {}, row.key ? country(row.key) : _("Not specified")), " ",
                     el("span", { class: "figure" }, number(row.memberships)));
 
     line.style.setProperty("--share", `${(100 * row.memberships / most).toFixed(1)}%`);
@@ -62,7 +62,7 @@ export function makeMap(place) {
             replace(place,
                     el("div", { onpointerover },
                        el("div", { class: "apart" }, el("h2", {}, _("Members by country")), pointed), map,
-                       el("div", { class: "apart small" }, legend, _("Shapes: Natural Earth"))),
+                       el("div", { class: "apart small" }, legend, _("Map: Natural Earth"))),
                     list);
         }
     };

@@ -17,7 +17,7 @@ function drawFields(member, seen) {
     const tierOf = new Map(seen.fields.map(({ field, tier }) => [field, tier]));
 
     return el("table", { class: "fields" },
-              el("thead", {}, el("tr", {}, el("th", { scope: "col" }, _("What")),
+              el("thead", {}, el("tr", {}, el("th", { scope: "col" }, _("Field")),
                                  el("th", { scope: "col" }, _("Value")),
                                  el("th", { scope: "col" }, _("Who sees it")))),
               el("tbody", {}, fieldsOf(member).map((field) => el("tr", {},
@@ -29,7 +29,7 @@ function drawFields(member, seen) {
 async function putBack(member) {
     try {
         await ask("members.restore", { id: member.id });
-        say(fill(_("{name} is back."), { name: member.name ?? "" }));
+        say(fill(_("{name} was restored."), { name: member.name ?? "" }));
         location.hash = `#/member/${member.id}`;
     } catch (error) {
         say(trouble(error));
@@ -55,9 +55,9 @@ export async function showMember(main, page, id) {
     const own = member.chapter === page.chapter && !page.readOnly;
 
     replace(main,
-            el("h1", {}, el("bdi", {}, member.name ?? _("(without a name)"))),
+            el("h1", {}, el("bdi", {}, member.name ?? _("(no name)"))),
             member.chapter !== page.chapter && el("p", { class: "detail" },
-                fill(_("A member of {chapter}, which alone can change this."),
+                fill(_("This member belongs to {chapter}. Only that chapter can make changes."),
                      { chapter: home?.name || member.chapter })),
             own && el("div", { class: "tools" },
                       el("a", { class: "button main", href: `#/member/${id}/edit` }, _("Change")),

@@ -9,14 +9,14 @@ import { ask, chapterNames } from "./server.js";
 
 function sentenceOf({ state, incoming, waits }) {
     if (waits) {
-        return _("{name} would like to move here from {from}.");
+        return _("{from} asks to transfer {name} to this chapter.");
     }
     return {
-        offered: _("{name} waits for an answer from {to}."),
-        refused: !incoming && _("{to} has not taken {name} in."),
-        taken: _("{name} is on the way from {from} to {to}."),
-        released: _("{name} is on the way from {from} to {to}."),
-        twice: _("{name} is a member of both {from} and {to}: one of them must remove the member."),
+        offered: _("{to} has not yet answered the request to transfer {name}."),
+        refused: !incoming && _("{to} refused the transfer of {name}."),
+        taken: _("{name} is being transferred from {from} to {to}."),
+        released: _("{name} is being transferred from {from} to {to}."),
+        twice: _("{name} is a member of both {from} and {to}. One of the two chapters must remove the member."),
     }[state];
 }
 
@@ -24,7 +24,7 @@ function drawMove(move, page, nameOf, redraw) {
     const name = move.name || _("A member");
     const answer = (text, word, look) => !page.readOnly && action(text, async () => {
         await ask("transfers.answer", { id: move.id, answer: word });
-        say(fill(_("Your answer about {name} is on its way."), { name }));
+        say(fill(_("Your answer about {name} is being sent."), { name }));
         await redraw();
     }, look);
 
@@ -44,7 +44,7 @@ export async function drawMoves(place, page) {
     const nameOf = moves.length > 0 && await chapterNames();
 
     update(place, moves.length > 0 && [
-        el("h2", {}, _("Members who move")),
+        el("h2", {}, _("Transfers")),
         el("ul", { class: "pasts moves" },
            moves.map((move) => drawMove(move, page, nameOf, () => drawMoves(place, page))))]);
 }
@@ -53,8 +53,9 @@ export function drawOffer(member, chapters) {
     const others = chapters.filter(({ chapter, state }) => chapter !== member.chapter && state === "enrolled")
         .map(({ chapter, name }) => [chapter, name || chapter]).sort((a, b) => a[1].localeCompare(b[1]));
 
-    return others.length > 0 && el("details", {}, el("summary", {}, _("Move to another chapter")),
-        el("p", {}, _("That chapter gets the member's details. The member stays here until it accepts.")),
+    return others.length > 0 && el("details", {}, el("summary", {}, _("Transfer to another chapter")),
+        el("p", {}, _("The other chapter receives the member's details. The member stays in your"
+          + " chapter until the other chapter accepts.")),
         form(field("to", _("Chapter"), { required: true }, [["", ""], ...others]), _("Ask that chapter"),
              async ({ to }) => {
                  await ask("members.transfer", { id: member.id, to });

@@ -16,7 +16,7 @@ function drawRow(member, detail) {
     const place = [member.city, member.country && country(member.country)].filter(Boolean);
 
     return el("li", {}, el("a", { href: `#/member/${member.id}` },
-        el("bdi", { class: "who" }, member.name ?? _("(without a name)")),
+        el("bdi", { class: "who" }, member.name ?? _("(no name)")),
         el("span", { class: "detail" }, el("bdi", {}, member.email ?? "")),
         el("span", { class: "detail" }, el("bdi", {}, place.join(", "))),
         detail));
@@ -63,17 +63,17 @@ function makeFinder(page, search, status, result) {
     const draw = ({ found, active, members, complete }) => {
         const left = found - members.length;
         const sum = search.value || status.value ? _("{count} found, {active} active")
-                                                 : _("{count} in all, {active} active");
+                                                 : _("{count} in total, {active} active");
 
         again ||= !complete && !page.signal.aborted;
-        replace(count, !complete ? _("Still looking.") : found === 0 ? _("Nobody was found.")
+        replace(count, !complete ? _("Still searching.") : found === 0 ? _("No members found.")
             : fill(sum, { count: number(found), active: number(active) }));
         update(list,
                 el("ul", { class: "people" },
                    members.map((member) => drawRow(member, drawStatus(member)))),
                 left > 0 && (limit < SHOWN_MAX
                     ? button(_("Show more"), () => find(limit * 4), "quiet")
-                    : el("p", {}, _("There are more: type a part of the name."))));
+                    : el("p", {}, _("There are more results. Type part of a name to narrow the search."))));
     };
 
     const find = async (wanted = SHOWN) => {

@@ -23,9 +23,9 @@ export function drawNext(seats) {
     const ends = seats.map((seat) => seat.ends).filter(Boolean).sort()[0];
 
     return ends !== undefined && el("div", { class: "card next" },
-        el("p", {}, el("strong", {}, fill(_("Who leaves next, on {day}"), { day: date(ends) }))),
+        el("p", {}, el("strong", {}, fill(_("Next end of term: {day}"), { day: date(ends) }))),
         el("ul", {}, seats.filter((seat) => seat.ends === ends).map((seat) => el("li", {},
-            seat.appointed_by ? fill(_("{name}; the successor is appointed by {body}"),
+            seat.appointed_by ? fill(_("{name} (successor appointed by {body})"),
                                      { name: seat.holder || seat.seat, body: seat.appointed_by })
                               : text(seat.holder || seat.seat)))));
 }

@@ -18,9 +18,10 @@ async function post(name, body) {
     try {
         response = await fetch(`/api/${name}`, { method: "POST", body });
     } catch {
-        throw new Problem(0, { error: _("This page has lost its server: chapterctl web has ended,"
-                                        + " or the line is down."),
-                               remedy: _("Start it again, and open the address that it prints.") });
+        throw new Problem(0, { error: _("Cannot reach the server. Either chapterctl web has stopped or"
+          + " the network is down."),
+                               remedy: _("Check the connection. If the server has stopped, start it"
+                                 + " again and open the address that it prints.") });
     }
     if (response.ok) {
         return response;
