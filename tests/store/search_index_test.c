@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* search_index_test.c - the index of names: made in slices, and of nothing that the store lacks; and
- * the names in the log. */
+/* search_index_test.c - Test the search for members: its index, its matching rule, and that
+ * neither the index nor the log keeps the name of an erased member. */
 #include "tests/store/node_fixture.h"
 
 #include "daemon/control/members/search_index.h"
@@ -55,6 +55,90 @@ static void test_made_in_the_background(void **state)
     turns(hq, 1);
     assert_int_equal(entries_held(hq), 0);
     assert_int_equal(uint_of(find(hq, "000999"), "found"), 13);
+}
+
+static size_t listed(struct hq *hq, const char *text)
+{
+    return length_of(ask_ok(hq, "members.list", "search", text, NULL, NULL), "members");
+}
+
+/* Add one member.  The fields are pairs of name and value, in the order of their names. */
+static void put_fields(struct hq *hq, const char *const *fields, size_t count)
+{
+    uint8_t buffer[512];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, buffer, sizeof buffer);
+    mp_write_map(&writer, 1);
+    mp_write_text(&writer, "ops");
+    mp_write_array(&writer, 1);
+    mp_write_map(&writer, 2);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, count / 2);
+    for (size_t i = 0; i < count; i++)
+        mp_write_text(&writer, fields[i]);
+    mp_write_key_text(&writer, "op", "put");
+    assert_int_equal(answer_to(hq, ask_raw(hq, "members.apply", mp_writer_bytes(&writer))).code,
+                     OK);
+}
+
+static void test_list_and_find_match_alike(void **state)
+{
+    static const char *const zoe[] = { "city",        "Lyon",      "email", "zoe@example.fr",
+                                       "external_id", "M-77",      "name",  "Zo\xc3\xa9 Durand",
+                                       "notes",       "treasurer", "phone", "+33 4 72 00 11" };
+    static const char *const paul[] = { "city", "Paris", "name", "Paul Durand" };
+    static const struct {
+        const char *text;
+        size_t found;
+    } rows[] = { { "", 2 },
+                 { "durand", 2 },
+                 { "Durand ZOE", 1 },
+                 { "lyon", 1 },
+                 { " lyon  durand ", 1 },
+                 { "lyon paul", 0 },
+                 { "4720011", 1 },
+                 { "m-77", 1 },
+                 { "zoe@example.fr", 1 },
+                 { "treasurer", 0 },
+                 { "d u r a n d d u r lyon", 1 } };
+    struct hq *hq = *state;
+
+    put_fields(hq, zoe, sizeof zoe / sizeof zoe[0]);
+    put_fields(hq, paul, sizeof paul / sizeof paul[0]);
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        assert_int_equal(listed(hq, rows[i].text), rows[i].found);
+        assert_int_equal(uint_of(find(hq, rows[i].text), "found"), rows[i].found);
+    }
+    assert_int_equal(listed(hq, "@"), 1);
+    assert_int_equal(listed(hq, "???"), 0);
+}
+
+static void test_list_finds_an_id(void **state)
+{
+    struct hq *hq = *state;
+    char id[UUID_TEXT_SIZE];
+
+    put_canary(hq, id);
+    assert_int_equal(listed(hq, id), 1);
+    id[8] = '\0';
+    assert_int_equal(listed(hq, id), 1);
+    id[3] = '\0';
+    assert_int_equal(listed(hq, id), 0);
+}
+
+/* U+FDFA takes 3 bytes, and 30 when it is folded. */
+static void test_a_search_that_does_not_fit_is_refused(void **state)
+{
+    struct hq *hq = *state;
+    char text[3 * 200 + 1] = "";
+
+    for (size_t i = 0; i < 200; i++)
+        memcpy(text + 3 * i, "\xef\xb7\xba", 3);
+    assert_int_equal(answer_to(hq, ask(hq, "members.list", "search", text, NULL, NULL)).code,
+                     USAGE);
+    assert_int_equal(answer_to(hq, ask(hq, "members.find", "search", text, NULL, NULL)).code,
+                     USAGE);
 }
 
 static void test_who_expires_next(void **state)
@@ -126,6 +210,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_made_in_the_background, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_list_and_find_match_alike, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_list_finds_an_id, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_a_search_that_does_not_fit_is_refused, hq_new,
+                                        hq_free),
         cmocka_unit_test_setup_teardown(test_who_expires_next, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_erased_though_nobody_searches, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_turn_dropped, hq_new, hq_free),

@@ -5,21 +5,19 @@
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/members/search_index.h"
+#include "daemon/control/members/search_query.h"
 #include "daemon/io/clock.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
-#include "proto/fold.h"
 
 #include <string.h>
 
-#define WORDS_MAX 8
 #define LIMIT_DEFAULT 50
 #define ENTRIES_AHEAD 16 /* fetched early: a search mostly waits for memory */
 #define DAY_SECONDS 86400
 
 struct search {
-    size_t word_count;
-    char words[WORDS_MAX][2 * FOLD_SIZE];
+    struct search_query query;
     enum member_status status; /* NONE: any */
     uint64_t days;             /* 0: whenever it ends */
     int32_t today;
@@ -33,24 +31,13 @@ struct search {
     } hits[CONTROL_PAGE_ROWS_MAX + 1];
 };
 
-static void read_words(struct search *search, struct slice text)
-{
-    for (size_t at = 0; at < text.size && search->word_count < WORDS_MAX; at++) {
-        const size_t from = at;
-
-        while (at < text.size && text.data[at] > ' ')
-            at++;
-        if (fold_for_search(slice_of(text.data + from, at - from),
-                            search->words[search->word_count], sizeof search->words[0]) != 0)
-            search->word_count++;
-    }
-}
-
 static enum status read_search(struct request *request, struct search *search)
 {
     const struct argument *limit = ARGUMENT(request, limit);
+    const enum status status = search_query_read(request, &search->query);
 
-    read_words(search, ARGUMENT(request, search)->text);
+    if (status != OK)
+        return status;
     search->days = ARGUMENT(request, days)->number;
     search->today = (int32_t)(clock_wall_s() / DAY_SECONDS);
     search->limit = !limit->given                           ? LIMIT_DEFAULT
@@ -68,10 +55,7 @@ static bool is_meant(const struct search *search, const struct search_entry *ite
          item->expires < search->today ||
          (uint64_t)(item->expires - search->today) > search->days))
         return false;
-    for (size_t i = 0; i < search->word_count; i++)
-        if (strstr(item->text, search->words[i]) == NULL)
-            return false;
-    return true;
+    return search_query_matches_text(&search->query, item->text);
 }
 
 static bool comes_before(const struct search *search, const struct search_entry *a,

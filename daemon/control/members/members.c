@@ -6,6 +6,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/members/import_candidates.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/members/search_query.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -15,12 +16,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unicase.h>
-#include <uninorm.h>
 
-#define NEEDLE_SIZE 1024 /* a search text, folded */
-#define CLOCK_EVERY 512  /* rows between looks at the clock */
-#define PAGE_MS_MAX 50   /* a page ends then, whatever was found */
+#define CLOCK_EVERY 512 /* rows between looks at the clock */
+#define PAGE_MS_MAX 50  /* a page ends then, whatever was found */
 #define CURSOR_SIZE (CODE_SIZE + 24)
 
 /* What is asked for; an empty slice or NONE: anything. */
@@ -29,67 +27,8 @@ struct filter {
     enum member_status status;
     bool by_country;
     char country[2];
-    size_t needle_size;
-    uint8_t needle[NEEDLE_SIZE];
+    struct search_query search;
 };
-
-/* --- search ------------------------------------------------------------------------------- */
-
-static bool is_ascii(struct slice text)
-{
-    for (size_t i = 0; i < text.size; i++)
-        if (text.data[i] >= 0x80)
-            return false;
-    return true;
-}
-
-/* Folded for comparison without case, NFC; false if it does not fit. */
-static bool fold(struct slice text, uint8_t *out, size_t capacity, size_t *out_size)
-{
-    size_t size = capacity;
-    uint8_t *folded;
-
-    if (text.size > capacity)
-        return false;
-    if (is_ascii(text)) {
-        for (size_t i = 0; i < text.size; i++)
-            out[i] = text.data[i] >= 'A' && text.data[i] <= 'Z' ? (uint8_t)(text.data[i] | 0x20)
-                                                                : text.data[i];
-        *out_size = text.size;
-        return true;
-    }
-    folded = u8_casefold(text.data, text.size, NULL, UNINORM_NFC, out, &size);
-    if (folded != out) {
-        free(folded); /* out was too small for it */
-        return false;
-    }
-    *out_size = size;
-    return true;
-}
-
-static bool holds_needle(const struct filter *filter, struct slice text)
-{
-    uint8_t folded[4 * NEEDLE_SIZE];
-    size_t size = 0;
-
-    return fold(text, folded, sizeof folded, &size) &&
-           memmem(folded, size, filter->needle, filter->needle_size) != NULL;
-}
-
-static bool found_in(const struct filter *filter, const struct record_view *view)
-{
-    static const char *const searched[] = { "name", "email", "external_id" };
-    char id[UUID_TEXT_SIZE];
-    struct slice text;
-
-    uuid_format(view->change->id, id);
-    if (holds_needle(filter, slice_of_text(id)))
-        return true;
-    for (size_t i = 0; i < sizeof searched / sizeof searched[0]; i++)
-        if (record_view_text(view, searched[i], &text) && holds_needle(filter, text))
-            return true;
-    return false;
-}
 
 /* --- the filter --------------------------------------------------------------------------- */
 
@@ -118,7 +57,6 @@ static enum status read_kind_and_status(struct request *request, struct filter *
 static enum status read_filter(struct request *request, struct filter *filter)
 {
     const struct argument *country = ARGUMENT(request, country);
-    const struct argument *search = ARGUMENT(request, search);
     char quote[CONTROL_QUOTE_SIZE];
     enum status status;
 
@@ -136,11 +74,7 @@ static enum status read_filter(struct request *request, struct filter *filter)
                 (char)(country->text.data[i] >= 'a' ? country->text.data[i] & ~0x20
                                                     : country->text.data[i]);
     }
-    if (search->given &&
-        !fold(search->text, filter->needle, sizeof filter->needle, &filter->needle_size))
-        return request_error(request, USAGE, "search for less",
-                             "the text to search for is too long");
-    return OK;
+    return search_query_read(request, &filter->search);
 }
 
 static enum status read_like(struct request *request, struct import_candidates **out_like)
@@ -211,7 +145,7 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     status = record_view_init(&page->view, page->request->node, feed, page->txn, change, true);
     if (status != OK)
         return status;
-    if (page->filter.needle_size != 0 && !found_in(&page->filter, &page->view))
+    if (!search_query_matches_member(&page->filter.search, &page->view))
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;

@@ -3,17 +3,15 @@
 #include "daemon/control/members/search_index.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/members/search_query.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/fold.h"
 
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define FIELD_FOLDED_SIZE 1024
 
 /* One slice of the work. */
 struct reading {
@@ -28,12 +26,11 @@ struct reading {
 
 static enum status take_change(struct reading *reading, const struct change *change)
 {
-    static const char *const fields[] = { "name", "email", "city", "external_id", "phone" };
-    char folded[sizeof fields / sizeof fields[0] * FIELD_FOLDED_SIZE];
+    char folded[SEARCH_TEXT_SIZE];
     struct record_view view;
     struct slice text;
     struct search_entry *item;
-    size_t size = 0;
+    size_t size;
     enum status status;
 
     if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION])) {
@@ -43,11 +40,7 @@ static enum status take_change(struct reading *reading, const struct change *cha
     status = record_view_init(&view, reading->node, reading->feed, reading->txn, change, true);
     if (status != OK)
         return status;
-    for (size_t i = 0; i < sizeof fields / sizeof fields[0]; i++) {
-        if (record_view_text(&view, fields[i], &text))
-            size += fold_for_search(text, folded + size, FIELD_FOLDED_SIZE);
-        folded[size++] = ' ';
-    }
+    size = search_text_of(&view, folded);
     if ((item = search_table_put(&reading->feed_index->table, change->id,
                                  slice_of(folded, size))) == NULL)
         return NO_MEMORY;

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* search_query.c - Split a search into words, and match them against a member's fields. */
+#include "daemon/control/members/search_query.h"
+
+#include "daemon/control/members/record.h"
+#include "daemon/control/request.h"
+
+#include <string.h>
+
+/* Shorter texts, such as "Ada", occur in ids by chance. */
+#define ID_PART_SIZE_MIN 8
+
+static const char *const searched_fields[SEARCH_FIELDS] = { "name", "email", "city",
+                                                            "external_id", "phone" };
+
+/* Returns false if the words do not fit. */
+static bool split_words(struct search_query *query)
+{
+    const struct slice text = query->typed;
+    size_t used = 0;
+
+    for (size_t at = 0; at < text.size; at++) {
+        const size_t from = at;
+        size_t size;
+
+        while (at < text.size && text.data[at] > ' ')
+            at++;
+        size = fold_for_search(slice_of(text.data + from, at - from), query->words + used,
+                               sizeof query->words - used);
+        if (size == 0)
+            continue;
+        used += size + 1;
+        query->word_count++;
+        if (used + FOLD_SIZE >= sizeof query->words)
+            return false;
+    }
+    return true;
+}
+
+enum status search_query_read(struct request *request, struct search_query *out_query)
+{
+    out_query->typed = ARGUMENT(request, search)->text;
+    out_query->word_count = 0;
+    if (out_query->typed.size > SEARCH_QUERY_SIZE_MAX || !split_words(out_query))
+        return request_error(request, USAGE, "search for fewer or shorter words",
+                             "the search text is too long");
+    return OK;
+}
+
+size_t search_text_of(const struct record_view *member, char out_text[SEARCH_TEXT_SIZE])
+{
+    struct slice field;
+    size_t size = 0;
+
+    for (size_t i = 0; i < SEARCH_FIELDS; i++) {
+        if (record_view_text(member, searched_fields[i], &field))
+            size += fold_for_search(field, out_text + size, SEARCH_FIELD_SIZE);
+        out_text[size++] = ' ';
+    }
+    out_text[size] = '\0';
+    return size;
+}
+
+bool search_query_matches_text(const struct search_query *query, const char *text)
+{
+    const char *word = query->words;
+
+    for (size_t i = 0; i < query->word_count; i++, word += strlen(word) + 1)
+        if (strstr(text, word) == NULL)
+            return false;
+    return true;
+}
+
+static bool is_part_of_id(struct slice typed, const uint8_t id[ID_SIZE])
+{
+    char part[UUID_TEXT_SIZE];
+    char text[UUID_TEXT_SIZE];
+
+    if (typed.size < ID_PART_SIZE_MIN || !slice_copy_text(typed, part, sizeof part))
+        return false;
+    uuid_format(id, text);
+    return strcasestr(text, part) != NULL;
+}
+
+static bool occurs_as_typed(struct slice typed, const struct record_view *member)
+{
+    struct slice field;
+
+    for (size_t i = 0; i < SEARCH_FIELDS; i++)
+        if (record_view_text(member, searched_fields[i], &field) &&
+            memmem(field.data, field.size, typed.data, typed.size) != NULL)
+            return true;
+    return false;
+}
+
+bool search_query_matches_member(const struct search_query *query,
+                                 const struct record_view *member)
+{
+    char text[SEARCH_TEXT_SIZE];
+
+    if (query->typed.size == 0 || is_part_of_id(query->typed, member->change->id))
+        return true;
+    if (query->word_count == 0)
+        return occurs_as_typed(query->typed, member);
+    (void)search_text_of(member, text);
+    return search_query_matches_text(query, text);
+}
