@@ -21,7 +21,8 @@ foreach(component IN LISTS CPACK_COMPONENTS_ALL)
     set(package ${CPACK_DEBIAN_${upper}_PACKAGE_NAME})
     set(doc ${root}/usr/share/doc/${package})
     configure_file(${here}/copyright ${doc}/copyright COPYONLY)
-    configure_file(${CPACK_CHAPTERD_SOURCES}/CHANGELOG.md ${doc}/changelog COPYONLY)
+    configure_file(${CPACK_CHAPTERD_SOURCES}/CHANGELOG.md ${doc}/changelog
+        COPYONLY NO_SOURCE_PERMISSIONS)
     file(WRITE ${doc}/changelog.Debian
 "chapterd (${version}) unstable; urgency=medium
 
