@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# The systemd unit agrees with what the program does by default, and systemd understands all of it.
+# Checks that the systemd units agree with the programs' defaults and with the documentation, and
+# that systemd accepts them.
 set -u
 here=$(cd "$(dirname "$0")" && pwd)
 bin=${CHAPTERD_BIN:-$here/../../build/release/bin}
@@ -11,7 +12,7 @@ value() {
     sed -n "s/^$1=//p" "$unit"
 }
 
-# same what here there
+# same WHAT ACTUAL EXPECTED: fail the test unless the unit's value is the expected one
 same() {
     if [ -z "$2" ] || [ "$2" != "$3" ]; then
         echo "$1: the unit has \"$2\", expected \"$3\""
@@ -19,11 +20,11 @@ same() {
     fi
 }
 
-directory=$("$bin/chapterd" help | sed -n 's/^Without --dir: \([^ ]*\) as root.*/\1/p')
+directory=$("$bin/chapterd" help | grep -oE '/var/[a-z/]+' | head -n 1)
 limits=$here/../../include/chapterd/limits.h
 descriptors=$(sed -n 's/^#define DESCRIPTORS_MAX \([0-9]*\).*/\1/p' "$limits")
 set -f
-# shellcheck disable=SC2046 # words
+# shellcheck disable=SC2046 # split into words on purpose
 set -- $(value ExecStart)
 same "the program's name" "${1##*/}" chapterd
 same "the command" "$2 $3" "run --dir"
@@ -33,7 +34,7 @@ same "ConditionPathExists" "$(value ConditionPathExists)" "$directory/keys"
 same "LimitNOFILE" "$(value LimitNOFILE)" "$descriptors"
 same "LimitCORE" "$(value LimitCORE)" 0
 same "User" "$(value User)" chapterd
-# The group passes through to the control socket, as in a directory that init makes.
+# The group must be able to reach the control socket, as in a directory that init creates.
 made=$(mktemp -d) || exit 1
 "$bin/chapterd" init --hq --dir "$made/hq" --listen 127.0.0.1:7440 >"$made/out" 2>&1
 mode=0$(stat -c %a "$made/hq")
@@ -41,7 +42,7 @@ rm -rf "$made"
 same "StateDirectoryMode" "$(value StateDirectoryMode)" "$mode"
 same "RuntimeDirectoryMode" "$(value RuntimeDirectoryMode)" "$mode"
 if ! grep -qF -- "d $directory $mode " "$here/../../daemon/package/chapterd.tmpfiles"; then
-    echo "chapterd.tmpfiles does not make $directory with mode $mode"
+    echo "chapterd.tmpfiles does not create $directory with mode $mode"
     bad=1
 fi
 for word in '@[A-Z]' '^StandardOutput'; do
@@ -51,35 +52,43 @@ for word in '@[A-Z]' '^StandardOutput'; do
     fi
 done
 
-# What the manual and the README tell people to do names the same places.
-for page in "$here/../../daemon/chapterd.8" "$here/../../README.md"; do
-    for word in chapterd.service "$directory" /var/backups/chapterd; do
+# The manual and the README must name the same places as the unit.
+manual=$here/../../daemon/doc/chapterd.8.md
+if ! grep -qF chapterd.service "$manual"; then
+    echo "chapterd.service is not in $manual"
+    bad=1
+fi
+for page in "$manual" "$here/../../README.md"; do
+    for word in "$directory" /var/backups/chapterd; do
         if ! grep -qF -- "$word" "$page"; then
             echo "$word is not in $page"
             bad=1
         fi
     done
 done
-# The figures' server: where the manual says, by a user who may ask and read nothing.
+# The metrics server must listen at the address that the manual gives.
 metrics=$(dirname "$(dirname "$unit")")/client/chapterd-metrics.service
 address=$(sed -n 's/^ExecStart=.* --listen \(.*\)$/\1/p' "$metrics")
-if ! grep -qF -- "http://$address/metrics" "$here/../../client/chapterctl.1"; then
-    echo "chapterctl.1 does not say that the figures are at $address"
+if ! grep -qF -- "http://$address/metrics" "$here/../../client/doc/chapterctl.1.md"; then
+    echo "chapterctl.1.md does not say that the metrics are at $address"
     bad=1
 fi
-# The page's server: the address that it prints reaches no journal.
+# The web UI prints a secret address, which must not reach the journal.
 web=$(dirname "$metrics")/chapterd-web.service
-same "the page's output" "$(sed -n 's/^StandardOutput=//p' "$web")" null
-same "the page's user" "$(sed -n 's/^User=//p' "$web")" "$(value User)"
+same "the web UI's StandardOutput" "$(sed -n 's/^StandardOutput=//p' "$web")" null
+same "the web UI's User" "$(sed -n 's/^User=//p' "$web")" "$(value User)"
 same "ReadWritePaths" "$(value ReadWritePaths)" -/var/backups/chapterd
 
 if ! command -v systemd-analyze >/dev/null; then
-    echo "there is no systemd-analyze: not verified"
-    exit $bad
+    echo "skipped: systemd-analyze (package systemd) is not installed"
+    if [ $bad -ne 0 ] || [ "${CI-}" = true ]; then
+        exit 1
+    fi
+    exit 77
 fi
 copy=$(mktemp -d) || exit 1
 trap 'rm -rf "$copy"' EXIT
-# The program as it was built: it need not be installed.
+# Point the units at the programs in the build directory, which need not be installed.
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterd," "$unit" >"$copy/chapterd.service"
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$metrics" >"$copy/chapterd-metrics.service"
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$web" >"$copy/chapterd-web.service"
@@ -90,7 +99,7 @@ if [ -n "$found" ]; then
     echo "$found"
     bad=1
 fi
-# In tenths: what it leaves open to the service, weighed.  Older ones cannot read a file.
+# The threshold is systemd's exposure score, in tenths.  Older versions cannot score a unit file.
 if systemd-analyze --help | grep -q -- --offline &&
     ! systemd-analyze security --offline=true --threshold=20 --no-pager "$copy/chapterd.service" >"$copy/exposed"; then
     grep -v '^✓' "$copy/exposed"
