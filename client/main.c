@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* main.c - chapterctl: global options, then one command.  The manual page is chapterctl.1. */
+/* main.c - Parse chapterctl's global options, then run one command.  See chapterctl(1). */
 #include <errno.h>
 #include <getopt.h>
 #include <langinfo.h>
@@ -43,8 +43,8 @@ static bool set_color(struct options *options, const char *when)
     else if (strcmp(when, "never") == 0)
         options->color = false;
     else {
-        report_error(options, "--color=auto, --color=always or --color=never",
-                     "--color does not know \"%s\"", when);
+        report_error(options, "use --color=auto, --color=always or --color=never",
+                     "\"%s\" is not a valid value for --color", when);
         return false;
     }
     return true;
@@ -56,7 +56,8 @@ static bool set_watch(struct options *options, const char *text)
 
     if (text != NULL &&
         (!time_parse_span(text, &seconds) || seconds < 1 || seconds > WATCH_SECONDS_MAX)) {
-        report_error(options, "-w5 for every five seconds", "-w can't take \"%s\"", text);
+        report_error(options, "use -w5 to repeat the command every five seconds",
+                     "\"%s\" is not a valid interval for -w", text);
         return false;
     }
     options->watch_seconds = (int)seconds;
@@ -68,14 +69,15 @@ static bool set_timeout(struct options *options, const char *text)
     double seconds;
 
     if (!time_parse_span(text, &seconds) || seconds <= 0 || seconds > TIMEOUT_SECONDS_MAX) {
-        report_error(options, "-t 30 for thirty seconds", "-t can't take \"%s\"", text);
+        report_error(options, "use -t 30 to wait for thirty seconds",
+                     "\"%s\" is not a valid timeout for -t", text);
         return false;
     }
     options->timeout_seconds = seconds;
     return true;
 }
 
-/* People write --json and its like after the command, too. */
+/* Accept --json, --csv, -q and -v after the command too, and remove them from argv. */
 static void take_late_options(struct options *options, int *argc, char **argv)
 {
     int kept = 0;
@@ -153,7 +155,7 @@ static void report_unknown(const struct options *options, const struct option *r
         report_error(options, "chapterctl help", "unknown option %s", word);
 }
 
-/* Global options; optind is left at the command, also if one of them is wrong. */
+/* Parse the global options.  optind is left at the command, even if an option is invalid. */
 static enum parsed parse_options(int argc, char **argv, struct options *options)
 {
     static const struct option rules[] = { { "json", no_argument, NULL, OPTION_JSON },
@@ -207,14 +209,16 @@ static enum exit_code run(const struct options *options, int argc, char **argv)
     if (options->watch_seconds == 0)
         return command_run(options, command, argc, argv);
     if ((command->flags & COMMAND_READS) == 0) {
-        report_error(options, "without -w", "-w repeats commands that only read, not %s",
-                     command->noun);
+        report_error(
+            options, "run the command without -w",
+            "-w cannot be used with this %s command. It repeats only commands that read data.",
+            command->noun);
         return command_usage_code(command->noun);
     }
     return watch(options, command, argc, argv);
 }
 
-/* The program's name for remedies, with -s if that was given.  It is never freed. */
+/* Set the program name that remedies use, including -s if given.  The string is never freed. */
 static void name_program(struct options *options)
 {
     static const char lead[] = "chapterctl -s ";
@@ -232,7 +236,8 @@ static void name_program(struct options *options)
     options->program = program;
 }
 
-/* The command's words for remedies, as a shell takes them.  They are never freed. */
+/* Save the command line, quoted for a shell, for use in remedies.  The string is never
+ * freed. */
 static void name_words(struct options *options, int argc, char **argv)
 {
     static char *words;
@@ -252,15 +257,15 @@ static void name_words(struct options *options, int argc, char **argv)
     options->words = words;
 }
 
-/* If the output could not be written, the command has failed. */
+/* Flush standard output.  The command fails if its output could not be written. */
 static enum exit_code close_output(const struct options *options, enum exit_code code)
 {
     const bool failed = ferror(stdout) != 0;
 
     if (fflush(stdout) == 0 && !failed)
         return code;
-    report_error(options, "df -h   for space", "the output could not be written: %s",
-                 strerror(errno));
+    report_error(options, "run df -h to check for free disk space",
+                 "the output could not be written: %s", strerror(errno));
     return code == EXIT_OK ? EXIT_FAILED : code;
 }
 
@@ -272,7 +277,7 @@ int main(int argc, char **argv)
                                .timeout_seconds = TIMEOUT_SECONDS_DEFAULT };
     enum exit_code code = EXIT_USAGE;
 
-    /* All text is UTF-8, whatever the terminal says of itself. */
+    /* Treat all text as UTF-8, even if the locale names another encoding. */
     if (setlocale(LC_CTYPE, "") == NULL || strcmp(nl_langinfo(CODESET), "UTF-8") != 0)
         (void)setlocale(LC_CTYPE, "C.UTF-8");
     options.color = color_wanted();

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* confine.c - Landlock: what no rule names is not allowed. */
+/* confine.c - Restrict file access with Landlock, which denies whatever no rule allows. */
 #include "client/base/confine.h"
 
 #include <fcntl.h>
@@ -13,7 +13,7 @@
 
 #include "client/base/temporary.h"
 
-/* All that the first version of Landlock knows. */
+/* Every access right in version 1 of Landlock. */
 #define ALL_ACCESS ((LANDLOCK_ACCESS_FS_MAKE_SYM << 1) - 1)
 
 #define READ_ACCESS (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR)
@@ -21,7 +21,7 @@
     (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE |                            \
      LANDLOCK_ACCESS_FS_MAKE_REG | LANDLOCK_ACCESS_FS_REMOVE_FILE)
 
-/* -1 if this kernel lacks it. */
+/* Create an empty rule set.  Return -1 if the kernel has no Landlock. */
 static int make_rules(void)
 {
     const struct landlock_ruleset_attr attributes = { .handled_access_fs = ALL_ACCESS };
@@ -29,7 +29,7 @@ static int make_rules(void)
     return (int)syscall(SYS_landlock_create_ruleset, &attributes, sizeof attributes, 0);
 }
 
-/* What is not there needs no rule. */
+/* Allow access to a path.  A path that does not exist is skipped. */
 static void allow(int rules, const char *path, uint64_t access)
 {
     const int place = open(path, O_PATH | O_CLOEXEC);
@@ -44,7 +44,7 @@ static void allow(int rules, const char *path, uint64_t access)
     close(place);
 }
 
-/* Closes the rules. */
+/* Enforce the rule set and close its descriptor. */
 static bool confine(int rules)
 {
     bool confined;
@@ -64,7 +64,7 @@ bool confine_files(void)
 
 bool confine_to_working_files(void)
 {
-    /* iconv loads its tables when a list needs them */
+    /* iconv loads its tables on demand, when an imported file needs them. */
     static const char *const read[] = { "/usr/lib", "/usr/share/zoneinfo", "/lib",
                                         "/lib64",   "/etc/ld.so.cache",    "/etc/localtime" };
     const int rules = make_rules();

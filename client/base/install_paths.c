@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* install_paths.c - by the program's own link in /proc. */
+/* install_paths.c - Find installed files relative to /proc/self/exe. */
 #include "client/base/install_paths.h"
 
 #include <limits.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* interrupt.c - a handler that sets a flag, and serves once for each signal. */
+/* interrupt.c - Catch SIGINT and SIGTERM with a one-shot handler that sets a flag. */
 #include "client/base/interrupt.h"
 
 #include <signal.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* language.c - the catalogues stand beside the program: ../share/locale, in a build as well as
- * where it is installed. */
+/* language.c - Set up gettext.  The catalogs are in ../share/locale, relative to the
+ * program. */
 #include "client/base/language.h"
 
 #include <limits.h>
@@ -13,7 +13,7 @@
 
 #define DOMAIN "chapterctl"
 
-/* As the C library looks for it. */
+/* Return the requested locale, checking the variables in the same order as the C library. */
 static const char *wanted_locale(void)
 {
     static const char *const names[] = { "LC_ALL", "LC_MESSAGES", "LANG" };
@@ -27,7 +27,7 @@ static const char *wanted_locale(void)
     return "C";
 }
 
-/* Many servers have no locale but C.  The language is known all the same. */
+/* Use the requested language even if its locale is not installed, as on many servers. */
 static void choose_locale(void)
 {
     const char *wanted = wanted_locale();
@@ -54,8 +54,8 @@ void language_begin(void)
     bind_catalogues();
 }
 
-/* The C library's own count of changes, after which it looks for catalogues anew (GNU gettext's
- * manual, 11.2.8). */
+/* Incrementing this counter makes the C library look up the catalogs again (GNU gettext manual,
+ * 11.2.8). */
 extern int _nl_msg_cat_cntr;
 
 void language_use(const char *code)
@@ -65,7 +65,7 @@ void language_use(const char *code)
     if (now != NULL && strcmp(now, code) == 0)
         return;
     bind_catalogues();
-    (void)setlocale(LC_MESSAGES, "C.UTF-8"); /* in plain C nothing is translated */
+    (void)setlocale(LC_MESSAGES, "C.UTF-8"); /* the plain C locale disables translation */
     (void)setenv("LANGUAGE", code, 1);
     _nl_msg_cat_cntr++;
 }

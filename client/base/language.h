@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* language.h - texts for people in their own language, out of the catalogues in client/po.
- * What prints or reports translates its format itself, so callers write plain English.  Parts
- * of sentences are marked: _() translates here and now, N_() is for whoever prints it later.
- * Programs (--json, --csv) always get English: nothing is translated before
- * language_begin. */
+/* language.h - Translate messages into the user's language, using the catalogs in client/po.
+ *
+ * The print and report functions translate their format strings, so callers pass plain English.
+ * Mark other texts with _() to translate them at once, or with N_() if they are translated
+ * later, when printed.  main() calls language_begin() only for text output, so --json and --csv
+ * are always in English. */
 #ifndef CHAPTERCTL_LANGUAGE_H
 #define CHAPTERCTL_LANGUAGE_H
 
@@ -13,17 +14,19 @@
 #define _(text) gettext(text)
 #define N_(text) text
 
-/* From now on in the language of LANG and LANGUAGE, also where the system lacks that locale. */
+/* Start translating into the language of LANG and LANGUAGE, even if that locale is not
+ * installed. */
 void language_begin(void);
-/* In that one from now on, for whoever serves people of several: "fr", or "en". */
+/* Switch to a language such as "fr" or "en".  The web UI uses this to serve each visitor in
+ * their own language. */
 void language_use(const char *code);
 
-/* The translated format with its arguments: a heap string of the caller, NULL without
- * memory. */
+/* Translate a format string and apply its arguments.  The caller frees the result.  Return NULL
+ * if out of memory. */
 char *language_format(const char *format, va_list arguments)
     __attribute__((format(printf, 1, 0)));
 
-/* text may be empty, which gettext takes for something else. */
+/* Translate a text that may be empty.  gettext("") would return the catalog's header. */
 __attribute__((format_arg(1))) static inline const char *language_text(const char *text)
 {
     return text[0] == '\0' ? text : gettext(text);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* money.c - amounts as text. */
+/* money.c - Parse and format amounts of money. */
 #include "client/base/money.h"
 
 #include <inttypes.h>
@@ -9,7 +9,7 @@
 #define DIGITS "0123456789"
 #define LETTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
-/* ISO 4217 gives all others two. */
+/* Return a currency's number of decimals.  ISO 4217 gives two to every currency not listed. */
 static size_t decimals_of(const char *currency)
 {
     static const char *const codes[] = {

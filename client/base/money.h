@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* money.h - amounts as people write them, and as whole numbers of a currency's smallest
- * unit. */
+/* money.h - Convert amounts of money between text and integers.
+ *
+ * The daemon stores an amount as a whole number of the currency's smallest unit, such as cents.
+ * The commands for dues and income, and the web UI, use this module to parse and print
+ * amounts. */
 #ifndef CHAPTERCTL_MONEY_H
 #define CHAPTERCTL_MONEY_H
 
@@ -10,11 +13,13 @@
 #define MONEY_TEXT_SIZE 48
 #define MONEY_CURRENCY_SIZE 4
 
-/* Three letters, as capitals.  No list is asked: currencies come faster than releases. */
+/* Check that text is three letters, and copy it in upper case.  The code is not checked against
+ * a list, so new currencies work without a new release. */
 bool money_currency(const char *text, char out[MONEY_CURRENCY_SIZE]);
-/* "1250", "-12.5"; with no more decimals than the currency (ISO 4217) has, and no grouping. */
+/* Parse an amount such as "1250" or "-12.5".  Return false if it has thousands separators, or
+ * more decimals than ISO 4217 gives the currency. */
 bool money_parse(const char *text, const char *currency, int64_t *out_amount);
-/* "1250.00"; returns out. */
+/* Format an amount, such as "1250.00", and return out. */
 const char *money_format(int64_t amount, const char *currency, char out[MONEY_TEXT_SIZE]);
 
 #endif

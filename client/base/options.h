@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* options.h - the options that stand before every command, and the program's exit codes. */
+/* options.h - Define chapterctl's global options and exit codes.
+ *
+ * main.c fills in struct options from the command line.  Commands pass it on to the functions
+ * that print results, errors and progress. */
 #ifndef CHAPTERCTL_OPTIONS_H
 #define CHAPTERCTL_OPTIONS_H
 
@@ -12,30 +15,30 @@ enum exit_code {
     EXIT_USAGE = 2,
     EXIT_UNREACHABLE = 3,
     EXIT_DIFFERENCES = 4,
-    EXIT_UNKNOWN = 3 /* of commands for monitoring systems, to which 2 is a critical state */
+    EXIT_UNKNOWN = 3 /* for `check` only, where 2 means a critical state */
 };
 
 enum output_form { OUTPUT_TEXT, OUTPUT_JSON, OUTPUT_CSV };
 
-/* Hears what would be said on a terminal, for whoever has none, such as a page in a browser.  A
- * function that is NULL is not called. */
+/* Callbacks that receive errors, notices and progress in place of the terminal, for example for
+ * the web UI.  Any callback may be NULL. */
 struct listener {
     void *context;
     void (*error)(void *context, const char *error, const char *remedy);
     void (*notice)(void *context, const char *text);
-    /* total 0: not known */
+    /* total is 0 if unknown. */
     void (*progress)(void *context, const char *label, uint64_t done, uint64_t total);
 };
 
 struct options {
-    const struct listener *listener; /* NULL: the terminal */
-    const char *socket_path;         /* NULL: found by the rules */
+    const struct listener *listener; /* NULL: print to the terminal */
+    const char *socket_path;         /* NULL: search the default locations */
     const char *program; /* "chapterctl", with -s and the socket if that was given */
-    const char *words;   /* the command as it was typed, to be typed again; NULL: not known */
+    const char *words;   /* the command line as typed, for remedies; NULL if unknown */
     enum output_form form;
-    int watch_seconds; /* 0: once */
+    int watch_seconds; /* 0: run once */
     bool quiet;
-    bool silent; /* not even errors are reported, as for a request in the background */
+    bool silent; /* suppress even errors, for background requests */
     bool verbose;
     bool color; /* decided by the terminal, NO_COLOR and --color */
     double timeout_seconds;

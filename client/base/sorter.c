@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sorter.c - a full buffer is sorted and written as a run.  A heap merges the runs.
- * When there are SORTER_RUNS_MAX of them, they become one. */
+/* sorter.c - Sort records with an external merge sort.
+ *
+ * Each full buffer is sorted and written to a temporary file as a run.  A heap merges the runs.
+ * Whenever there are SORTER_RUNS_MAX runs, they are merged into one. */
 #include "client/base/sorter.h"
 
 #include <stdbool.h>
@@ -24,7 +26,7 @@ struct sorter {
     struct sort_record *records;
     size_t capacity;
     size_t count;
-    size_t next; /* while all are in memory */
+    size_t next; /* read position, if no file is used */
     uint64_t total;
     bool reading;
     bool has_file;
@@ -32,7 +34,7 @@ struct sorter {
     uint64_t written; /* records in the file */
     size_t run_count;
     struct run runs[SORTER_RUNS_MAX];
-    struct run *heap[SORTER_RUNS_MAX]; /* those that have records, the smallest first */
+    struct run *heap[SORTER_RUNS_MAX]; /* the runs that have records left, smallest first */
     size_t heap_size;
 };
 
@@ -78,7 +80,7 @@ static bool is_before(const struct sort_record *a, const struct sort_record *b)
     return a->value < b->value;
 }
 
-/* Two neighbouring runs into one.  Which is next cannot be guessed, so it is no branch. */
+/* Merge two adjacent runs.  The comparison is unpredictable, so the loop avoids a branch. */
 static void merge_pair(const struct sort_record *from, size_t middle, size_t count,
                        struct sort_record *to)
 {
@@ -96,7 +98,8 @@ static void merge_pair(const struct sort_record *from, size_t middle, size_t cou
     memcpy(to + (middle - left), from + right, (count - right) * sizeof *to);
 }
 
-/* Quicker than qsort, which calls a function for each comparison and each copy. */
+/* Sort the buffer.  This is faster than qsort(), which calls a function for each comparison and
+ * each copy. */
 static enum status sort_buffer(struct sorter *sorter)
 {
     const size_t count = sorter->count;
@@ -165,7 +168,7 @@ static void sift_down(struct sorter *sorter, size_t place)
     sorter->heap[place] = run;
 }
 
-/* Each run gets its share of the buffer. */
+/* Give each run its share of the buffer, and build the heap. */
 static enum status begin_merging(struct sorter *sorter)
 {
     enum status status;
@@ -203,7 +206,7 @@ static enum status merge_next(struct sorter *sorter, struct sort_record *out_rec
     return OK;
 }
 
-/* All runs into one, in a new file. */
+/* Merge all runs into a single run in a new file. */
 static enum status merge_runs(struct sorter *sorter)
 {
     enum { PIECE = 1024 };

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sorter.h - records in ascending order, however many, in a fixed amount of memory.
- * Merge sort of runs in a temporary file (Knuth, The Art of Computer Programming 3, 5.4); what
- * fits into memory never leaves it. */
+/* sorter.h - Sort any number of records in a fixed amount of memory.
+ *
+ * Import and export use this for member lists that may be too large for memory.  Records that
+ * do not fit are merge-sorted through a temporary file (Knuth, The Art of Computer Programming,
+ * volume 3, section 5.4).  Small inputs never touch the disk. */
 #ifndef CHAPTERCTL_SORTER_H
 #define CHAPTERCTL_SORTER_H
 
@@ -22,14 +24,15 @@ struct sort_record {
 
 struct sorter;
 
-/* memory: bytes for records, at least two records for each of SORTER_RUNS_MAX.  Sorting takes
- * as much again.  NO_MEMORY. */
+/* Create a sorter with a buffer of `memory` bytes, which must hold at least 2 * SORTER_RUNS_MAX
+ * records.  Sorting temporarily needs the same amount again.  Fails with NO_MEMORY. */
 enum status sorter_new(size_t memory, struct sorter **out_sorter) MUST_CHECK;
 void sorter_free(struct sorter **sorter);
 uint64_t sorter_count(const struct sorter *sorter);
-/* NO_MEMORY, NO_SPACE or IO with errno, as the others. */
+/* Add a record.  This function and sorter_next() can fail with NO_MEMORY, NO_SPACE or IO, and
+ * set errno. */
 enum status sorter_add(struct sorter *sorter, struct sort_record record) MUST_CHECK;
-/* The smallest record that was not taken yet; NOT_FOUND after the last.  Nothing may be added
+/* Return the next record in ascending order, or NOT_FOUND after the last.  Do not add records
  * after the first call. */
 enum status sorter_next(struct sorter *sorter, struct sort_record *out_record) MUST_CHECK;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* spool.c - the window is read whole if bytes are taken one after the other, else only a little
- * of it. */
+/* spool.c - Buffer bytes in a temporary file, through a window in memory.
+ *
+ * Sequential reads fill the whole window.  Random reads fill only a small part of it. */
 #include "client/base/spool.h"
 
 #include <stdlib.h>
@@ -9,7 +10,7 @@
 
 #include "client/base/temporary.h"
 
-#define NEARBY_SIZE ((size_t)16 * 1024) /* read for a piece that stands alone */
+#define NEARBY_SIZE ((size_t)16 * 1024) /* bytes loaded for a random read */
 
 static uint64_t window_end(const struct spool *spool)
 {
@@ -30,7 +31,7 @@ static enum status put_away(struct spool *spool)
     return status;
 }
 
-/* An empty window at the end, where bytes are added. */
+/* Write the window out and start an empty one at the end, ready for appending. */
 static enum status move_to_end(struct spool *spool)
 {
     const enum status status = put_away(spool);

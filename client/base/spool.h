@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* spool.h - a long run of bytes, of which memory holds only a window.
- * Bytes are added at its end, and can be read and overwritten anywhere.  A short run never
- * leaves memory; a longer one is kept in a temporary file. */
+/* spool.h - Store a growing sequence of bytes in a fixed amount of memory.
+ *
+ * Import and export keep their rows here.  Bytes are appended at the end, and can be read or
+ * overwritten at any offset.  Memory holds one window of the data, and the rest goes to a
+ * temporary file.  Data that fits in the window never touches the disk. */
 #ifndef CHAPTERCTL_SPOOL_H
 #define CHAPTERCTL_SPOOL_H
 
@@ -11,10 +13,10 @@
 
 #include "chapterd/status.h"
 
-#define SPOOL_WINDOW_SIZE (256 * 1024) /* of memory, once there is anything in it */
+#define SPOOL_WINDOW_SIZE (256 * 1024) /* allocated on first use */
 #define SPOOL_PIECE_MAX SPOOL_WINDOW_SIZE
 
-/* A zeroed one is empty. */
+/* A zero-initialized spool is empty and ready for use. */
 struct spool {
     uint64_t size;
     bool has_file;
@@ -25,13 +27,14 @@ struct spool {
     bool changed; /* the window differs from the file */
 };
 
-/* NO_MEMORY, NO_SPACE or IO with errno, as the others; the bytes begin at the former size. */
+/* Append bytes.  Their offset is spool->size before the call.  The functions here can fail with
+ * NO_MEMORY, NO_SPACE or IO, and set errno. */
 enum status spool_add(struct spool *spool, const void *data, size_t size) MUST_CHECK;
-/* size is SPOOL_PIECE_MAX at most, and all of the piece was added before.  The bytes are valid
- * until the spool is used again. */
+/* Read a range that was added earlier.  size must not exceed SPOOL_PIECE_MAX.  The bytes stay
+ * valid until the next call on this spool. */
 enum status spool_get(struct spool *spool, uint64_t offset, size_t size,
                       const uint8_t **out_bytes) MUST_CHECK;
-/* The same for pieces that are taken in no order: nothing is read ahead. */
+/* Like spool_get(), but without read-ahead, for random access. */
 enum status spool_pick(struct spool *spool, uint64_t offset, size_t size,
                        const uint8_t **out_bytes) MUST_CHECK;
 enum status spool_change(struct spool *spool, uint64_t offset, const void *data,

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* temporary.c - files that are unlinked as soon as they are made.
- * They are not mapped into memory: a full disk must be an error, not a signal. */
+/* temporary.c - Create temporary files and unlink them at once.
+ *
+ * The files are not memory-mapped, because a full disk must cause an error rather than a
+ * signal. */
 #include "client/base/temporary.h"
 
 #include <errno.h>
@@ -15,7 +17,7 @@ static enum status failure(void)
     return errno == ENOSPC || errno == EDQUOT || errno == EFBIG ? NO_SPACE : IO;
 }
 
-/* /tmp is memory on many systems. */
+/* The default is not /tmp, which is held in memory on many systems. */
 const char *temporary_directory(void)
 {
     const char *given = getenv("TMPDIR");

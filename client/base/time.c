@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* time.c - times in UTC and lengths of time, read and written as people do. */
+/* time.c - Parse and format UTC times and durations. */
 #include "client/base/time.h"
 
 #include <inttypes.h>
@@ -37,8 +37,8 @@ bool time_parse_span(const char *text, double *out_seconds)
     return false;
 }
 
-/* A number of two digits, at most max, and the separator after it; '\0' stands for any.  Moves
- * *at past both. */
+/* Parse a two-digit number of at most max, followed by separator ('\0' if none is required).
+ * Advance *at past both. */
 static bool parse_pair(const char **at, int max, char separator, int *out_number)
 {
     const char *text = *at;
@@ -52,7 +52,7 @@ static bool parse_pair(const char **at, int max, char separator, int *out_number
     return true;
 }
 
-/* "Z" or "+hh:mm"; false if there is neither. */
+/* Parse a UTC offset: "Z", "+hh:mm" or "-hh:mm". */
 static bool parse_offset(const char *text, int64_t *out_seconds)
 {
     const bool west = text[0] == '-';

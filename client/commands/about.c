@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* about.c - HQ's address, and version: what is running. */
+/* about.c - Implement `hq`, which sets HQ's address, and `version`. */
 #include <stdio.h>
 
 #include "chapterd/version.h"
@@ -10,7 +10,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 
-/* The daemon waits for HQ's proof for less than the usual time for an answer. */
+/* The daemon waits for HQ for less than the default timeout, so the timeout is not extended. */
 enum exit_code command_hq(struct session *session, int argc, char **argv)
 {
     const struct options *options = session_options(session);
@@ -26,7 +26,7 @@ enum exit_code command_hq(struct session *session, int argc, char **argv)
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("HQ answers at %s, and is dialled there from now on (formerly %s).",
+        print_line("HQ answered at %s. This node will use that address instead of %s.",
                    json_text(result, "address"), json_text(result, "former"));
     json_decref(result);
     return code;
@@ -45,7 +45,7 @@ enum exit_code command_version(struct session *session, int argc, char **argv)
         return EXIT_USAGE;
     code = session_request(session, "version", arguments.args, &result);
     if (code != EXIT_OK) {
-        report_notice(options, "chapterctl %s itself", CHAPTERD_VERSION);
+        report_notice(options, "the version of chapterctl is %s", CHAPTERD_VERSION);
         return code;
     }
     (void)json_object_set_new(result, "chapterctl", json_string(CHAPTERD_VERSION));

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* answer.c - a list that comes in pages, and the answer to a change of one thing. */
+/* answer.c - Collect paginated lists, and print the result of changing one record. */
 #include "client/commands/answer.h"
 
 #include <stdlib.h>

@@ -1,21 +1,27 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* answer.h - a list that comes in pages, and the answer to a change of one thing. */
+/* answer.h - Handle two common kinds of request: listing records and changing one record.
+ *
+ * The commands for offices, income, count dates and others share these helpers.  They collect
+ * all pages of a list, or send one change and print its result. */
 #ifndef CHAPTERCTL_ANSWER_H
 #define CHAPTERCTL_ANSWER_H
 
 #include "client/session/session.h"
 
-/* Asks until no cursor comes.  *out_list, the caller's, has what all pages had under key. */
+/* Repeat a request until the reply has no cursor.  *out_list receives the items under key from
+ * all pages.  The caller releases it. */
 enum exit_code answer_gather(struct session *session, const char *command, json_t *args,
                              const char *key, json_t **out_list) MUST_CHECK;
-/* Asks, and prints "done ID" of the object under key (NULL: of the result itself): with -q the
- * id alone, with --json the object. */
+/* Send a change, then print the word `done` and the id of the object under key (or of the reply
+ * itself, if key is NULL).  Print only the id with -q, and the whole object with --json. */
 enum exit_code answer_change(struct session *session, const char *command, json_t *args,
                              const char *key, const char *done) MUST_CHECK;
-/* A whole command that takes an ID, and removes it.  listed_by: the command that shows ids. */
+/* Run a command that takes one ID and removes that record.  listed_by is the command that lists
+ * the ids. */
 enum exit_code answer_removal(struct session *session, const char *command,
                               const char *listed_by, int argc, char **argv) MUST_CHECK;
-/* Makes a number of the text under key, if it is one; else the daemon says what is wrong. */
+/* Convert the text under key to a number if it is one.  Otherwise leave it for the daemon to
+ * reject. */
 void answer_as_number(json_t *fields, const char *key);
 
 #endif

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* apply.c - members apply: changes as JSON lines on stdin, and a result line for each.
+/* apply.c - Implement `members apply`, which reads changes as JSON lines and prints a result
+ * for each.
+ *
  * A batch is sent when it is full, or when stdin has nothing more to read at the moment. */
 #include <errno.h>
 #include <poll.h>
@@ -18,11 +20,11 @@
 
 #define BATCH_OPS_MAX 256
 #define BATCH_BYTES_MAX ((size_t)1024 * 1024)
-#define BATCHES_MAX 8 /* under way */
+#define BATCHES_MAX 8 /* awaiting a reply */
 #define LINE_SIZE_MAX ((size_t)256 * 1024)
 #define READ_SIZE 65536
 
-/* Lines of stdin, in order.  Those that are no operation have their result already. */
+/* Consecutive input lines.  An invalid line already has its result. */
 struct batch {
     size_t count;
     size_t op_count;
@@ -34,7 +36,7 @@ struct batch {
 struct applying {
     struct session *session;
     bool confirmed;
-    struct batch batches[BATCHES_MAX]; /* a ring: under way, then the one being filled */
+    struct batch batches[BATCHES_MAX]; /* a ring: those sent, then the one being filled */
     size_t first;
     size_t under_way;
     bool any_failed;
@@ -67,7 +69,8 @@ static void print_failed(struct applying *applying, const json_t *operation, con
     json_decref(line);
 }
 
-/* One line for each of the batch's; results is NULL if the daemon refused it as a whole. */
+/* Print one result per line of the batch.  results is NULL if the daemon rejected the whole
+ * batch. */
 static void print_batch(struct applying *applying, struct batch *batch, const json_t *results)
 {
     size_t next = 0;
@@ -99,8 +102,8 @@ static void clear_batch(struct batch *batch)
     memset(batch, 0, sizeof *batch);
 }
 
-/* Takes the results of the oldest batch.  If the daemon refused it, the others go on; if the
- * daemon is silent, they do not. */
+/* Receive the results of the oldest batch.  Carry on if the daemon rejected it, but stop if the
+ * daemon does not answer. */
 static enum exit_code receive_batch(struct applying *applying)
 {
     struct batch *batch = &applying->batches[applying->first];
@@ -131,7 +134,7 @@ static enum exit_code receive_all(struct applying *applying)
 
 /* --- operations ------------------------------------------------------------------------ */
 
-/* Sends what was filled; keeps a free batch for what comes next. */
+/* Send the batch being filled, and make sure that a free batch is available. */
 static enum exit_code flush_batch(struct applying *applying)
 {
     struct batch *batch = filling(applying);
@@ -162,7 +165,7 @@ static bool field_fits(const char *name, const json_t *value)
             (json_is_integer(value) && json_integer_value(value) >= 0));
 }
 
-/* What is wrong with an operation's fields, NULL if nothing is. */
+/* Return what is wrong with an operation's fields, or NULL if they are valid. */
 static const char *check_fields(const json_t *fields)
 {
     const char *name;
@@ -191,7 +194,7 @@ static const char *check_operation(const json_t *operation)
     if (!put && strcmp(op, "remove") != 0)
         return "\"op\" must be \"put\" or \"remove\"";
     if (json_object_size(operation) != known)
-        return "more than \"op\", \"id\" and \"fields\"";
+        return "only the keys \"op\", \"id\" and \"fields\" are allowed";
     if (id == NULL && !put)
         return "\"remove\" needs an \"id\"";
     if (id != NULL &&
@@ -202,7 +205,7 @@ static const char *check_operation(const json_t *operation)
     return fields == NULL ? "\"put\" needs \"fields\"" : check_fields(fields);
 }
 
-/* Bytes that the operation takes in a request; 0 if it has no form there. */
+/* Return the operation's encoded size, or 0 if it cannot be encoded. */
 static size_t measure(const json_t *operation)
 {
     struct mp_writer writer;
@@ -233,7 +236,7 @@ static void take_operation(struct applying *applying, json_t *operation)
     const size_t size = wrong == NULL ? measure(operation) : 0;
 
     if (wrong == NULL && size == 0)
-        wrong = "too large";
+        wrong = "the change is too large";
     if (wrong != NULL) {
         refuse_line(applying, json_object_get(operation, "id"), wrong);
         return;
@@ -269,7 +272,7 @@ static enum exit_code take_line(struct applying *applying, const char *text, siz
 
 /* --- stdin ----------------------------------------------------------------------------- */
 
-/* Takes the whole lines of the input and keeps the rest. */
+/* Process the complete lines in the input buffer, and keep the rest. */
 static enum exit_code take_lines(struct applying *applying)
 {
     enum exit_code code = EXIT_OK;
@@ -297,11 +300,11 @@ static enum exit_code take_lines(struct applying *applying)
         return code;
     applying->skipping = true;
     applying->line++;
-    refuse_line(applying, NULL, "too long");
+    refuse_line(applying, NULL, "the line is too long");
     return filling(applying)->count < BATCH_OPS_MAX ? EXIT_OK : flush_batch(applying);
 }
 
-/* If stdin has nothing more at the moment, sends what there is and shows the results. */
+/* If no input is ready, send the pending changes and print their results. */
 static enum exit_code idle(struct applying *applying)
 {
     struct pollfd input = { .fd = STDIN_FILENO, .events = POLLIN };
@@ -323,8 +326,9 @@ static enum exit_code apply_input(struct applying *applying)
             break;
         taken = read(STDIN_FILENO, applying->input + applying->input_size, READ_SIZE);
         if (taken < 0 && errno != EINTR) {
-            report_error(session_options(applying->session), "a file or a pipe on stdin",
-                         "stdin can't be read: %s", strerror(errno));
+            report_error(session_options(applying->session),
+                         "supply a file or a pipe on standard input",
+                         "standard input cannot be read: %s", strerror(errno));
             code = EXIT_FAILED;
         } else if (taken > 0) {
             applying->input_size += (size_t)taken;
@@ -332,7 +336,7 @@ static enum exit_code apply_input(struct applying *applying)
         }
     }
     if (code == EXIT_OK && applying->input_size > 0 && !applying->skipping) {
-        applying->input[applying->input_size] = '\0'; /* a last line without its end */
+        applying->input[applying->input_size] = '\0'; /* the last line has no newline */
         code = take_line(applying, applying->input, applying->input_size);
     }
     if (code == EXIT_OK)
@@ -352,7 +356,7 @@ enum exit_code command_members_apply(struct session *session, int argc, char **a
         return EXIT_USAGE;
     if (strcmp(arguments.words[0], "-") != 0) {
         report_error(options, "chapterctl members apply - <FILE",
-                     "members apply reads stdin: -");
+                     "members apply reads only standard input, so its argument must be \"-\"");
         return EXIT_USAGE;
     }
     applying = calloc(1, sizeof *applying);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* arguments.c - the options of commands, by their rules.  main.c reads the global ones. */
+/* arguments.c - Parse a command's own options and arguments.  main.c parses the global
+ * options. */
 #include "client/commands/arguments.h"
 
 #include <errno.h>
@@ -25,8 +26,8 @@ bool arguments_currency(const struct options *options, json_t *object)
         return true;
     if (money_currency(text, currency))
         return json_object_set_new(object, "currency", json_string(currency)) == 0;
-    report_error(options, "its three letters of ISO 4217, such as EUR",
-                 "\"%s\" is not the code of a currency", text);
+    report_error(options, "use the three-letter ISO 4217 code, such as EUR",
+                 "\"%s\" is not a currency code", text);
     return false;
 }
 
@@ -34,21 +35,28 @@ bool arguments_amount(const struct options *options, const char *word, const cha
                       int64_t *out_amount)
 {
     char example[MONEY_TEXT_SIZE];
-    char remedy[2 * MONEY_TEXT_SIZE];
+    char remedy[MONEY_TEXT_SIZE + 80];
+    const char *point;
 
     if (money_parse(word, currency, out_amount))
         return true;
-    (void)snprintf(remedy, sizeof remedy, "write it like %s",
-                   money_format(125050, currency, example));
-    report_error(
-        options, remedy,
-        "\"%s\" is no amount: that has no comma, and no more decimals than its currency", word);
+    point = strchr(money_format(125050, currency, example), '.');
+    if (point == NULL)
+        (void)snprintf(remedy, sizeof remedy,
+                       "use a whole number without commas, such as %s (%s has no decimals)",
+                       example, currency);
+    else
+        (void)snprintf(remedy, sizeof remedy,
+                       "use at most %zu decimals and no commas, such as %s", strlen(point + 1),
+                       example);
+    report_error(options, remedy, "\"%s\" is not a valid amount", word);
     return false;
 }
 
 bool arguments_id(const struct options *options, const char *word)
 {
-    return arguments_id_of(options, word, "chapterctl members list --search TEXT   to find it");
+    return arguments_id_of(options, word,
+                           "chapterctl members list --search TEXT   to find the member's id");
 }
 
 bool arguments_id_of(const struct options *options, const char *word, const char *remedy)
@@ -57,8 +65,10 @@ bool arguments_id_of(const struct options *options, const char *word, const char
 
     if (uuid_parse(slice_of_text(word), id))
         return true;
-    report_error(options, remedy,
-                 "\"%s\" is not an id, such as 01890a5d-ac96-774b-bcce-b302099a8057", word);
+    report_error(
+        options, remedy,
+        "\"%s\" is not a valid id. An id looks like 01890a5d-ac96-774b-bcce-b302099a8057.",
+        word);
     return false;
 }
 
@@ -66,11 +76,10 @@ bool arguments_code(const struct options *options, const char *word)
 {
     if (code_valid(slice_of_text(word)))
         return true;
-    report_error(
-        options, "chapterctl chapters list   for those that there are",
-        "\"%s\" is not a chapter's code: a letter, then letters, digits or -, at most 15, "
-        "in lower case",
-        word);
+    report_error(options, "chapterctl chapters list   to see the chapter codes",
+                 "\"%s\" is not a valid chapter code. A code starts with a letter and has at "
+                 "most 15 lowercase letters, digits or hyphens.",
+                 word);
     return false;
 }
 
@@ -80,8 +89,9 @@ bool arguments_date(const struct options *options, const char *word, json_t *arg
 
     if (date_parse(slice_of_text(word), &date))
         return json_object_set_new(args, "date", json_string(word)) == 0;
-    report_error(options, "chapterctl days list   for those that count",
-                 "\"%s\" is not a date, such as 2027-07-01", word);
+    report_error(options, "chapterctl days list   to see the count dates",
+                 "\"%s\" is not a valid date. Use the format YYYY-MM-DD, such as 2027-07-01.",
+                 word);
     return false;
 }
 
@@ -94,7 +104,7 @@ static const char *form_name(enum argument_form form)
         return "a size in bytes, such as 4096, 256M or 2G";
     case ARGUMENT_SECONDS:
     case ARGUMENT_MILLISECONDS:
-        return "a length of time, such as 60, 90s, 5m, 72h or 7d";
+        return "a duration, such as 60, 90s, 5m, 72h or 7d";
     case ARGUMENT_TIME:
         return "a time, such as 2026-01-31, 2026-01-31T12:00:00Z or 24h (ago)";
     case ARGUMENT_FLAG:
@@ -118,7 +128,7 @@ static json_t *parse_count(const char *text)
     return errno != 0 || *end != '\0' ? NULL : json_integer(number);
 }
 
-/* NULL if text is not of that form. */
+/* Parse an option's value.  Return NULL if text does not have the expected format. */
 static json_t *parse_value(enum argument_form form, const char *text)
 {
     char formatted[TIME_TEXT_SIZE];
@@ -172,8 +182,9 @@ static bool report_unknown(const struct options *options, const struct argument_
     words_offer(&suggestion, "--csv");
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", command);
     if (word[1] != '\0' && strchr("wst", word[1]) != NULL)
-        report_error(options, remedy, "%.2s stands before the command: chapterctl %.2s... %s",
-                     word, word, command);
+        report_error(options, remedy,
+                     "%.2s must come before the command, as in chapterctl %.2s... %s", word,
+                     word, command);
     else if (suggestion.best != NULL)
         report_error(options, remedy, "unknown option %s; did you mean %s?", word,
                      suggestion.best);
@@ -182,7 +193,7 @@ static bool report_unknown(const struct options *options, const struct argument_
     return false;
 }
 
-/* Takes value over. */
+/* Store value in args, taking ownership of it. */
 static bool put_value(json_t *args, const struct argument_rule *rule, json_t *value)
 {
     if (rule->form != ARGUMENT_LIST)
@@ -192,7 +203,7 @@ static bool put_value(json_t *args, const struct argument_rule *rule, json_t *va
     return json_array_append_new(json_object_get(args, rule->key), value) == 0;
 }
 
-/* Takes one option and its value, if it has one.  Moves *at past both. */
+/* Parse one option and its value, if it has one.  Advance *at past both. */
 static bool take_option(const struct options *options, int argc, char **argv, int *at,
                         const struct argument_rule *rules, size_t count, json_t *args)
 {
@@ -236,9 +247,9 @@ static bool check_words(const struct options *options, const char *command, int 
         return true;
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %s", command);
     if (count < min)
-        report_error(options, remedy, "%s: a word is missing", command);
+        report_error(options, remedy, "%s: an argument is missing", command);
     else
-        report_error(options, remedy, "%s: \"%s\" is one word too many", command, words[max]);
+        report_error(options, remedy, "%s: unexpected argument \"%s\"", command, words[max]);
     return false;
 }
 
@@ -282,7 +293,7 @@ void arguments_done(struct arguments *arguments)
     arguments->args = NULL;
 }
 
-/* As it was typed, but a country by its code: people write France, fr or UK, too. */
+/* Return a field's value as typed, but convert a country (France, fr, UK) to its ISO code. */
 static json_t *value_of(const char *name, const char *text)
 {
     char code[NAMES_CODE_SIZE];
@@ -301,7 +312,8 @@ static bool take_field(const struct options *options, const char *word, json_t *
     bool ok;
 
     if (equals == NULL || equals == word || equals - word > FIELD_NAME_MAX) {
-        report_error(options, "chapterctl help members", "\"%s\" is not FIELD=VALUE", word);
+        report_error(options, "chapterctl help members",
+                     "\"%s\" is not in the format FIELD=VALUE", word);
         return false;
     }
     if ((name = strndup(word, (size_t)(equals - word))) == NULL)
@@ -310,7 +322,8 @@ static bool take_field(const struct options *options, const char *word, json_t *
     ok = json_object_get(fields, name) == NULL && value != NULL &&
          json_object_set(fields, name, value) == 0;
     if (!ok)
-        report_error(options, "each field once, in UTF-8", "\"%s\" can't be taken", word);
+        report_error(options, "give each field only once, and use UTF-8 text",
+                     "\"%s\" repeats a field or is not valid UTF-8", word);
     json_decref(value);
     free(name);
     return ok;
@@ -342,7 +355,7 @@ void arguments_warn_unknown(const struct options *options, const json_t *fields,
             continue;
         for (size_t i = 0; i < count; i++)
             words_offer(&suggestion, rules[i].name);
-        report_warning(options, "\"%s\" is not a field that other nodes know: %s%s%s%s", name,
+        report_warning(options, "\"%s\" is not a standard field, so %s%s%s%s", name,
                        consequence, suggestion.best == NULL ? "" : "; did you mean ",
                        suggestion.best == NULL ? "" : suggestion.best,
                        suggestion.best == NULL ? "" : "?");

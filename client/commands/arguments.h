@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* arguments.h - the words and options of a command, as the arguments of a request.
- * Each command has a row for each of its options.  Values are checked here, before anything is
- * sent. */
+/* arguments.h - Parse and validate a command's options and arguments.
+ *
+ * Each command describes its options in an array of struct argument_rule and calls
+ * arguments_parse() first.  The options become a JSON object, ready to send to the daemon.
+ * Invalid values are reported before anything is sent. */
 #ifndef CHAPTERCTL_ARGUMENTS_H
 #define CHAPTERCTL_ARGUMENTS_H
 
@@ -14,51 +16,53 @@ enum argument_form {
     ARGUMENT_FLAG, /* no value; true */
     ARGUMENT_TEXT,
     ARGUMENT_CODE,         /* a chapter's code */
-    ARGUMENT_COUNT,        /* a whole number from 0 */
-    ARGUMENT_SIZE,         /* bytes: a whole number, and K, M, G or T if need be */
-    ARGUMENT_SECONDS,      /* 60, 90s, 5m, 72h, 7d: as seconds */
-    ARGUMENT_MILLISECONDS, /* the same, as milliseconds */
-    ARGUMENT_TIME,         /* RFC 3339, a date, or how long ago: as RFC 3339 in UTC */
-    ARGUMENT_LIST          /* a text that may be given again and again: as a list */
+    ARGUMENT_COUNT,        /* a whole number, 0 or greater */
+    ARGUMENT_SIZE,         /* bytes, with an optional suffix K, M, G or T */
+    ARGUMENT_SECONDS,      /* 60, 90s, 5m, 72h or 7d, converted to seconds */
+    ARGUMENT_MILLISECONDS, /* the same, converted to milliseconds */
+    ARGUMENT_TIME,         /* a time, a date or a duration ago, converted to RFC 3339 in UTC */
+    ARGUMENT_LIST          /* text that may be repeated, collected in an array */
 };
 
 struct argument_rule {
     const char *name; /* "--chapter" or "-f" */
-    const char *key;  /* of the request's argument */
+    const char *key;  /* the key in the request's arguments */
     enum argument_form form;
 };
 
 struct arguments {
     json_t *args; /* an object */
     int word_count;
-    char **words; /* those of argv that are no options */
+    char **words; /* the arguments that are not options */
 };
 
-/* argv[0] is the command's whole name, for messages; the words are moved to the front of argv.
- * Errors are reported; on failure there is nothing to release. */
+/* Parse argv by the rules.  argv[0] is the command's full name, for messages.  Arguments that
+ * are not options are moved to the front of argv.  On failure, report the error and return
+ * false with nothing to release. */
 bool arguments_parse(const struct options *options, int argc, char **argv,
                      const struct argument_rule *rules, size_t rule_count, int words_min,
                      int words_max, struct arguments *out);
 void arguments_done(struct arguments *arguments);
 
-/* FIELD=VALUE words into an object of texts; an empty value is null. */
+/* Add FIELD=VALUE arguments to an object, as strings.  An empty value becomes null. */
 bool arguments_fields(const struct options *options, int count, char **words,
                       json_t *out_fields);
-/* Warns of field names that other nodes do not know: they may be mistyped.  consequence says
- * what becomes of such a field. */
+/* Warn about field names that are not standard, because they may be typos.  consequence says
+ * what happens to such a field, and must read well after "so". */
 void arguments_warn_unknown(const struct options *options, const json_t *fields,
                             const char *consequence);
-/* A UUID in any case; reports what is none. */
+/* Check that word is a member's id (a UUID, in either case).  Report an error if it is not. */
 bool arguments_id(const struct options *options, const char *word);
-/* The same for what is no member; remedy: the command that lists those. */
+/* Like arguments_id(), for other kinds of record.  remedy is the command that lists their
+ * ids. */
 bool arguments_id_of(const struct options *options, const char *word, const char *remedy);
-/* Puts the object's "currency", if it has one, in capitals. */
+/* Validate the object's "currency", if it has one, and convert it to upper case. */
 bool arguments_currency(const struct options *options, json_t *object);
-/* In the currency's smallest unit. */
+/* Parse an amount into the currency's smallest unit. */
 bool arguments_amount(const struct options *options, const char *word, const char *currency,
                       int64_t *out_amount);
 bool arguments_code(const struct options *options, const char *word);
-/* The same for a date, which becomes the argument "date". */
+/* Validate a date and store it in args under "date". */
 bool arguments_date(const struct options *options, const char *word, json_t *args);
 
 #endif

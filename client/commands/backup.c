@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.c - backup and compact: the daemon writes, which may take long. */
+/* backup.c - Implement `backup` and `compact`.  The daemon does the work, which can take
+ * long. */
 #include <limits.h>
 #include <stdio.h>
 #include <unistd.h>
@@ -13,7 +14,7 @@
 
 #define SECONDS_EXTRA 3600
 
-/* The daemon has another working directory, so it needs the whole path. */
+/* Make a path absolute, because the daemon has a different working directory. */
 static bool absolute(const char *file, char out_path[2 * PATH_MAX])
 {
     char here[PATH_MAX];
@@ -52,7 +53,7 @@ enum exit_code command_backup(struct session *session, int argc, char **argv)
     if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
         return EXIT_USAGE;
     if (!absolute(arguments.words[0], path)) {
-        report_error(options, "give the whole path, from /", "that path is too long");
+        report_error(options, "give a shorter path that starts with /", "the path is too long");
         return EXIT_USAGE;
     }
     (void)json_object_set_new(arguments.args, "file", json_string(path));
@@ -61,8 +62,8 @@ enum exit_code command_backup(struct session *session, int argc, char **argv)
         print_line("%s: %" JSON_INTEGER_FORMAT " bytes", arguments.words[0],
                    json_count(result, "bytes"));
         report_notice(options,
-                      "it holds this node's secret keys: keep it where nobody else can read"
-                      " it; back: chapterd restore FILE --dir DIR");
+                      "The backup contains this node's secret keys. Keep it where no one else "
+                      "can read it. To restore it, run chapterd restore FILE --dir DIR.");
     }
     json_decref(result);
     return code;
@@ -79,8 +80,8 @@ enum exit_code command_compact(struct session *session, int argc, char **argv)
         return EXIT_USAGE;
     code = ask(session, "compact", &arguments, &result);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT)
-        print_line("compacted: %" JSON_INTEGER_FORMAT " bytes before, %" JSON_INTEGER_FORMAT
-                   " now",
+        print_line("compacted the database from %" JSON_INTEGER_FORMAT
+                   " to %" JSON_INTEGER_FORMAT " bytes",
                    json_count(result, "before"), json_count(result, "after"));
     json_decref(result);
     return code;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* certificate.c - `counts certificate` writes one, `certificate` checks one. */
+/* certificate.c - Implement `counts certificate`, which writes a certificate, and
+ * `certificate`, which checks one. */
 #include "client/commands/certificate.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
@@ -24,7 +25,7 @@
 
 #define FINGERPRINT_DIGITS_MIN 16
 
-/* As people write it down: in groups, in either case. */
+/* Parse a fingerprint, ignoring case and separators. */
 static bool read_fingerprint(const char *text, char out[2 * HASH_SIZE + 1])
 {
     size_t digits = 0;
@@ -51,7 +52,8 @@ static void check_bytes(struct slice bytes, struct checked *out)
     hex_format(out->certificate.result.federation, HASH_SIZE, out->federation);
 }
 
-/* Of a file that is too large, what is read goes on after a certificate's end. */
+/* Read and check a file.  An oversized file fails because data follows the certificate's
+ * end. */
 static bool check_path(const char *path, struct checked *out)
 {
     uint8_t *bytes = malloc(CERTIFICATE_SIZE_MAX);
@@ -75,12 +77,13 @@ enum exit_code certificate_check_file(const struct session *session, const char 
     json_auto_t *status = NULL;
 
     if (fingerprint != NULL && !read_fingerprint(fingerprint, wanted)) {
-        report_error(options, "chapterctl status   at any of its nodes prints it",
-                     "\"%s\" is not a fingerprint: 16 to 64 hexadecimal digits", fingerprint);
+        report_error(
+            options, "chapterctl status   on any node of the federation shows its fingerprint",
+            "\"%s\" is not a fingerprint (expected 16 to 64 hexadecimal digits)", fingerprint);
         return EXIT_USAGE;
     }
     if (!check_path(path, out)) {
-        report_error(options, "check the name of the file", "%s cannot be read: %s", path,
+        report_error(options, "check the file name", "%s cannot be read: %s", path,
                      strerror(errno));
         return EXIT_FAILED;
     }
@@ -91,7 +94,7 @@ enum exit_code certificate_check_file(const struct session *session, const char 
         out->compared = strcmp(json_text(json_object_get(status, "node"), "federation"),
                                out->federation) == 0;
     } else if (!(out->compared = strncmp(out->federation, wanted, strlen(wanted)) == 0)) {
-        out->problem = "it is of another federation than the one with that fingerprint";
+        out->problem = "it comes from a federation with a different fingerprint";
     }
     return EXIT_OK;
 }
@@ -99,12 +102,13 @@ enum exit_code certificate_check_file(const struct session *session, const char 
 void certificate_print_doubt(const struct checked *checked)
 {
     if (!checked->compared)
-        print_line("Anybody can make a federation of that name: until you have compared its "
-                   "fingerprint %.16s (--federation), the file only agrees with itself.",
+        print_line("The federation's identity has not been checked, and anyone can create a "
+                   "federation with that name. Get its fingerprint from a source that you "
+                   "trust, and compare it with %.16s or pass it with --federation.",
                    checked->federation);
 }
 
-/* --- what it says ------------------------------------------------------------------------- */
+/* --- checking a certificate --------------------------------------------------------------- */
 
 static json_t *figures_of(const uint32_t active[KINDS])
 {
@@ -153,21 +157,23 @@ static json_t *summary_of(const struct checked *checked)
 static void print_sentence(const json_t *summary)
 {
     const json_t *by_hq = json_object_get(summary, "counted_by_hq");
-    char codes[ORIGINS_MAX * (CODE_SIZE + 1) + 32] = "";
+    char codes[ORIGINS_MAX * (CODE_SIZE + 1) + 64] = "";
     size_t used = 0;
 
     for (size_t i = 0; i < json_array_size(by_hq); i++)
         used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
-                                 i == 0 ? ", HQ counted " : ", ",
+                                 i == 0 ? ", and HQ counted the members of " : ", ",
                                  json_string_value(json_array_get(by_hq, i)));
-    print_line("Valid.  %s (fingerprint %.16s): %" JSON_INTEGER_FORMAT
-               " members when %s began; %zu of %" JSON_INTEGER_FORMAT
-               " chapters signed their figures%s.  It does not prove that each member is a "
-               "person, that nobody is counted twice, or when it was signed.",
-               json_text(summary, "name"), json_text(summary, "federation"),
-               json_count(summary, "memberships"), json_text(summary, "date"),
-               json_array_size(json_object_get(summary, "signed_by")),
-               json_count(summary, "chapters"), codes);
+    print_line(
+        "Valid. %s (fingerprint %.16s) had %" JSON_INTEGER_FORMAT
+        " %s at the start of %s. The figures were signed by %zu of %" JSON_INTEGER_FORMAT
+        " %s%s. The certificate does not prove that each member is a real person, that no one "
+        "is counted twice, or when it was signed.",
+        json_text(summary, "name"), json_text(summary, "federation"),
+        json_count(summary, "memberships"),
+        json_plural(summary, "memberships", "member", "members"), json_text(summary, "date"),
+        json_array_size(json_object_get(summary, "signed_by")), json_count(summary, "chapters"),
+        json_plural(summary, "chapters", "chapter", "chapters"), codes);
 }
 
 enum exit_code command_certificate(struct session *session, int argc, char **argv)
@@ -211,7 +217,7 @@ enum exit_code command_certificate(struct session *session, int argc, char **arg
     return EXIT_OK;
 }
 
-/* --- writing one -------------------------------------------------------------------------- */
+/* --- writing a certificate ---------------------------------------------------------------- */
 
 static enum exit_code write_file(const struct options *options, const char *path,
                                  struct slice bytes)
@@ -223,16 +229,18 @@ static enum exit_code write_file(const struct options *options, const char *path
 
     check_bytes(bytes, &checked);
     if (checked.problem != NULL) {
-        report_error(options, "chapterctl days show DATE   and tell HQ",
-                     "what this node holds makes no valid certificate: %s", checked.problem);
+        report_error(
+            options,
+            "chapterctl days show DATE   to see the figures, then report the problem to HQ",
+            "this node's data does not produce a valid certificate: %s", checked.problem);
         return EXIT_FAILED;
     }
     if ((file = new_file_open(options, path, 0666)) == NULL)
         return EXIT_FAILED;
     written = fwrite(bytes.data, 1, bytes.size, file) == bytes.size;
     if (fclose(file) != 0 || !written) {
-        report_error(options, "df -h   for space", "%s cannot be written: %s", path,
-                     strerror(errno));
+        report_error(options, "run df -h to check for free disk space",
+                     "%s cannot be written: %s", path, strerror(errno));
         (void)unlink(path);
         return EXIT_FAILED;
     }
@@ -244,7 +252,7 @@ static enum exit_code write_file(const struct options *options, const char *path
         print_line("%s: %zu bytes, SHA-256 %s", path, bytes.size, checked.sha256);
     report_notice(
         options,
-        "put that hash in the minutes: the file alone does not show when it was signed");
+        "Record this hash in the minutes. The file alone does not show when it was signed.");
     return EXIT_OK;
 }
 
@@ -270,7 +278,7 @@ enum exit_code command_counts_certificate(struct session *session, int argc, cha
     if ((code = session_request(session, "days.certificate", args, &result)) != EXIT_OK)
         return code;
     if ((bytes = malloc(CERTIFICATE_SIZE_MAX)) == NULL) {
-        report_error(options, "try again", "out of memory");
+        report_error(options, "run the command again", "out of memory");
         return EXIT_FAILED;
     }
     text = json_text(result, "certificate");

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* certificate.h - a certificate as a file, checked without a daemon. */
+/* certificate.h - Read and verify a certificate file.
+ *
+ * A certificate holds the signed membership figures of one count date.  The commands
+ * `certificate` and `roll check --certificate` use this module, which works without a
+ * daemon. */
 #ifndef CHAPTERCTL_CERTIFICATE_H
 #define CHAPTERCTL_CERTIFICATE_H
 
@@ -7,17 +11,19 @@
 #include "proto/certificate.h"
 
 struct checked {
-    const char *problem; /* NULL: it is valid, and all below is there */
-    bool compared; /* its federation is the one that was named, or that of the node at hand */
+    const char *problem; /* NULL if the certificate is valid and the fields below are set */
+    bool compared;       /* the federation matches the given fingerprint or the local node's */
     char federation[2 * HASH_SIZE + 1];
     char sha256[2 * HASH_SIZE + 1];
     struct certificate certificate;
 };
 
-/* fingerprint may be NULL.  Not EXIT_OK, after a report, if there was nothing to check. */
+/* Check the certificate in a file.  fingerprint may be NULL.  If the file cannot be read or the
+ * fingerprint is malformed, report an error and return its exit code.  Otherwise return
+ * EXIT_OK, with the verdict in out->problem. */
 enum exit_code certificate_check_file(const struct session *session, const char *path,
                                       const char *fingerprint, struct checked *out) MUST_CHECK;
-/* Says so, if nothing tells that the federation is the one that is meant. */
+/* Print a caution if the federation's identity has not been confirmed. */
 void certificate_print_doubt(const struct checked *checked);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* check.c - check: is this node well?  One line, figures and an exit code as monitoring systems
- * (Nagios, Icinga) expect them.  It asks for the status alone, so that a member of the socket's
- * group may run it. */
+/* check.c - Implement `check`, which reports this node's health to monitoring systems.
+ *
+ * It prints one line with performance data, and exits with the code that Nagios and Icinga
+ * expect.  It requests only the status, so any member of the socket's group can run it. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,18 +15,19 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/words.h"
 
 #define WARNING_SECONDS_DEFAULT 60
 #define CRITICAL_SECONDS_DEFAULT 600
 #define FINDINGS_TOLD 4
 
-/* Exit codes, too. */
+/* The values are also the exit codes. */
 enum state { STATE_OK, STATE_WARNING, STATE_CRITICAL, STATE_UNKNOWN };
 static const char *const state_names[] = { "ok", "warning", "critical", "unknown" };
 static const char *const state_titles[] = { "OK", "WARNING", "CRITICAL", "UNKNOWN" };
 
 struct check {
-    struct options options; /* of the command; errors are findings */
+    struct options options; /* the command's options, with errors turned into findings */
     struct listener listener;
     json_int_t warning_s;
     json_int_t critical_s;
@@ -34,7 +36,7 @@ struct check {
     json_t *figures;                     /* perfdata: {label: number} */
     char *measures;                      /* the same as text */
     size_t measures_size;
-    FILE *writer; /* of measures */
+    FILE *writer; /* writes to measures */
 };
 
 static void find(struct check *check, enum state state, const char *text, const char *remedy)
@@ -67,7 +69,7 @@ static void measure(struct check *check, const char *label, json_int_t value, co
     fprintf(check->writer, " %s=%" JSON_INTEGER_FORMAT "%s;;;0", label, value, unit);
 }
 
-/* A length of time that should be short.  Returns what it means. */
+/* Record a delay, and return the state that it implies. */
 static enum state measure_delay(struct check *check, const char *label, json_int_t seconds)
 {
     (void)json_object_set_new(check->figures, label, json_integer(seconds));
@@ -81,7 +83,7 @@ static enum state measure_delay(struct check *check, const char *label, json_int
 
 /* --- what the status says ----------------------------------------------------------------- */
 
-/* A change that is known of and is not here yet: of the feed that lacks one for longest. */
+/* Check the feed that has been missing a known change for the longest time. */
 static void look_behind(struct check *check, const json_t *feeds)
 {
     const json_t *worst = NULL;
@@ -99,13 +101,13 @@ static void look_behind(struct check *check, const json_t *feeds)
     if ((state = measure_delay(check, "behind", seconds)) == STATE_OK)
         return;
     time_format_span(seconds, span);
-    (void)snprintf(text, sizeof text, "changes of %s are missing here, for %s",
+    (void)snprintf(text, sizeof text, "changes from %s have been missing here for %s",
                    json_text(worst, "chapter"), span);
     (void)snprintf(remedy, sizeof remedy, "chapterctl explain %s", json_text(worst, "chapter"));
     find(check, state, text, remedy);
 }
 
-/* What was written here and did not reach HQ. */
+/* Check for local changes that have not reached HQ. */
 static void look_at_hq(struct check *check, const json_t *node)
 {
     const json_t *at_hq = json_object_get(node, "at_hq");
@@ -118,11 +120,12 @@ static void look_at_hq(struct check *check, const json_t *node)
         (state = measure_delay(check, "undelivered", seconds)) == STATE_OK)
         return;
     time_format_span(seconds, span);
-    (void)snprintf(text, sizeof text, "HQ lacks changes of this chapter, for %s", span);
+    (void)snprintf(text, sizeof text,
+                   "this chapter's changes have been waiting to reach HQ for %s", span);
     find(check, state, text, "chapterctl explain hq");
 }
 
-/* For how long a chapter has had no link with HQ, or HQ none with any chapter. */
+/* Check how long a chapter has been disconnected from HQ, or HQ from all chapters. */
 static void look_silence(struct check *check, const json_t *node, const json_t *peers)
 {
     const bool is_hq = strcmp(json_text(node, "role"), "hq") == 0;
@@ -148,11 +151,11 @@ static void look_silence(struct check *check, const json_t *node, const json_t *
         return;
     time_format_span(seconds, span);
     (void)snprintf(text, sizeof text, "%s for %s",
-                   is_hq ? "no chapter is connected" : "HQ is not connected", span);
+                   is_hq ? "no chapter has been connected" : "HQ has been offline", span);
     find(check, state, text, is_hq ? "chapterctl status" : "chapterctl explain hq");
 }
 
-/* Of a daemon that does not say how much an alarm matters, each needs an eye. */
+/* Turn alarms into findings.  An alarm without a level counts as a warning. */
 static void look_alarms(struct check *check, const json_t *alarms)
 {
     for (size_t i = 0; i < json_array_size(alarms); i++) {
@@ -166,13 +169,14 @@ static void look_alarms(struct check *check, const json_t *alarms)
     measure(check, "alarms", (json_int_t)json_array_size(alarms), "");
 }
 
-/* What no alarm says. */
+/* Check for critical states that no alarm covers. */
 static void look_node(struct check *check, const json_t *node, const json_t *feeds)
 {
     const char *code = json_text(node, "chapter");
 
     if (strcmp(json_text(node, "state"), "quarantined") == 0 && check->state < STATE_CRITICAL)
-        find(check, STATE_CRITICAL, "this node is quarantined: nobody takes what it writes",
+        find(check, STATE_CRITICAL,
+             "this node is quarantined, so other nodes reject its changes",
              "chapterctl status");
     for (size_t i = 0; i < json_array_size(feeds); i++) {
         const json_t *feed = json_array_get(feeds, i);
@@ -180,7 +184,7 @@ static void look_node(struct check *check, const json_t *node, const json_t *fee
         if (strcmp(json_text(feed, "chapter"), code) == 0 &&
             strcmp(json_text(feed, "state"), "forked") == 0)
             find(check, STATE_CRITICAL,
-                 "this node's feed is frozen: two daemons signed with its key",
+                 "this node's feed is frozen because two daemons signed changes with its key",
                  "chapterctl status");
     }
 }
@@ -210,15 +214,17 @@ static void look(struct check *check, const json_t *status)
     measure(check, "feeds", (json_int_t)json_array_size(feeds), "");
     measure(check, "current", (json_int_t)current, "");
     measure(check, "store", json_count(counters, "store_used_bytes"), "B");
-    (void)snprintf(text, sizeof text, "%s is %s, %zu of %zu feeds are current",
+    (void)snprintf(text, sizeof text, "%s is %s, %zu of %zu %s %s current",
                    json_text(node, "chapter"), json_text(node, "state"), current,
-                   json_array_size(feeds));
+                   json_array_size(feeds),
+                   words_plural(json_array_size(feeds), "feed", "feeds"),
+                   words_plural(current, "is", "are"));
     find(check, STATE_OK, text, "");
 }
 
 /* --- output ------------------------------------------------------------------------------- */
 
-/* The worst, and what else is as bad or nearly so; all of it on one line. */
+/* Join the findings into one line, worst first. */
 static char *tell(const struct check *check)
 {
     char *text = NULL;
@@ -247,7 +253,7 @@ static char *tell(const struct check *check)
     return fclose(writer) == 0 ? text : NULL;
 }
 
-/* What stands behind a '|' would be taken for figures. */
+/* Print the line.  Replace any '|' in the text, because it would start the performance data. */
 static void print_text(const struct check *check, const char *text)
 {
     char *line = print_escaped_copy(text);
@@ -301,11 +307,11 @@ static bool parse(struct check *check, int argc, char **argv)
     if (check->warning_s <= check->critical_s)
         return true;
     report_error(&check->options, "chapterctl check -w 60s -c 10m",
-                 "the warning (-w) would come after the critical state (-c)");
+                 "the warning time (-w) must not be longer than the critical time (-c)");
     return false;
 }
 
-/* A daemon that does not answer is down; one that may not be asked is unknown. */
+/* No answer from the daemon is critical, but a lack of permission to ask is unknown. */
 static void judge_silence(struct check *check, const struct session *session)
 {
     json_t *findings = check->findings[STATE_UNKNOWN];

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* completion.c - what a shell offers when somebody presses Tab.
- * The shells' scripts know nothing of chapterctl: with each Tab they ask `chapterctl completion
- * offer -- WORDS`, which reads the same table as help does.  So they never get out of date. */
+/* completion.c - Implement `completion`, which provides Tab completion for bash, zsh and fish.
+ *
+ * The shell scripts contain no command names.  On each Tab they run `chapterctl completion
+ * offer -- WORDS`, which reads the table in command.h, so they never get out of date. */
 #include <stdio.h>
 #include <string.h>
 
@@ -13,13 +14,14 @@
 #include "client/output/report.h"
 #include "proto/record.h"
 
-#define ASK_SECONDS 1.0 /* a person waits */
+#define ASK_SECONDS 1.0 /* short, because a person is waiting */
 
 /* --- the scripts ----------------------------------------------------------------------- */
 
-/* An offer is a line: the word, a tab and what it means; ":" stands for names of files. */
+/* Each suggestion is a line with the word, a tab and a description.  A line with only ":" asks
+ * the shell to complete file names. */
 
-/* Bash cuts words at = and :, and wants to hear only of what stands behind them. */
+/* Bash splits words at = and :, and expects only the part after them. */
 static const char bash_script[] =
     "# SPDX-License-Identifier: MPL-2.0\n"
     "# Completion of chapterctl for bash; chapterctl completion bash prints it.\n"
@@ -101,7 +103,7 @@ static const struct {
     const char *text;
 } scripts[] = { { "bash", bash_script }, { "zsh", zsh_script }, { "fish", fish_script } };
 
-/* --- what may stand there -------------------------------------------------------------- */
+/* --- suggestions ----------------------------------------------------------------------- */
 
 /* The words before the cursor; the last one is being typed and may be empty. */
 struct typed {
@@ -116,7 +118,8 @@ static const char *partial(const struct typed *typed)
     return typed->words[typed->count - 1];
 }
 
-/* lead is what stands in the same word before the offered one, such as "--color=". */
+/* Suggest a word if it matches what was typed.  lead is a prefix within the same shell word,
+ * such as "--color=". */
 static void offer(const struct typed *typed, struct slice lead, struct slice word,
                   const char *summary)
 {
@@ -141,7 +144,7 @@ static void offer_text(const struct typed *typed, const char *word, const char *
     offer(typed, slice_of(NULL, 0), slice_of_text(word), summary);
 }
 
-/* None if the daemon does not answer at once. */
+/* Suggest chapter codes, or nothing if the daemon does not answer quickly. */
 static void offer_chapters(const struct typed *typed, struct slice lead)
 {
     CLEANUP(session_close) struct session *session = NULL;
@@ -180,7 +183,7 @@ static void offer_statuses(const struct typed *typed, struct slice lead)
         offer(typed, lead, slice_of_text(member_status_name((enum member_status)status)), "");
 }
 
-/* "FIELD=VALUE..." and "FIELD=TIER...": the fields that all nodes know, then what they take. */
+/* Complete "FIELD=VALUE..." and "FIELD=TIER..." with the standard fields, then their values. */
 static void offer_fields(const struct typed *typed, bool tiers)
 {
     static const char *const tier_names[] = { "federation", "hq", "chapter" };
@@ -204,8 +207,8 @@ static void offer_fields(const struct typed *typed, bool tiers)
         offer_statuses(typed, lead);
 }
 
-/* Words in lower case are offered as they are; those in capitals say what is meant.  Where it
- * is something that nobody can list, such as a date, nothing is offered. */
+/* Suggest a lowercase choice literally.  An uppercase choice is a placeholder, and gets
+ * suggestions only if its values can be listed (a date, for example, cannot). */
 static void offer_choice(const struct typed *typed, struct slice option, struct slice lead,
                          struct slice choice)
 {
@@ -234,9 +237,10 @@ static void offer_value(const struct typed *typed, struct slice option, struct s
         offer_choice(typed, option, lead, choice);
 }
 
-/* --- where the cursor stands ----------------------------------------------------------- */
+/* --- cursor position ------------------------------------------------------------------- */
 
-/* The part of usage whose option word is, or begins "word=" as --color=auto does. */
+/* Find the option in usage that word names, with or without an attached value
+ * (--color=auto). */
 static bool find_option(const char *usage, const char *word, struct usage_part *out_part)
 {
     while (usage_next(&usage, out_part))
@@ -259,7 +263,7 @@ static bool find_global(const char *word, struct usage_part *out_part)
     return false;
 }
 
-/* Is the value of this option a word of its own that comes next? */
+/* Return whether the option's value is the next word. */
 static bool takes_next(const struct usage_part *part, const char *word)
 {
     return part->value.size > 0 && !part->attached && word[part->option.size] == '\0';
@@ -284,7 +288,7 @@ static void offer_globals(const struct typed *typed)
     }
 }
 
-/* The options of a command that were not given yet, and those that main.c takes late. */
+/* Suggest the command's options that were not given yet, and --json, --csv and --help. */
 static void offer_options(const struct typed *typed, const char *usage, int first)
 {
     struct usage_part part;
@@ -302,7 +306,7 @@ static void offer_options(const struct typed *typed, const char *usage, int firs
     offer_text(typed, "--help", "");
 }
 
-/* The word at that place, from 0, of those that are no options. */
+/* Suggest values for the positional argument with this index, counted from 0. */
 static bool offer_place(const struct typed *typed, const char *usage, int place)
 {
     struct usage_part part;
@@ -315,7 +319,7 @@ static bool offer_place(const struct typed *typed, const char *usage, int place)
     return false;
 }
 
-/* The arguments of a command, whose first is words[first]. */
+/* Complete the arguments of a command, which start at words[first]. */
 static void offer_arguments(const struct typed *typed, const struct command *command, int first)
 {
     const int last = typed->count - 1;
@@ -339,7 +343,7 @@ static void offer_arguments(const struct typed *typed, const struct command *com
     }
     equals = strchr(partial(typed), '=');
     if (only_words || partial(typed)[0] != '-') {
-        /* Who is invited has no code yet. */
+        /* A chapter that is being invited has no existing code to suggest. */
         if (command->function != command_invite &&
             !offer_place(typed, command->arguments, place) && !only_words)
             offer_options(typed, command->arguments, first);
@@ -367,7 +371,7 @@ static void offer_nouns(const struct typed *typed)
     }
 }
 
-/* What follows the noun words[at]: its verbs, and the arguments of what it does without one. */
+/* Complete what follows the noun words[at]: its verbs, or the arguments of the command. */
 static void offer_after(const struct typed *typed, int at)
 {
     const bool of_help = at > 0 && strcmp(typed->words[at - 1], "help") == 0;
@@ -436,7 +440,8 @@ enum exit_code command_completion(struct session *session, int argc, char **argv
         if (strcmp(scripts[i].shell, arguments.words[0]) == 0)
             text = scripts[i].text;
     if (text == NULL) {
-        report_error(options, "chapterctl completion bash", "%s is not bash, zsh or fish",
+        report_error(options, "chapterctl completion bash",
+                     "\"%s\" is not a supported shell (use bash, zsh or fish)",
                      arguments.words[0]);
         return EXIT_USAGE;
     }

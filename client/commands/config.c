@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.c - config show, check and reload: the daemon's settings, before and while they are in
- * force.  The daemon looks at the file, for it alone knows what a setting takes. */
+/* config.c - Implement `config show`, `config check` and `config reload`.
+ *
+ * The daemon validates the file, because only the daemon knows the values of each setting. */
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,7 +14,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 
-#define FILE_BYTES_MAX (100 * 1024) /* the daemon says that it is too much */
+#define FILE_BYTES_MAX (100 * 1024) /* the daemon rejects a file this large */
 
 enum exit_code command_config_show(struct session *session, int argc, char **argv)
 {
@@ -37,7 +38,7 @@ enum exit_code command_config_show(struct session *session, int argc, char **arg
     return code;
 }
 
-/* The lines of a file; NULL after a report. */
+/* Read a file into an array of lines.  On failure, report an error and return NULL. */
 static json_t *read_lines(const struct options *options, const char *path)
 {
     FILE *file = fopen(path, "re");
@@ -49,7 +50,7 @@ static json_t *read_lines(const struct options *options, const char *path)
     if (ok)
         size = fread(text, 1, FILE_BYTES_MAX, file);
     if (!ok || ferror(file) != 0) {
-        report_error(options, "check the file's name, and that you may read it: ls -l",
+        report_error(options, "check the file's name and permissions with ls -l",
                      "%s cannot be read: %s", path, strerror(errno));
         ok = false;
     }
@@ -58,7 +59,8 @@ static json_t *read_lines(const struct options *options, const char *path)
         const size_t length = end != NULL ? (size_t)(end - text) - at : size - at;
 
         if (json_array_append_new(lines, json_stringn(text + at, length)) != 0) {
-            report_error(options, "save the file as UTF-8", "%s:%zu: not UTF-8", path,
+            report_error(options, "save the file as UTF-8",
+                         "%s:%zu: the line is not valid UTF-8", path,
                          json_array_size(lines) + 1);
             ok = false;
         }
@@ -97,11 +99,11 @@ static void print_changes(const json_t *result, bool reloaded)
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *row = json_array_get(changes, i);
         const bool restart = json_is_true(json_object_get(row, "restart"));
-        const char *when = reloaded ? "in force" : "config reload puts it in force";
+        const char *when = reloaded ? "applied" : "run chapterctl config reload to apply it";
 
-        print_line("%s = \"%s\", %s \"%s\": %s", json_text(row, "setting"),
-                   json_text(row, "to"), reloaded && !restart ? "was" : "is",
-                   json_text(row, "from"), restart ? "needs a restart of the daemon" : when);
+        print_line("%s = \"%s\" (%s \"%s\"): %s", json_text(row, "setting"),
+                   json_text(row, "to"), reloaded && !restart ? "was" : "currently",
+                   json_text(row, "from"), restart ? "restart the daemon to apply it" : when);
     }
 }
 
@@ -129,13 +131,13 @@ static enum exit_code print_report(const struct options *options, const char *fi
     else if (!good)
         print_wrong(file, result);
     else if (json_array_size(json_object_get(result, "changes")) == 0)
-        print_line("%s: nothing is wrong, and nothing differs from what is in force", file);
+        print_line("%s is valid and matches the current settings", file);
     else {
-        print_line(reloaded ? "%s was read" : "%s: nothing is wrong", file);
+        print_line(reloaded ? "reloaded %s" : "%s is valid", file);
         print_changes(result, reloaded);
     }
     if (!good && reloaded)
-        report_notice(options, "nothing was changed");
+        report_notice(options, "no settings were changed");
     return good ? EXIT_OK : EXIT_FAILED;
 }
 

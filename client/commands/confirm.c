@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* confirm.c - on a terminal, shows whom a command concerns and asks, before what cannot be
- * taken back.  Whom the daemon does not know, or would refuse, is not asked about: it says so
- * itself. */
+/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member or closing a
+ * count date.
+ *
+ * If the daemon does not know the subject or would refuse the command, no question is asked.
+ * The command then gets the daemon's error. */
 #include "client/commands/confirm.h"
 
 #include <stdio.h>
@@ -13,11 +15,12 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/session.h"
+#include "proto/words.h"
 
 #define ANSWER_SIZE 64
 #define SUBJECT_SIZE 1024
 
-/* Is there somebody at a terminal who reads the question and answers it? */
+/* Return whether a person at a terminal can read the question and answer it. */
 static bool can_ask(const struct options *options)
 {
     return options->listener == NULL && options->form != OUTPUT_JSON &&
@@ -37,7 +40,7 @@ static bool ask(const struct options *options, const char *subject, const char *
     answer[strcspn(answer, "\r\n")] = '\0';
     if (strcasecmp(answer, "y") == 0 || strcasecmp(answer, "yes") == 0)
         return true;
-    report_notice(options, "nothing was done");
+    report_notice(options, "canceled, nothing was changed");
     return false;
 }
 
@@ -55,16 +58,17 @@ bool confirm_revoke(struct session *session, const char *code)
         strcmp(json_text(feed, "state"), "revoked") != 0) {
         (void)snprintf(subject, sizeof subject,
                        "%s is %s, with %" JSON_INTEGER_FORMAT
-                       " members.  Revoked, it is shut out for good; chapters suspend can be"
-                       " taken back.",
-                       code, json_text(feed, "name"), json_count(feed, "members"));
-        goes_on = ask(options, subject, "Revoke it?");
+                       " %s. Revoking excludes it from the federation and cannot be undone. (A "
+                       "suspension with chapters suspend can be undone.)",
+                       code, json_text(feed, "name"), json_count(feed, "members"),
+                       json_plural(feed, "members", "member", "members"));
+        goes_on = ask(options, subject, "Revoke this chapter?");
     }
     json_decref(status);
     return goes_on;
 }
 
-/* ", zoe@example.fr", or nothing where this node does not know it. */
+/* Append lead and a field's value, such as ", zoe@example.fr", if this node knows the field. */
 static size_t add_known(char subject[SUBJECT_SIZE], size_t used, const json_t *member,
                         const char *lead, const char *key)
 {
@@ -85,15 +89,14 @@ static bool ask_to_erase(const struct options *options, const json_t *member)
     used = add_known(subject, used, member, " of ", "chapter");
     used = add_known(subject, used, member, ", joined ", "joined");
     if (used < sizeof subject)
-        (void)snprintf(
-            subject + used, sizeof subject - used,
-            ".  Erased, they are gone from every node for good; members remove can be"
-            " taken back for 30 days.");
-    return ask(options, subject, "Erase them?");
+        (void)snprintf(subject + used, sizeof subject - used,
+                       ". Erasing deletes this member from every node and cannot be undone. (A "
+                       "removal with members remove can be undone for 30 days.)");
+    return ask(options, subject, "Erase this member?");
 }
 
-/* Who was removed before is not known by name any more, like one whose erasure is under
- * way: nobody is asked about them. */
+/* No question is asked about a member who was already removed or is being erased, because there
+ * is no name left to show. */
 bool confirm_erase(struct session *session, const char *id)
 {
     const struct options *options = session_options(session);
@@ -120,6 +123,7 @@ bool confirm_close(struct session *session, const char *date)
     json_auto_t *day = session_look_up(session, "days.show", "date", date);
     const json_t *chapters = json_object_get(day, "chapters");
     char subject[SUBJECT_SIZE];
+    const size_t missing = json_array_size(json_object_get(day, "missing"));
     size_t early = 0;
 
     if (json_array_size(chapters) == 0 || json_is_true(json_object_get(day, "closed")))
@@ -128,13 +132,15 @@ bool confirm_close(struct session *session, const char *date)
         early += json_is_null(json_object_get(json_array_get(chapters, i), "at"));
     if (early != 0 && 3 * early >= json_array_size(chapters) - 1)
         report_warning(options,
-                       "by the clocks of %zu of %zu chapters the day had not begun: was HQ's "
-                       "clock ahead?  Then declare another day",
-                       early, json_array_size(chapters) - 1);
+                       "by the clocks of %zu of %zu %s, this date had not begun when it was "
+                       "counted. If HQ's clock was ahead, declare another count date.",
+                       early, json_array_size(chapters) - 1,
+                       words_plural(json_array_size(chapters) - 1, "chapter", "chapters"));
     (void)snprintf(subject, sizeof subject,
                    "%s has %" JSON_INTEGER_FORMAT
-                   " memberships; chapters without a good tally: %zu.  Closed, it is final.",
+                   " %s, and %zu %s no valid signed count. Closing makes the figures final.",
                    date, json_count(day, "memberships"),
-                   json_array_size(json_object_get(day, "missing")));
-    return !can_ask(options) || ask(options, subject, "Close it?");
+                   json_plural(day, "memberships", "membership", "memberships"), missing,
+                   words_plural(missing, "chapter has", "chapters have"));
+    return !can_ask(options) || ask(options, subject, "Close this count date?");
 }

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* confirm.h - on a terminal, shows whom a command concerns and asks, before what cannot be
- * taken back.  Scripts are not asked. */
+/* confirm.h - Ask the user before a command does something that cannot be undone.
+ *
+ * `chapters revoke`, `members erase` and `days close` call this before they send their request.
+ * It shows what will be affected and asks yes or no.  Without a terminal, or with --json, the
+ * command goes ahead without a question. */
 #ifndef CHAPTERCTL_CONFIRM_H
 #define CHAPTERCTL_CONFIRM_H
 
@@ -8,7 +11,7 @@
 
 struct session;
 
-/* False: the answer was no, and it was said that nothing is done. */
+/* Return whether to go ahead.  If the user declines, say that nothing was changed. */
 bool confirm_revoke(struct session *session, const char *code);
 bool confirm_erase(struct session *session, const char *id);
 bool confirm_close(struct session *session, const char *date);

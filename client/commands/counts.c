@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* counts.c - how many members there are, and how current the figures are. */
+/* counts.c - Implement `counts`, which prints the number of members and how current it is. */
 #include <stdio.h>
 
 #include "client/commands/arguments.h"
@@ -12,7 +12,7 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
-/* The name comes last: it may be written from right to left. */
+/* The name comes last, because right-to-left text could disturb the columns after it. */
 static const struct table_column count_columns[] = {
     { "KEY", "key", NULL, 0, 0 },
     { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
@@ -26,29 +26,43 @@ static void print_totals(const json_t *counts)
 {
     const json_t *persons = json_object_get(counts, "persons");
 
-    print_line("%" JSON_INTEGER_FORMAT " memberships in %" JSON_INTEGER_FORMAT
-               " countries: %" JSON_INTEGER_FORMAT " individuals, %" JSON_INTEGER_FORMAT
-               " organizations, %" JSON_INTEGER_FORMAT " affiliates",
-               json_count(counts, "memberships"), json_count(counts, "countries"),
-               json_count(counts, "individuals"), json_count(counts, "organizations"),
-               json_count(counts, "affiliates"));
+    print_line("%" JSON_INTEGER_FORMAT " %s in %" JSON_INTEGER_FORMAT
+               " %s: %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT
+               " %s, %" JSON_INTEGER_FORMAT " %s",
+               json_count(counts, "memberships"),
+               json_plural(counts, "memberships", "membership", "memberships"),
+               json_count(counts, "countries"),
+               json_plural(counts, "countries", "country", "countries"),
+               json_count(counts, "individuals"),
+               json_plural(counts, "individuals", "individual", "individuals"),
+               json_count(counts, "organizations"),
+               json_plural(counts, "organizations", "organization", "organizations"),
+               json_count(counts, "affiliates"),
+               json_plural(counts, "affiliates", "affiliate", "affiliates"));
     if (json_is_integer(persons))
-        print_line("%" JSON_INTEGER_FORMAT " distinct persons", json_integer_value(persons));
+        print_line("%" JSON_INTEGER_FORMAT " distinct %s", json_count(counts, "persons"),
+                   json_plural(counts, "persons", "person", "people"));
     if (json_count(counts, "revoked") != 0)
         print_line("%" JSON_INTEGER_FORMAT
-                   " of the memberships are of revoked chapters, which days leave out",
-                   json_count(counts, "revoked"));
+                   " of the memberships %s, which count dates leave out",
+                   json_count(counts, "revoked"),
+                   json_plural(counts, "revoked", "is in a revoked chapter",
+                               "are in revoked chapters"));
     if (strcmp(json_text(counts, "source"), "joined") == 0) {
-        print_line("estimated: today's members who joined before %.10s; nobody counted then, "
-                   "so whoever has left since is missing",
-                   json_text(counts, "as_of"));
+        print_line(
+            "This is an estimate, because no count was taken on %.10s. It counts today's "
+            "members who joined before that date, so people who have left since are missing.",
+            json_text(counts, "as_of"));
         return;
     }
-    print_line("as of %s, %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " chapters %s",
+    print_line("as of %s, %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " %s %s",
                json_text(counts, "as_of"), json_count(counts, "chapters_current"),
                json_count(counts, "chapters_total"),
-               strcmp(json_text(counts, "source"), "tallies") == 0 ? "signed their figures"
-                                                                   : "current");
+               json_plural(counts, "chapters_total", "chapter", "chapters"),
+               strcmp(json_text(counts, "source"), "tallies") == 0
+                   ? json_plural(counts, "chapters_current", "signed its figures",
+                                 "signed their figures")
+                   : json_plural(counts, "chapters_current", "is current", "are current"));
 }
 
 static enum exit_code print_counts(const struct options *options, const json_t *counts)
@@ -94,7 +108,8 @@ enum exit_code command_counts(struct session *session, int argc, char **argv)
     if (json_object_del(arguments.args, "trend") == 0) {
         if (json_object_get(arguments.args, "date") == NULL)
             return trend_show(session, arguments.args);
-        report_error(options, "one of the two", "--trend shows all days, --at one");
+        report_error(options, "use either --trend or --at",
+                     "--trend and --at cannot be combined");
         return EXIT_USAGE;
     }
     if ((code = session_request(session, "counts", arguments.args, &counts)) != EXIT_OK)

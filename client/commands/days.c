@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.c - the days that count: listed, shown, declared, opened and closed. */
+/* days.c - Implement the `days` commands, which list, show, declare, open and close count
+ * dates. */
 #include "client/base/money.h"
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
@@ -26,7 +27,7 @@ static const char *state_of(const json_t *day)
     return json_text(day, "opened")[0] != '\0' ? "open" : "to come";
 }
 
-/* --- one day ------------------------------------------------------------------------------ */
+/* --- one count date ----------------------------------------------------------------------- */
 
 static const struct table_column chapter_columns[] = {
     { "CHAPTER", "chapter", NULL, 0, 0 },
@@ -34,11 +35,16 @@ static const struct table_column chapter_columns[] = {
     { "ORGS", "organizations", "organizations", COLUMN_RIGHT, 2 },
     { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 3 },
     { "COUNTRIES", "countries", NULL, COLUMN_RIGHT, 4 },
-    { "COMPARED", "comparison", "the tally beside this node's own rows, when it came", 0, 0 },
-    { "SEQ", "seq", "of the head that was counted", COLUMN_RIGHT | COLUMN_VERBOSE, 6 },
-    { "GONE", "removed_since", "members removed since, while removals are remembered (30 days)",
+    { "COMPARED", "comparison",
+      "the chapter's signed count compared with this node's copy of its members, when the "
+      "count arrived (not held: this node did not have the copy from that moment)",
+      0, 0 },
+    { "SEQ", "seq", "sequence number of the last change included in the count",
+      COLUMN_RIGHT | COLUMN_VERBOSE, 6 },
+    { "GONE", "removed_since",
+      "members removed since the count (removals are remembered for 30 days)",
       COLUMN_RIGHT | COLUMN_VERBOSE, 5 },
-    { "CAME", "came", "when the chapter's tally reached this node", COLUMN_VERBOSE, 1 }
+    { "CAME", "came", "when the chapter's signed count reached this node", COLUMN_VERBOSE, 1 }
 };
 
 static void add_chapter(struct table *table, const json_t *chapter)
@@ -61,7 +67,7 @@ static void add_chapter(struct table *table, const json_t *chapter)
     }
 }
 
-/* More than an hour into the day? */
+/* Return whether the count was taken more than an hour after the date began. */
 static bool is_late(const char *at, const char *date)
 {
     return strlen(at) > 13 && (strncmp(at, date, 10) != 0 || strncmp(at + 10, "T00", 3) != 0);
@@ -73,33 +79,38 @@ static void print_remarks(const json_t *chapter, const char *date)
     const char *at = json_text(chapter, "at");
 
     if (json_is_true(json_object_get(chapter, "signed_two")))
-        print_line("%s signed two tallies; the first that HQ held counts", code);
+        print_line("%s signed two different counts, so the first one that reached HQ is used",
+                   code);
     if (strcmp(json_text(chapter, "counted_by"), "chapter") != 0)
         return;
     if (json_count(chapter, "lapses_waiting") != 0)
-        print_line("%s: %" JSON_INTEGER_FORMAT
-                   " of them had expired, and waited for its operator's word to lapse",
-                   code, json_count(chapter, "lapses_waiting"));
+        print_line(
+            "%s: %" JSON_INTEGER_FORMAT
+            " counted %s expired and awaiting confirmation with members lapse",
+            code, json_count(chapter, "lapses_waiting"),
+            json_plural(chapter, "lapses_waiting", "membership was", "memberships were"));
     if (at[0] == '\0')
-        print_line("%s: by its clock the day had not begun; that one or HQ's is wrong", code);
+        print_line("%s: by this chapter's clock, the date had not begun. Either its clock or "
+                   "HQ's is wrong.",
+                   code);
     else if (is_late(at, date) && strcmp(code, "hq") != 0)
-        print_line("%s counted late: its figures have changes up to %s", code, at);
+        print_line("%s counted late, so its figures include changes up to %s", code, at);
 }
 
 static void print_missing(const json_t *missing, const json_t *day)
 {
     static const char *const reasons[][2] = {
-        { "silent", "no tally has come" },
-        { "older", "its node does not know days: it needs an update" },
-        { "forked", "its feed is forked" },
+        { "silent", "its count has not arrived" },
+        { "older", "its chapterd is too old to support count dates and needs an update" },
+        { "forked", "it signed two conflicting histories of changes (forked)" },
         { "shut-out", "HQ has suspended or revoked it" },
-        { "late", "it signed a tally, but HQ closed the day without it" },
-        { "different", "its tally contradicts its own members" },
-        { "malformed", "its tally is malformed" },
-        { "wrong-key", "its tally is not signed by its key" },
-        { "too-large", "its tally has more members than its feed may hold" },
-        { "replaced", "HQ took another tally than the one that is here" },
-        { "not-here", "the tally that HQ took has not reached this node" }
+        { "late", "it signed a count, but HQ closed the date without it" },
+        { "different", "its signed count does not match its member list" },
+        { "malformed", "its signed count is malformed" },
+        { "wrong-key", "its count is not signed with its key" },
+        { "too-large", "its count exceeds the number of members that it may have" },
+        { "replaced", "HQ accepted a different count from the one on this node" },
+        { "not-here", "the count that HQ accepted has not reached this node" }
     };
     const char *reason = json_text(missing, "problem");
     const char *heard = json_text(missing, "heard");
@@ -108,11 +119,11 @@ static void print_missing(const json_t *missing, const json_t *day)
         if (strcmp(reason, reasons[i][0]) == 0)
             reason = reasons[i][1];
     if (strcmp(state_of(day), "closed") == 0)
-        print_line("without %s: %s", json_text(missing, "chapter"), reason);
+        print_line("closed without %s: %s", json_text(missing, "chapter"), reason);
     else
-        print_line("%s is missing since %s: %s%s%s", json_text(missing, "chapter"),
-                   json_text(day, "opened"), reason, heard[0] != '\0' ? "; last heard " : "",
-                   heard);
+        print_line("%s has been missing since %s: %s%s%s", json_text(missing, "chapter"),
+                   json_text(day, "opened"), reason,
+                   heard[0] != '\0' ? "; last heard from at " : "", heard);
 }
 
 static void print_heading(const json_t *day)
@@ -125,18 +136,23 @@ static void print_heading(const json_t *day)
     print_line("%s, 00:00 UTC%s%s: %s", json_text(day, "date"),
                purpose[0] != '\0' ? ", for " : "", purpose, state_of(day));
     if (currency[0] != '\0')
-        print_line("dues in %s: %s an individual, %s an organization, %s an affiliate",
+        print_line("dues in %s: %s per individual, %s per organization, %s per affiliate",
                    currency, money_format(json_count(rates, "individual"), currency, rate[0]),
                    money_format(json_count(rates, "organization"), currency, rate[1]),
                    money_format(json_count(rates, "affiliate"), currency, rate[2]));
     if (json_text(day, "opened")[0] != '\0')
-        print_line("%" JSON_INTEGER_FORMAT " memberships: %" JSON_INTEGER_FORMAT
-                   " individuals, %" JSON_INTEGER_FORMAT " organizations, %" JSON_INTEGER_FORMAT
-                   " affiliates",
-                   json_count(day, "memberships"), json_count(day, "individuals"),
-                   json_count(day, "organizations"), json_count(day, "affiliates"));
+        print_line("%" JSON_INTEGER_FORMAT " %s: %" JSON_INTEGER_FORMAT
+                   " %s, %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT " %s",
+                   json_count(day, "memberships"),
+                   json_plural(day, "memberships", "membership", "memberships"),
+                   json_count(day, "individuals"),
+                   json_plural(day, "individuals", "individual", "individuals"),
+                   json_count(day, "organizations"),
+                   json_plural(day, "organizations", "organization", "organizations"),
+                   json_count(day, "affiliates"),
+                   json_plural(day, "affiliates", "affiliate", "affiliates"));
     if (json_is_true(json_object_get(day, "closed_twice")))
-        print_line("HQ signed a second result for this day; this is the first");
+        print_line("HQ signed two results for this date. These figures are from the first.");
 }
 
 static void print_next_step(const struct options *options, const json_t *day)
@@ -151,11 +167,12 @@ static void print_next_step(const struct options *options, const json_t *day)
                                      i == 0 ? " --without " : ",",
                                      json_string_value(json_array_get(missing, i)));
     if (strcmp(state_of(day), "open") == 0)
-        report_notice(options, "HQ makes it final with: chapterctl days close %s%s",
+        report_notice(options,
+                      "to make these figures final, run this at HQ: chapterctl days close %s%s",
                       json_text(day, "date"), without);
 }
 
-/* whole: with each chapter's figures. */
+/* Print a count date.  If whole is true, include each chapter's figures. */
 static enum exit_code print_day(const struct options *options, const json_t *day, bool whole)
 {
     CLEANUP(table_free)
@@ -270,7 +287,9 @@ static bool take_rate(const struct options *options, const char *word, const cha
 
     if (kind == NULL || word[size] != '=' || json_object_get(rates, kind) != NULL) {
         report_error(options, "--rate individual=12 --rate organization=300 --rate affiliate=0",
-                     "\"%s\" is not a rate: there is one for each of these three kinds", word);
+                     "\"%s\" is not a valid rate. Give at most one rate each for individual, "
+                     "organization and affiliate.",
+                     word);
         return false;
     }
     return arguments_amount(options, word + size + 1, currency, &amount) &&

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* doctor.c - doctor: what stands in this node's way, each with its mend. */
+/* doctor.c - Implement `doctor`, which lists this node's problems and how to fix each one. */
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dues.c - what each chapter owes or is owed for a closed day, and one chapter's statement. */
+/* dues.c - Implement `dues`, which prints what the chapters owe for a closed count date. */
 #include "client/base/money.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
@@ -13,7 +13,8 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Never with a sign: a spreadsheet is given no cell that begins with a minus. */
+/* Format an amount without its sign.  A spreadsheet could take a leading minus for a
+ * formula. */
 static const char *size_of(json_int_t amount, const char *currency, char out[MONEY_TEXT_SIZE])
 {
     return money_format(amount, currency, out) + (amount < 0);
@@ -78,9 +79,9 @@ static enum exit_code print_statement(const struct options *options, const json_
 
     if (options->form == OUTPUT_TEXT) {
         print_line("Dues of %s (%s)", json_text(row, "name"), json_text(row, "chapter"));
-        print_line("for its active members when %s began, as %s", json_text(dues, "date"),
-                   strcmp(json_text(row, "counted_by"), "hq") == 0 ? "HQ counted them"
-                                                                   : "it signed them");
+        print_line("for its active members at the start of %s, as %s", json_text(dues, "date"),
+                   strcmp(json_text(row, "counted_by"), "hq") == 0 ? "counted by HQ"
+                                                                   : "signed by the chapter");
         fputc('\n', stdout);
     }
     for (size_t i = 0; i < json_array_size(items); i++) {
@@ -115,7 +116,7 @@ enum exit_code command_dues(struct session *session, int argc, char **argv)
         code = arguments.word_count == 2 ? print_statement(options, dues)
                                          : print_rows(options, dues);
     if (options->form == OUTPUT_TEXT)
-        print_line("in all HQ %s %s %s", json_count(dues, "total") < 0 ? "owes" : "is owed",
+        print_line("in total, HQ %s %s %s", json_count(dues, "total") < 0 ? "owes" : "is owed",
                    size_of(json_count(dues, "total"), json_text(dues, "currency"), text),
                    json_text(dues, "currency"));
     return code;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dupes.c - members dupes: one e-mail in several chapters.  Those who share a mailbox within
- * one chapter are a household, and that chapter's matter. */
+/* dupes.c - Implement `members dupes`, which finds e-mail addresses used in several chapters.
+ *
+ * Members who share an address within one chapter are treated as a household and not listed. */
 #include <strings.h>
 
 #include "client/commands/answer.h"
@@ -10,6 +11,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/words.h"
 
 #define COUNTING_SECONDS_EXTRA 60 /* after a large import HQ counts persons first */
 
@@ -19,8 +21,8 @@ static const struct table_column columns[] = {
     { "JOINED", "joined", NULL, 0, 6 },   { "KEPT", "kept", NULL, 0, 5 }
 };
 
-/* {email, kept, members} of the sorted memberships from *at on that are one person's; NULL if
- * they are in one chapter. */
+/* Collect one person's memberships, starting at *at, as {email, kept, members}.  Return NULL if
+ * they are all in one chapter. */
 static json_t *next_person(const json_t *sorted, size_t *at)
 {
     const json_t *first = json_array_get(sorted, *at);
@@ -68,13 +70,15 @@ static enum exit_code print_persons(const struct options *options, const json_t 
         (void)json_array_extend(rows, json_object_get(json_array_get(persons, i), "members"));
     code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], rows);
     if (json_array_size(persons) == 0)
-        report_notice(options,
-                      "nobody is in two chapters, but for those who are kept so (--all)");
+        report_notice(options, "No one belongs to several chapters, apart from any people "
+                               "marked with keep. Use --all to list those.");
     else
-        report_notice(options,
-                      "persons in several chapters: %zu; ask a chapter to remove its member, "
-                      "or leave it so: members dupes keep ID",
-                      json_array_size(persons));
+        report_notice(
+            options,
+            "%zu %s to several chapters. Ask a chapter to remove its member, or accept this "
+            "with chapterctl members dupes keep ID.",
+            json_array_size(persons),
+            words_plural(json_array_size(persons), "person belongs", "people belong"));
     return code;
 }
 
@@ -97,7 +101,7 @@ static enum exit_code keep_all(struct session *session, const char *id, const js
     if (session_options(session)->form == OUTPUT_JSON)
         print_json(stdout, said);
     else
-        print_line("kept: all %zu memberships of that person stay, and are not listed again",
+        print_line("this person keeps all %zu memberships and will not be listed again",
                    json_array_size(members));
     return EXIT_OK;
 }
@@ -112,7 +116,7 @@ static enum exit_code keep(struct session *session, const json_t *persons, const
                 return keep_all(session, id, members);
     }
     report_error(session_options(session), "chapterctl members dupes",
-                 "nobody who is in two chapters has that id");
+                 "no member who belongs to several chapters has that id");
     return EXIT_FAILED;
 }
 
@@ -132,7 +136,7 @@ enum exit_code command_members_dupes(struct session *session, int argc, char **a
     keeps = arguments.word_count != 0;
     if (keeps && (arguments.word_count != 2 || strcmp(arguments.words[0], "keep") != 0)) {
         report_error(options, "chapterctl help members dupes",
-                     "members dupes takes nothing, or keep ID");
+                     "members dupes takes either no arguments or \"keep ID\"");
         return EXIT_USAGE;
     }
     if (keeps && !arguments_id(options, arguments.words[1]))

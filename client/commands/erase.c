@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* erase.c - members erase: done only when every node has confirmed it. */
+/* erase.c - Implement `members erase`, which succeeds only when every node has confirmed it. */
 #include <stdio.h>
 #include <time.h>
 
@@ -34,19 +34,21 @@ static void print_report(const struct options *options, const json_t *report, co
     print_codes(report, "confirmed", "confirmed");
     print_codes(report, "missing", "not yet");
     for (size_t i = 0; i < json_array_size(databases); i++)
-        print_line("  %-14s database %s at %s: chapterd-pg status, there", "not yet",
+        print_line("  %-14s database %s at %s (run chapterd-pg status there)", "not yet",
                    json_text(json_array_get(databases, i), "name"),
                    json_text(json_array_get(databases, i), "node"));
-    print_codes(report, "shut_out", "shut out");
+    print_codes(report, "shut_out", "excluded");
     if (!done)
-        print_line("  %-14s %s", "waits", json_text(report, "waits_for"));
+        print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
     if (!done)
-        report_notice(options, "to see how far it is: %s members erase %s --wait 60",
+        report_notice(options, "to follow the erasure, run: %s members erase %s --wait 60",
                       options->program, id);
     if (json_array_size(json_object_get(report, "shut_out")) != 0)
-        report_notice(options, "chapters that were shut out may still hold it: ask them");
+        report_notice(options, "Chapters that were suspended or revoked may still have this "
+                               "member's data. Ask them to delete it.");
     if (done)
-        report_notice(options, "backups and exported files are yours to clear");
+        report_notice(options,
+                      "Remember to delete this member from your backups and exported files.");
 }
 
 static void pause_ms(long ms)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* explain.c - explain CHAPTER: why its feed is as it is here, and what to do next. */
+/* explain.c - Implement `explain`, which says why a chapter's data is out of date and what to
+ * do. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,20 +14,28 @@
 #include "client/output/table.h"
 #include "client/output/terminal.h"
 #include "proto/trouble.h"
+#include "proto/words.h"
 
-#define LINES_AROUND 10 /* of explain, besides its paths */
+#define LINES_AROUND 10 /* lines of output besides the table of connections */
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
 static const struct table_column path_columns[] = {
-    { "HEARD FROM", "chapter", "a node over which word of the chapter comes here", 0, 0 },
-    { "LINK", "link", "direct: the chapter's own node; dialled from here, or dialling here", 0,
+    { "HEARD FROM", "chapter", "a node through which this node gets news of the chapter", 0,
       0 },
-    { "STATE", "state", "up; silent (it should have spoken); connecting; denied; down", 0, 0 },
-    { "FOR", "since_seconds", "how long the link has been so", COLUMN_RIGHT, 5 },
-    { "SEEN", "last_seen_seconds", "how long ago it said anything", COLUMN_RIGHT, 6 },
-    { "HAS", "seq", "the newest change of the chapter that it says it has", COLUMN_RIGHT, 8 },
-    { "NEWS", "news", "the newest word of the chapter came from it", 0, 9 },
-    { "ADDRESS", "address", "where it is dialled, or whence it dials", 0, 7 }
+    { "LINK", "link",
+      "which side opened the connection (outgoing: this node; incoming: the other node); "
+      "direct means that it is the chapter's own node",
+      0, 0 },
+    { "STATE", "state",
+      "up, silent (an expected message is overdue), connecting, denied or down", 0, 0 },
+    { "FOR", "since_seconds", "how long the connection has been in this state", COLUMN_RIGHT,
+      5 },
+    { "SEEN", "last_seen_seconds", "time since the node's last message", COLUMN_RIGHT, 6 },
+    { "HAS", "seq", "sequence number of the chapter's newest change that the node says it has",
+      COLUMN_RIGHT, 8 },
+    { "NEWS", "news", "marks the node that delivered the latest news of the chapter", 0, 9 },
+    { "ADDRESS", "address",
+      "the address that this node connects to, or that the other node connects from", 0, 7 }
 };
 
 static const struct table_column csv_columns[] = {
@@ -51,10 +60,10 @@ static const char *link_name(const json_t *path)
     const bool direct = json_is_true(json_object_get(path, "direct"));
 
     if (strcmp(json_text(path, "state"), "down") == 0)
-        return direct ? "direct, was here" : "was here";
+        return direct ? "direct, lost" : "lost";
     if (json_is_true(json_object_get(path, "dialled")))
-        return direct ? "direct, dialled" : "dialled";
-    return direct ? "direct, dials us" : "dials us";
+        return direct ? "direct, outgoing" : "outgoing";
+    return direct ? "direct, incoming" : "incoming";
 }
 
 static enum cell_color path_color(const char *state)
@@ -83,7 +92,7 @@ static void add_path(struct table *table, const json_t *path)
         table_cell(table, "news", "newest");
 }
 
-/* If the screen is too small for all paths, these are only counted. */
+/* Return whether a connection is unremarkable.  On a small screen, those are only counted. */
 static bool is_calm(const json_t *path)
 {
     return strcmp(json_text(path, "state"), "up") == 0 &&
@@ -102,7 +111,8 @@ static enum exit_code print_paths(const struct options *options, const json_t *p
     enum exit_code code;
 
     if (json_array_size(paths) == 0) {
-        puts("no link, neither to it nor to a node that could pass on its word");
+        puts("this node has no connection to the chapter, or to any node that could relay its "
+             "changes");
         return EXIT_OK;
     }
     for (size_t i = 0; i < json_array_size(paths); i++) {
@@ -116,8 +126,10 @@ static enum exit_code print_paths(const struct options *options, const json_t *p
     if ((code = table_print(table)) == EXIT_OK && options->verbose)
         table_explain(table);
     if (unlisted > 0)
-        printf("%s%zu that are up are not listed: -v\n",
-               unlisted == json_array_size(paths) ? "" : "and ", unlisted);
+        printf("%s%zu working %s (-v lists %s)\n",
+               unlisted == json_array_size(paths) ? "" : "and ", unlisted,
+               words_plural(unlisted, "connection", "connections"),
+               words_plural(unlisted, "it", "them"));
     return code;
 }
 
@@ -127,7 +139,7 @@ static void print_head(const json_t *result)
     char age[SPAN_TEXT_SIZE];
 
     if (json_count(head, "seq") == 0) {
-        puts("newest here: nothing");
+        puts("newest change here: none");
         return;
     }
     if (json_is_true(json_object_get(result, "own"))) {
@@ -136,13 +148,13 @@ static void print_head(const json_t *result)
         return;
     }
     if (!json_is_integer(json_object_get(result, "heard_seconds"))) {
-        print_line("newest here: change %" JSON_INTEGER_FORMAT
-                   "; not heard since this daemon's start",
+        print_line("newest change here: %" JSON_INTEGER_FORMAT
+                   ", not heard from since the daemon started",
                    json_count(head, "seq"));
         return;
     }
     time_format_span(json_count(result, "heard_seconds"), age);
-    print_line("newest here: change %" JSON_INTEGER_FORMAT ", last heard %s ago (%s)",
+    print_line("newest change here: %" JSON_INTEGER_FORMAT ", last heard from %s ago (%s)",
                json_count(head, "seq"), age, json_text(head, "time"));
 }
 
@@ -157,8 +169,8 @@ static void print_causes(void)
     }
 }
 
-/* Is it more than this one feed that suffers?  Then the daemon's text says what that means, and
- * the trouble why it is so. */
+/* Return whether the problem affects more than this one feed.  If so, the daemon's text
+ * describes the effect and the connection problem gives the reason. */
 static bool is_general(const json_t *result)
 {
     const char *cause = json_text(result, "cause");
@@ -166,8 +178,8 @@ static bool is_general(const json_t *result)
     return strcmp(cause, "alone") == 0 || strcmp(cause, "hq-away") == 0;
 }
 
-/* Where a trouble of a link is the reason, what the daemon says of it in general gives way to
- * its own words. */
+/* If a connection problem is the cause, replace the daemon's general text and remedy with
+ * specific ones. */
 static void word_trouble(json_t *result)
 {
     const json_t *trouble = json_object_get(result, "trouble");
@@ -190,8 +202,8 @@ static void word_trouble(json_t *result)
         whole = json_sprintf("%s. %s: %s", json_text(result, "text"), place.peer, text);
     } else {
         time_format_span(json_count(trouble, "seconds"), span);
-        whole = json_sprintf("%s has not been reached for %s: %s. What is here of it is as of"
-                             " change %" JSON_INTEGER_FORMAT,
+        whole = json_sprintf("%s has been unreachable for %s: %s. This node has its data up to "
+                             "change %" JSON_INTEGER_FORMAT,
                              place.peer, span, text,
                              json_count(json_object_get(result, "head"), "seq"));
     }
@@ -222,7 +234,7 @@ static enum exit_code print_explanation(const struct options *options, const jso
     return code;
 }
 
-/* One row; the paths are for people and JSON. */
+/* Print one CSV row.  The connections appear only in text and JSON output. */
 static enum exit_code print_row(const struct options *options, json_t *result)
 {
     json_t *rows = json_pack("[O]", result);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds.c - feeds export and import: what the nodes of a federation tell each other, in a file.
- * Its form is checked here, before anything is handed over; the daemon proves the rest. */
+/* feeds.c - Implement `feeds export` and `feeds import`, which sync nodes through a file.
+ *
+ * The file's format is checked here before anything is sent.  The daemon verifies the
+ * contents. */
 #include <errno.h>
 #include <inttypes.h>
 #include <sodium.h>
@@ -21,6 +23,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "proto/feeds_file.h"
+#include "proto/words.h"
 
 static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 0 },
                                                { "TIER", "tier", NULL, 0, 0 },
@@ -63,7 +66,7 @@ static void put_message(struct output *output, struct slice message)
     mp_writer_done(&writer);
 }
 
-/* One page; *cursor is that of the next, "" after the last. */
+/* Export one page.  Set cursor for the next page, or to "" after the last. */
 static enum exit_code export_page(struct session *session, struct output *output,
                                   const char *chapter, bool private, char cursor[128])
 {
@@ -120,7 +123,7 @@ static enum exit_code export_all(struct session *session, struct output *output,
     feeds_file_write_header(&writer, &header);
     put(output, mp_writer_bytes(&writer));
     mp_writer_done(&writer);
-    /* HQ's first: it says who belongs, and with which keys. */
+    /* Export HQ's feed first, because it lists the chapters and their keys. */
     for (int others = 0; others < 2; others++)
         for (size_t i = 0; i < json_array_size(feeds) && code == EXIT_OK; i++) {
             const json_t *feed = json_array_get(feeds, i);
@@ -153,12 +156,13 @@ static bool finish_file(struct output *output)
          fflush(output->file) == 0 && fsync(fileno(output->file)) == 0 &&
          ferror(output->file) == 0;
     if (!ok)
-        report_error(output->options, "df -h   for space", "%s cannot be written: %s",
-                     output->path, strerror(errno));
+        report_error(output->options, "run df -h to check for free disk space",
+                     "%s cannot be written: %s", output->path, strerror(errno));
     return ok;
 }
 
-/* A stick may be pulled out: the lead comes last, and without it the file is none. */
+/* Open the file, leaving space for the magic number and checksum.  They are written last, so a
+ * file on a USB stick that is removed too early is not mistaken for a valid one. */
 static bool open_output(struct output *output)
 {
     if ((output->file = new_file_open(output->options, output->path, 0600)) == NULL)
@@ -202,8 +206,9 @@ enum exit_code command_feeds_export(struct session *session, int argc, char **ar
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("%s: %zu feeds, %" PRIu64 " bytes; there: chapterctl feeds import FILE",
-                   output.path, feeds, output.size);
+        print_line("Wrote %s (%zu %s, %" PRIu64
+                   " bytes). On the other node, run: chapterctl feeds import FILE",
+                   output.path, feeds, words_plural(feeds, "feed", "feeds"), output.size);
     json_decref(result);
     return EXIT_OK;
 }
@@ -216,13 +221,13 @@ static const char *meaning(const char *outcome)
         const char *outcome;
         const char *text;
     } rows[] = {
-        { "applied", "proven, and taken over" },
-        { "known", "nothing newer than what is here" },
-        { "own", "this node's own feed, which it alone writes" },
-        { "strange", "HQ's roster has no such chapter" },
-        { "busy", "it is being fetched over the network" },
-        { "refused", "it is not what the chapter signed, or was signed with a key that is not"
-                     " known here" },
+        { "applied", "verified and applied" },
+        { "known", "this node already has this data or newer" },
+        { "own", "skipped, because this is this node's own data" },
+        { "strange", "not in HQ's list of chapters" },
+        { "busy", "skipped, because it is being fetched over the network" },
+        { "refused", "does not match what the chapter signed, or is signed with a key that "
+                     "this node does not know" },
     };
 
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++)
@@ -248,7 +253,7 @@ static bool read_whole(const struct options *options, const char *path, uint8_t 
         *out_size = fread(bytes, 1, (size_t)found.st_size, file);
     ok = ok && ferror(file) == 0;
     if (!ok)
-        report_error(options, "check the file's name, and that you may read it: ls -l",
+        report_error(options, "check the file's name and permissions with ls -l",
                      "%s cannot be read: %s", path, strerror(errno));
     if (file != NULL)
         (void)fclose(file);
@@ -259,7 +264,7 @@ static bool read_whole(const struct options *options, const char *path, uint8_t 
     return ok;
 }
 
-/* Whole, undamaged and of this federation? */
+/* Check that the file is complete, undamaged and from this federation. */
 static bool check_file(const struct options *options, const char *path, struct slice bytes,
                        const json_t *node, struct feeds_file *out_file)
 {
@@ -269,26 +274,27 @@ static bool check_file(const struct options *options, const char *path, struct s
     case FEEDS_FILE_GOOD:
         break;
     case FEEDS_FILE_STRANGE:
-        report_error(options, "have it made at the other node, by feeds export FILE",
-                     "%s is no file with feeds", path);
+        report_error(options,
+                     "create the file on the other node with chapterctl feeds export FILE",
+                     "%s was not written by feeds export", path);
         return false;
     case FEEDS_FILE_NEWER:
-        report_error(options, "install the version that the other node has",
+        report_error(options, "install the same version of chapterd as the other node",
                      "%s was written by a newer chapterctl", path);
         return false;
     case FEEDS_FILE_SHORT:
-        report_error(options, "copy it again, or have it made anew",
-                     "%s was cut short: its end is missing; nothing was changed", path);
+        report_error(options, "copy the file again, or export it again on the other node",
+                     "%s is incomplete. Nothing was changed.", path);
         return false;
     case FEEDS_FILE_DAMAGED:
-        report_error(options, "copy it again, or have it made anew",
-                     "%s is damaged; nothing was changed", path);
+        report_error(options, "copy the file again, or export it again on the other node",
+                     "%s is damaged. Nothing was changed.", path);
         return false;
     }
     if (read_federation(node, mine) && memcmp(mine, out_file->federation, HASH_SIZE) == 0)
         return true;
-    report_error(options, "chapterctl status   names this node's federation",
-                 "%s is of another federation; nothing was changed", path);
+    report_error(options, "chapterctl status   to see this node's federation",
+                 "%s comes from another federation. Nothing was changed.", path);
     return false;
 }
 
@@ -322,7 +328,7 @@ static enum exit_code import_message(struct session *session, struct slice messa
             json_pack("{ss%,ss%,ss,ss}", "chapter", chapter.data, chapter.size, "tier",
                       tier.data, tier.size, "outcome", word, "text", meaning(word));
 
-        /* each chunk of a feed that is not taken says so */
+        /* Every chunk of a skipped feed has the same outcome, so list it only once. */
         if (count == 0 || !json_equal(json_array_get(rows, count - 1), row))
             (void)json_array_append(rows, row);
         json_decref(row);
@@ -354,8 +360,10 @@ static enum exit_code print_imported(const struct options *options, const char *
     else {
         (void)table_print_objects(options, columns, sizeof columns / sizeof columns[0], rows);
         if (applied == 0 && code == EXIT_OK)
-            report_notice(options, "the file is of %s: this node has all that is in it",
-                          written);
+            report_notice(
+                options,
+                "this node already has everything in the file, which was written at %s",
+                written);
     }
     json_decref(result);
     return code;

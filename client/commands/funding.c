@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* funding.c - where the federation's money comes from: funding, and its list, add and
- * remove. */
+/* funding.c - Implement the `funding` commands, which record and summarize the federation's
+ * income. */
 #include <limits.h>
 
 #include "client/base/money.h"
@@ -12,7 +12,7 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 
-/* Of all that came in the row's currency. */
+/* Add the row's percentage of all income in the same currency. */
 static void add_share(json_t *row, const json_t *rows)
 {
     double total = 0;
@@ -47,9 +47,11 @@ static enum exit_code print_rows(const struct options *options,
     }
     code = table_print_objects(options, columns, count, rows);
     if (hidden)
-        report_notice(options, "amounts are in HQ's store and its backups alone");
+        report_notice(options, "amounts are stored only at HQ and in its backups");
     if (json_array_size(rows) == 0)
-        report_notice(options, "no income is entered; at HQ: funding add");
+        report_notice(
+            options,
+            "No income has been recorded. To record some, run chapterctl funding add at HQ.");
     return code;
 }
 

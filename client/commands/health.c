@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* health.c - which chapters keep the federation's rules, and those rules. */
+/* health.c - Implement `health` and `health rules`, which show and set the rules for
+ * chapters. */
 #include <limits.h>
 
 #include "client/commands/answer.h"
@@ -12,7 +13,7 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Adds to the text under key. */
+/* Append to the text under key. */
 static void append(json_t *object, const char *key, const char *between, const char *text)
 {
     const char *so_far = json_text(object, key);
@@ -23,7 +24,7 @@ static void append(json_t *object, const char *key, const char *between, const c
             json_sprintf("%s%s%s", so_far, so_far[0] == '\0' ? "" : between, text));
 }
 
-/* A list of seats becomes a text, as it is typed. */
+/* Replace an array of seats with a comma-separated text, as the user would type it. */
 static void join_seats(json_t *object, const char *key)
 {
     json_auto_t *seats = json_incref(json_object_get(object, key));
@@ -142,7 +143,8 @@ enum exit_code command_health(struct session *session, int argc, char **argv)
         code = arguments.word_count == 1 ? print_one(options, first)
                                          : print_all(options, chapters);
     if (first != NULL && json_array_size(json_object_get(first, "rules")) == 0)
-        report_notice(options, "there are no rules yet; at HQ: health rules set RULE=VALUE");
+        report_notice(options, "There are no rules yet. To set one, run chapterctl health "
+                               "rules set RULE=VALUE at HQ.");
     return code;
 }
 
@@ -152,7 +154,7 @@ static bool read_rules(const struct options *options, struct arguments *argument
 
     if (arguments->word_count < 2 || strcmp(arguments->words[0], "set") != 0) {
         report_error(options, "chapterctl help health rules",
-                     "health rules takes nothing, or set RULE=VALUE...");
+                     "health rules takes either no arguments or \"set RULE=VALUE...\"");
         return false;
     }
     if (!arguments_fields(options, arguments->word_count - 1, arguments->words + 1, fields))

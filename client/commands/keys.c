@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.c - the signing key of this node, and another in its place. */
+/* keys.c - Implement `keys show` and `keys rotate`, which show and replace this node's signing
+ * key. */
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -40,12 +41,13 @@ enum exit_code command_keys_show(struct session *session, int argc, char **argv)
     return code;
 }
 
-/* The key comes from standard input: others could read it in a command line. */
+/* Read the recovery key from standard input, because other users can see a command line. */
 static bool read_recovery(const struct options *options, json_t *args)
 {
     char line[256];
 
-    report_notice(options, "the recovery key, as it was printed when the federation was made:");
+    report_notice(options,
+                  "Enter the recovery key that was printed when the federation was created:");
     if (fgets(line, sizeof line, stdin) == NULL) {
         report_error(options, "chapterctl keys rotate --recovery < FILE",
                      "no recovery key on standard input");
@@ -57,7 +59,7 @@ static bool read_recovery(const struct options *options, json_t *args)
     return true;
 }
 
-/* Waits until the new key is in force. */
+/* Wait until the new key is in effect, for at most POLLS_MAX polls. */
 static enum exit_code follow(struct session *session, json_t **keys)
 {
     const struct timespec pause = { 0, POLL_MS * 1000000l };
@@ -95,8 +97,9 @@ enum exit_code command_keys_rotate(struct session *session, int argc, char **arg
     if (code == EXIT_OK)
         code = follow(session, &keys);
     if (code == EXIT_OK && !json_is_null(json_object_get(keys, "next_key"))) {
-        report_notice(options,
-                      "the new key is made; it comes into force when HQ can be reached");
+        report_notice(
+            options,
+            "The new key has been created. It takes effect once this node can reach HQ.");
         code = EXIT_DIFFERENCES;
     }
     if (keys != NULL && code != EXIT_FAILED && code != EXIT_UNREACHABLE)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* log.c - log: changes as they were applied, and with -f new ones as they come.
- * Each page is printed before the next is asked for. */
+/* log.c - Implement `log`, which prints past changes and, with -f, follows new ones.
+ *
+ * Each page is printed before the next is requested. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +15,7 @@
 
 #define FOLLOW_WAIT_MS 10000
 #define FOLLOW_NEWEST 10
-#define TIME_WIDTH 20 /* removals and entries of the roster have no time */
+#define TIME_WIDTH 20 /* removals and roster entries have no time */
 
 static void put_field(FILE *stream, const char *name, const json_t *value)
 {
@@ -80,7 +81,7 @@ static void print_changes(const struct options *options, const json_t *changes)
     (void)fflush(stdout);
 }
 
-/* Prints page after page.  Ends when nothing is left, unless -f was given. */
+/* Print page after page.  Stop when nothing is left, unless -f was given. */
 static enum exit_code stream(struct session *session, json_t *args, bool follow)
 {
     const struct options *options = session_options(session);
@@ -95,7 +96,7 @@ static enum exit_code stream(struct session *session, json_t *args, bool follow)
             return code;
         print_changes(options, json_object_get(result, "changes"));
         after = json_object_get(result, "after");
-        /* an empty page may have passed over changes that were not asked for */
+        /* An empty page may still advance, past changes that the filter excluded. */
         moved = after != NULL && !json_equal(after, json_object_get(args, "after"));
         if (after != NULL)
             (void)json_object_set(args, "after", after);

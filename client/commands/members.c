@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* members.c - members list, show, add, edit, remove and lapse. */
+/* members.c - Implement `members list`, `show`, `add`, `edit`, `remove` and `lapse`. */
 #include <limits.h>
 #include <stdio.h>
 #include <strings.h>
@@ -32,7 +32,7 @@ static const char *const member_order[] = { "id",      "chapter",  "kind",    "s
 
 /* --- list ------------------------------------------------------------------------------ */
 
-/* Asks for one page.  If there is more, args gets the cursor of the next page. */
+/* Request one page.  If there are more, put the next page's cursor in args. */
 static enum exit_code ask_page(struct session *session, json_t *args, json_int_t left,
                                json_t **out_members, bool *out_more)
 {
@@ -63,7 +63,7 @@ static void print_members_json(const json_t *members, size_t count, bool *first)
     }
 }
 
-/* Puts up to limit members into the table; as JSON, prints them as they come. */
+/* Add up to limit members to the table.  With --json, print them as they arrive instead. */
 static enum exit_code list_pages(struct session *session, json_t *args, json_int_t limit,
                                  struct table *table, bool *out_more)
 {
@@ -74,7 +74,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
 
     while (more) {
         json_t *members = NULL;
-        /* one more than is shown tells whether there is more */
+        /* Request one extra member to find out whether there are more. */
         const enum exit_code code =
             ask_page(session, args, left == LLONG_MAX ? left : left + 1, &members, &more);
         size_t count = json_array_size(members);
@@ -131,7 +131,9 @@ enum exit_code command_members_list(struct session *session, int argc, char **ar
     else
         code = table_print(table);
     if (more && !limited)
-        report_notice(options, "the first %d members; --limit N shows more, --json all of them",
+        report_notice(options,
+                      "Only the first %d members are shown. Use --limit N to see more, or "
+                      "--json for all.",
                       LIST_ROWS_DEFAULT);
     return code;
 }
@@ -174,8 +176,8 @@ enum exit_code command_members_show(struct session *session, int argc, char **ar
 static const struct argument_rule confirm_rule[] = { { "--confirm", "confirm",
                                                        ARGUMENT_FLAG } };
 
-/* Sends one operation and prints its result.  Takes operation; args are the other arguments,
- * and done is the word for what was done. */
+/* Send one operation and print its result.  Take ownership of operation.  args holds the
+ * request's other arguments, and done is the word to print on success. */
 static enum exit_code apply_one(struct session *session, json_t *args, json_t *operation,
                                 const char *done)
 {
@@ -219,9 +221,10 @@ static void warn_of_fields(const struct options *options, const json_t *fields)
 {
     const char *mail = json_text(fields, "mail");
 
-    arguments_warn_unknown(options, fields, "it is kept at this chapter alone");
+    arguments_warn_unknown(options, fields, "it stays in this chapter");
     if (mail[0] != '\0' && strcasecmp(mail, "no") != 0 && strcasecmp(mail, "yes") != 0)
-        report_warning(options, "only mail=no unsubscribes; an address goes into \"email\"");
+        report_warning(options, "the field \"mail\" is only for unsubscribing (mail=no). Put "
+                                "an e-mail address in the field \"email\".");
 }
 
 enum exit_code command_members_add(struct session *session, int argc, char **argv)
@@ -238,7 +241,8 @@ enum exit_code command_members_add(struct session *session, int argc, char **arg
     operation = json_pack("{s:s, s:{}}", "op", "put", "fields");
     fields = json_object_get(operation, "fields");
     if (json_is_true(json_object_get(arguments.args, "again"))) {
-        (void)json_object_set_new(operation, "again", json_true()); /* of the change itself */
+        /* it belongs to the operation */
+        (void)json_object_set_new(operation, "again", json_true());
         (void)json_object_del(arguments.args, "again");
     }
     if (!arguments_fields(options, arguments.word_count, arguments.words, fields)) {
@@ -318,12 +322,14 @@ enum exit_code command_members_lapse(struct session *session, int argc, char **a
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else {
-        print_line("%" JSON_INTEGER_FORMAT
-                   " members are past their expiry, %" JSON_INTEGER_FORMAT
-                   " were set to lapsed",
-                   due, json_count(result, "lapsed"));
+        print_line("%" JSON_INTEGER_FORMAT " %s expired, %" JSON_INTEGER_FORMAT
+                   " %s marked as lapsed",
+                   json_count(result, "due"),
+                   json_plural(result, "due", "membership has", "memberships have"),
+                   json_count(result, "lapsed"), json_plural(result, "lapsed", "was", "were"));
         if (due > json_count(result, "lapsed"))
-            report_notice(options, "to set all of them: %s members lapse --confirm",
+            report_notice(options,
+                          "to mark all of them as lapsed, run: %s members lapse --confirm",
                           options->program);
     }
     json_decref(result);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* metrics.c - metrics: the status as Prometheus reads it, printed once or served over HTTP.
- * The server asks the daemon anew for each request, and has neither keys nor files. */
+/* metrics.c - Implement `metrics`, which prints Prometheus metrics or serves them over HTTP.
+ *
+ * The server queries the daemon for each request.  It has no access to keys or files. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,8 +18,8 @@
 #include "proto/token.h"
 
 #define PATH "/metrics"
-#define LOOK_MS 1000           /* whether a signal came */
-#define ANSWER_SECONDS_MAX 5.0 /* of the daemon: a scraper waits for 10 */
+#define LOOK_MS 1000           /* how often to check for a signal */
+#define ANSWER_SECONDS_MAX 5.0 /* for the daemon; Prometheus gives up after 10 */
 
 static char *gather(const json_t *status, size_t *out_size)
 {
@@ -36,7 +37,7 @@ static char *gather(const json_t *status, size_t *out_size)
 
 /* --- once --------------------------------------------------------------------------------- */
 
-/* The same as rows: "name{labels} value" is a line of each sample. */
+/* Convert each "name{labels} value" line into a row, for --json and --csv. */
 static json_t *list_samples(char *text)
 {
     json_t *samples = json_array();
@@ -97,7 +98,7 @@ static void on_request(void *context, const struct http_request *request,
     if (options.timeout_seconds > ANSWER_SECONDS_MAX)
         options.timeout_seconds = ANSWER_SECONDS_MAX;
     if (strcmp(request->path, PATH) != 0) {
-        http_say(out, 404, "the figures are at " PATH);
+        http_say(out, 404, "the metrics are at " PATH);
     } else if (session_open(&options, &session) == OK) {
         if (session_request(session, "status", args, &status) != EXIT_OK)
             status = NULL;
@@ -112,13 +113,13 @@ static void on_request(void *context, const struct http_request *request,
 static enum exit_code report_address(const struct options *options, const char *address,
                                      enum status status)
 {
-    report_error(options, "chapterctl metrics --listen 127.0.0.1:7449",
-                 status == INVALID ? "%s is not HOST:PORT"
-                 : status == DENIED
-                     ? "%s is not an address of this machine for itself alone, or"
-                       " may not be used"
-                     : "%s cannot be used: something else listens there",
-                 address);
+    report_error(
+        options, "chapterctl metrics --listen 127.0.0.1:7449",
+        status == INVALID ? "%s is not in the format HOST:PORT"
+        : status == DENIED
+            ? "cannot listen on %s. Use a loopback address and a port that this user may open."
+            : "cannot listen on %s because another program is using it",
+        address);
     return status == INVALID ? EXIT_USAGE : EXIT_FAILED;
 }
 
@@ -138,8 +139,9 @@ static enum exit_code serve(const struct options *options, const char *address)
     if (status != OK)
         return report_address(options, address, status);
     if (!confine_files())
-        report_warning(options, "this kernel cannot take the files from a process (Landlock):"
-                                " run this as a user who may not read the daemon's");
+        report_warning(options,
+                       "this kernel has no Landlock, so the server's file access cannot be "
+                       "restricted. Run it as a user who cannot read the daemon's files.");
     interrupt_catch();
     report_notice(options, "serving http://%s" PATH, address);
     while (!interrupted())

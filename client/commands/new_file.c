@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* new_file.c - nothing that is there is overwritten. */
+/* new_file.c - Create an output file without overwriting an existing one. */
 #include "client/commands/new_file.h"
 
 #include <errno.h>
@@ -17,9 +17,9 @@ FILE *new_file_open(const struct options *options, const char *path, mode_t mode
     if (file != NULL)
         return file;
     if (errno == EEXIST)
-        report_error(options, "choose another name", "%s is there already", path);
+        report_error(options, "choose another name", "%s already exists", path);
     else
-        report_error(options, "choose a directory that you may write to",
+        report_error(options, "choose a directory that you can write to",
                      "%s cannot be written: %s", path, strerror(errno));
     if (fd >= 0) {
         (void)close(fd);

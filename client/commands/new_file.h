@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* new_file.h - a file that a command writes, where none was before. */
+/* new_file.h - Create an output file without overwriting an existing one.
+ *
+ * `counts certificate`, `feeds export` and `report` open their output files with this. */
 #ifndef CHAPTERCTL_NEW_FILE_H
 #define CHAPTERCTL_NEW_FILE_H
 
@@ -8,7 +10,8 @@
 
 #include "client/base/options.h"
 
-/* NULL after a report: it is there already, or cannot be made. */
+/* Create a file and open it for writing.  If it exists or cannot be created, report an error
+ * and return NULL. */
 FILE *new_file_open(const struct options *options, const char *path, mode_t mode);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offices.c - seats with terms: offices list, add, end and remove. */
+/* offices.c - Implement the `offices` commands, which manage trustees' and officers' terms. */
 #include <limits.h>
 
 #include "client/commands/answer.h"
@@ -45,8 +45,8 @@ enum exit_code command_offices_list(struct session *session, int argc, char **ar
         code =
             table_print_objects(options, columns, sizeof columns / sizeof columns[0], offices);
     if (json_array_size(offices) == 0)
-        report_notice(options,
-                      "no such term; offices list --all shows all, offices add enters one");
+        report_notice(options, "No terms of office found. Use offices list --all to include "
+                               "past terms, or offices add to record one.");
     return code;
 }
 

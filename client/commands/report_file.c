@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* report_file.c - report: what somebody who helps needs to know of this node, in one file.
+/* report_file.c - Implement `report`, which writes a troubleshooting report about this node.
  *
- * The file goes to strangers.  So numbers go in, and texts only under the names listed here,
- * with ids, keys, e-mail addresses and paths taken out of them: what a later daemon may add
- * stays out until somebody has thought of it. */
+ * The report is sent to people outside the chapter.  It includes all numbers, but text only
+ * under the keys listed here.  Ids, keys, e-mail addresses and paths are removed from that
+ * text.  Text that a newer daemon adds stays out until it is added to the list. */
 #include <ctype.h>
 #include <errno.h>
 #include <stdio.h>
@@ -25,23 +25,25 @@
 
 #define ASK_SECONDS 60.0
 #define UUID_SIZE 36
-#define KEY_DIGITS 32 /* as many hexadecimal digits in a text may be a key */
+#define KEY_DIGITS 32 /* a word with this many hexadecimal digits may be a key */
 
-/* X(part, what it is): in the file's order */
+/* X(part, description), in the order of the file */
 #define PART_TABLE(X)                                                                          \
-    X(versions, "versions of the programs and of their libraries")                             \
+    X(versions, "versions of the programs and their libraries")                                \
     X(system, "kernel, distribution, processors, memory and free space")                       \
-    X(settings, "addresses and sizes that this daemon was set up with")                        \
-    X(configuration, "settings in its file that are not in force, and wrong lines")            \
-    X(status, "state of this node, of each feed and each peer; counters; alarms")              \
-    X(causes, "why each feed is as it is here")                                                \
-    X(proof, "whether this copy is what each chapter signed")                                  \
+    X(settings, "the daemon's configured addresses and sizes")                                 \
+    X(configuration,                                                                           \
+      "errors in the configuration file, and settings in it that are not in effect")           \
+    X(status, "the state of this node, each feed and each peer, with counters and alarms")     \
+    X(causes, "the reason for each feed's state")                                              \
+    X(proof, "whether this node's data matches what each chapter signed")                      \
     X(log, "the last lines of the daemon's log")
 
 static const char without[] =
-    "names, e-mail addresses, ids or other fields of members; keys; names of files";
+    "member data (names, e-mail addresses, ids or other fields), keys or file names";
 
-/* Texts that may go in.  Codes and states are words of ours; addresses are those of nodes. */
+/* The keys whose text may be included.  None holds member data.  The addresses are those of
+ * nodes. */
 static const char *const texts[] = {
     "address",   "advertise",   "cause",  "chapter",   "digest",       "events",  "federation",
     "head_hash", "hold_reason", "kind",   "head_time", "hq_address",   "listen",  "libsodium",
@@ -49,7 +51,7 @@ static const char *const texts[] = {
     "setting",   "since",       "state",  "text",      "time",         "version",
 };
 
-/* --- what must not be in it ------------------------------------------------------------ */
+/* --- removing private data ------------------------------------------------------------- */
 
 static bool is_uuid(const char *word, size_t size)
 {
@@ -63,7 +65,7 @@ static bool is_uuid(const char *word, size_t size)
     return size == UUID_SIZE && hyphens == 4;
 }
 
-/* A word of a text, or what stands for it; NULL: it may stay. */
+/* Return the placeholder for a sensitive word, or NULL if the word may stay. */
 static const char *hide(const char *word, size_t size)
 {
     if (memchr(word, '@', size) != NULL)
@@ -75,7 +77,8 @@ static const char *hide(const char *word, size_t size)
     return word[0] == '/' ? "(path)" : NULL;
 }
 
-/* A path may hold spaces, so with it goes the rest of its text, up to a quote. */
+/* Replace the sensitive words in a text.  A path may contain spaces, so everything from a path
+ * up to the next quote is removed. */
 static json_t *clean_text(const char *text)
 {
     static const char between[] = " \"'=,;()<>\\";
@@ -113,7 +116,7 @@ static bool may_hold_text(const char *key)
     return false;
 }
 
-/* The parts of value that may go in.  An array has the key that it stands under. */
+/* Return a copy of value with only the allowed parts.  Array elements use the array's key. */
 static json_t *clean(const char *key, const json_t *value)
 {
     const char *name;
@@ -121,7 +124,7 @@ static json_t *clean(const char *key, const json_t *value)
     json_t *copy;
     size_t i;
 
-    if (json_is_string(value)) /* a digest is no key */
+    if (json_is_string(value)) /* a digest looks like a key, but is public */
         return !may_hold_text(key) ? NULL
                : strcmp(key, "digest") == 0 || strcmp(key, "head_hash") == 0 ||
                        strcmp(key, "federation") == 0
@@ -151,9 +154,9 @@ static json_t *clean(const char *key, const json_t *value)
     return copy;
 }
 
-/* --- what is in it --------------------------------------------------------------------- */
+/* --- collecting the report ------------------------------------------------------------- */
 
-/* The answer, cleaned; what an older daemon does not know is null. */
+/* Return the cleaned reply, or null if the request fails, for example with an older daemon. */
 static json_t *ask(struct session *session, const char *command, const char *chapter)
 {
     json_t *args = json_object();
@@ -188,7 +191,7 @@ static json_t *distribution(void)
     return name != NULL ? name : json_null();
 }
 
-/* Without the machine's name. */
+/* Describe the system, without the host name. */
 static json_t *system_part(const char *dir)
 {
     struct utsname names;
@@ -222,7 +225,7 @@ static json_t *causes_part(struct session *session, const json_t *status)
     return part;
 }
 
-/* Where the daemon keeps its files, which does not go into the report itself. */
+/* Find the daemon's directory.  The path itself does not go into the report. */
 static void find_directory(struct session *session, char *out, size_t size)
 {
     json_t *args = json_object();
@@ -246,7 +249,7 @@ static json_t *collect(const struct options *options, bool reachable)
     json_t *versions;
 
     time_format((int64_t)time(NULL), now);
-    (void)json_object_set_new(report, "report", json_string("chapterd, for whoever helps"));
+    (void)json_object_set_new(report, "report", json_string("chapterd troubleshooting report"));
     (void)json_object_set_new(report, "written", json_string(now));
 #define PART_ROW(part, text) (void)json_object_set_new(contents, #part, json_string(text));
     PART_TABLE(PART_ROW)
@@ -294,8 +297,8 @@ static bool write_report(const struct options *options, const char *path, const 
     ok = fclose(file) == 0 && ok;
     if (ok)
         return true;
-    report_error(options, "df -h   for space", "%s cannot be written: %s", path,
-                 strerror(errno));
+    report_error(options, "run df -h to check for free disk space", "%s cannot be written: %s",
+                 path, strerror(errno));
     (void)unlink(path);
     return false;
 }
@@ -316,11 +319,11 @@ static void print_written(const struct options *options, const char *path, size_
         json_decref(result);
         return;
     }
-    print_line("%s: %zu bytes of text, for whoever helps.  It holds:", path, size);
+    print_line("Wrote the report to %s (%zu bytes of text). It contains:", path, size);
     json_object_foreach((json_t *)contents, part,
                         text) if (json_object_get(report, part) != NULL)
         print_wrapped("  ", json_string_value(text));
-    print_line("and no %s.", without);
+    print_line("It contains no %s.", without);
 }
 
 enum exit_code command_report(struct session *session, int argc, char **argv)
@@ -334,7 +337,7 @@ enum exit_code command_report(struct session *session, int argc, char **argv)
 
     if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
         return EXIT_USAGE;
-    /* If the daemon does not answer, that is told, and the rest is written. */
+    /* If the daemon does not answer, report that and write the other parts. */
     code = session_request(session, "version", arguments.args, &result);
     json_decref(result);
     report = collect(options, code == EXIT_OK);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.c - who was eligible on an election's day: the list, the quorum, a member's line. */
+/* roll.c - Implement the `roll` commands, which work with the voter roll of an election. */
 #include "proto/roll.h"
 #include "client/base/money.h"
 #include "client/commands/answer.h"
@@ -13,6 +13,7 @@
 #include "client/session/session.h"
 #include "proto/date.h"
 #include "proto/tally.h"
+#include "proto/words.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -22,7 +23,8 @@
 
 /* --- export ------------------------------------------------------------------------------- */
 
-/* Belenios takes an address once, and reads what follows a comma as login and weight. */
+/* Print a voter list for Belenios.  Belenios accepts each address only once, and reads anything
+ * after a comma as a login and a weight. */
 static enum exit_code print_voters(const struct options *options, const json_t *members)
 {
     json_auto_t *seen = json_object();
@@ -42,10 +44,11 @@ static enum exit_code print_voters(const struct options *options, const json_t *
     }
     if (without == 0)
         return EXIT_OK;
-    report_warning(options,
-                   "%zu on the roll have no e-mail address of their own, or were removed "
-                   "since: the list without --for shows who",
-                   without);
+    report_warning(
+        options,
+        "%zu %s left out for having no e-mail address of their own, or for having been removed "
+        "since the count. Run the command without --for to see the whole roll.",
+        without, words_plural(without, "voter was", "voters were"));
     return EXIT_DIFFERENCES;
 }
 
@@ -69,8 +72,8 @@ enum exit_code command_roll_export(struct session *session, int argc, char **arg
         return EXIT_USAGE;
     form = json_text(arguments.args, "for");
     if (form[0] != '\0' && strcmp(form, "plain") != 0 && strcmp(form, "belenios") != 0) {
-        report_error(&options, "--for plain or --for belenios", "no roll is written for \"%s\"",
-                     form);
+        report_error(&options, "use --for plain or --for belenios",
+                     "\"%s\" is not a known format for a voter roll", form);
         return EXIT_USAGE;
     }
     if ((code = answer_gather(session, "roll.list", args, "members", &members)) != EXIT_OK)
@@ -87,7 +90,7 @@ enum exit_code command_roll_export(struct session *session, int argc, char **arg
 
 /* --- quorum ------------------------------------------------------------------------------- */
 
-/* "10%", "33.34": in hundredths of a per cent, which are written like cents. */
+/* Parse "10%" or "33.34" into hundredths of a percent, in the same way as cents. */
 static bool read_percent(const struct options *options, const char *word, int64_t *out)
 {
     const size_t size = strcspn(word, "%");
@@ -97,8 +100,8 @@ static bool read_percent(const struct options *options, const char *word, int64_
         slice_copy_text(slice_of(word, size), number, sizeof number) &&
         money_parse(number, "EUR", out) && *out > 0 && *out <= 10000)
         return true;
-    report_error(options, "such as 10% or 33.34%",
-                 "\"%s\" is not a share above 0 and up to 100 %%", word);
+    report_error(options, "use a value such as 10% or 33.34%",
+                 "\"%s\" is not a percentage above 0 and at most 100", word);
     return false;
 }
 
@@ -121,8 +124,9 @@ enum exit_code command_roll_quorum(struct session *session, int argc, char **arg
     if ((code = session_request(session, "days.show", arguments.args, &day)) != EXIT_OK)
         return code;
     if (!json_is_true(json_object_get(day, "closed"))) {
-        report_error(options, "at hq: chapterctl days close DATE",
-                     "%s is not closed yet: its figures may still change", arguments.words[0]);
+        report_error(options, "run chapterctl days close DATE at HQ",
+                     "%s is not closed yet, so its figures may still change",
+                     arguments.words[0]);
         return EXIT_FAILED;
     }
     chapters = json_object_get(day, "chapters");
@@ -137,16 +141,20 @@ enum exit_code command_roll_quorum(struct session *session, int argc, char **arg
         print_json(stdout, result);
         return EXIT_OK;
     }
-    print_line("%" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT " individuals of %s",
-               json_count(result, "quorum"), individuals, arguments.words[0]);
+    print_line("the quorum is %" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
+               " %s counted on %s",
+               json_count(result, "quorum"), json_count(result, "individuals"),
+               json_plural(result, "individuals", "individual", "individuals"),
+               arguments.words[0]);
     for (size_t i = 0;
          i < json_array_size(without) && strcmp(json_text(day, "for"), "election") == 0; i++)
-        print_line("%s is among them and has no roll: its members have no lines",
+        print_line("%s is included in this figure but has no voter roll, so its members cannot "
+                   "get proofs",
                    json_string_value(json_array_get(without, i)));
     return EXIT_OK;
 }
 
-/* --- lines -------------------------------------------------------------------------------- */
+/* --- proofs ------------------------------------------------------------------------------- */
 
 enum exit_code command_roll_prove(struct session *session, int argc, char **argv)
 {
@@ -171,11 +179,11 @@ enum exit_code command_roll_prove(struct session *session, int argc, char **argv
     return EXIT_OK;
 }
 
-static const char other_day[] = "it is of another day than the certificate";
+static const char other_day[] = "the proof and the certificate are for different dates";
 
-/* What was signed of the line's chapter and day. */
+/* The signed roll for a proof's chapter and date. */
 struct signed_roll {
-    const char *problem; /* NULL: all is well so far */
+    const char *problem; /* NULL if no problem has been found */
     bool found;
     bool closed;
     uint64_t size;
@@ -208,7 +216,8 @@ static enum exit_code find_at_node(struct session *session, const struct roll_li
     const json_t *chapters = json_object_get(day, "chapters");
     json_auto_t *nothing = json_object();
 
-    /* A date that no day has is the line's fault; a daemon that does not answer is not. */
+    /* An unknown date makes the proof invalid, but an unreachable daemon is an error.  A second
+     * request tells the two apart. */
     if (day == NULL)
         return session_request(session, "days.list", nothing, &day);
     out->closed = json_is_true(json_object_get(day, "closed"));
@@ -242,15 +251,17 @@ static void print_verdict(const struct options *options, const struct roll_line 
         print_json(stdout, verdict);
     else if (roll->problem != NULL)
         report_error(options,
-                     roll->problem == other_day ? "take the certificate of the election's day"
-                                                : "ask the member's chapter for the line again",
-                     "the line is not valid: %s", roll->problem);
+                     roll->problem == other_day
+                         ? "use the certificate for the date of the election"
+                         : "ask the member's chapter for the proof again",
+                     "the proof is not valid: %s", roll->problem);
     else
-        print_line("Valid: number %lu of %llu on the roll of %s of %s, an %s.  Who shows the "
-                   "line has it: cross that number off.%s",
-                   (unsigned long)line->number, (unsigned long long)roll->size, line->code,
-                   date, member_kind_name(line->kind),
-                   roll->closed ? "" : "  HQ has not closed the day yet.");
+        print_line(
+            "Valid: number %lu of %llu on the voter roll of %s for %s, an %s. Anyone who holds "
+            "this proof can use it, so record its number and accept it only once.%s",
+            (unsigned long)line->number, (unsigned long long)roll->size, line->code, date,
+            member_kind_name(line->kind),
+            roll->closed ? "" : " HQ has not closed this count date yet.");
 }
 
 enum exit_code command_roll_check(struct session *session, int argc, char **argv)
@@ -272,7 +283,8 @@ enum exit_code command_roll_check(struct session *session, int argc, char **argv
     file = json_string_value(json_object_get(arguments.args, "file"));
     fingerprint = json_string_value(json_object_get(arguments.args, "federation"));
     if (file == NULL && fingerprint != NULL) {
-        report_error(options, "add --certificate FILE", "--federation is about a certificate");
+        report_error(options, "add --certificate FILE",
+                     "--federation can only be used with --certificate");
         return EXIT_USAGE;
     }
     if (file != NULL &&
@@ -289,9 +301,9 @@ enum exit_code command_roll_check(struct session *session, int argc, char **argv
     else if (roll.problem == NULL && (code = find_at_node(session, &line, &roll)) != EXIT_OK)
         return code;
     if (roll.problem == NULL && !roll.found)
-        roll.problem = "no signed roll of its chapter and day is here";
+        roll.problem = "no signed voter roll was found for its chapter and date";
     if (roll.problem == NULL && !roll_line_proves(&line, roll.size, roll.root))
-        roll.problem = "it is not on the roll that its chapter signed";
+        roll.problem = "it is not on the voter roll that its chapter signed";
     print_verdict(options, &line, &roll);
     if (roll.problem == NULL && options->form != OUTPUT_JSON)
         certificate_print_doubt(&checked);

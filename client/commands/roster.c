@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roster.c - invitations, and the roster: who belongs, with which keys and addresses.
- * Only the token goes to stdout, to be piped.  What to do with it goes to stderr. */
+/* roster.c - Implement the `invite` and `chapters` commands, which manage HQ's list of
+ * chapters. */
 #include <stdio.h>
 #include <string.h>
 
@@ -23,7 +23,8 @@ static const struct table_column chapter_columns[] = {
     { "CURVE KEY", "curve_key", NULL, COLUMN_VERBOSE, 8 }
 };
 
-/* The token alone goes to stdout. */
+/* Request an invitation token.  Only the token goes to stdout, so that it can be piped.  The
+ * instructions go to stderr. */
 static enum exit_code ask_token(struct session *session, const char *command,
                                 struct arguments *arguments)
 {
@@ -41,7 +42,9 @@ static enum exit_code ask_token(struct session *session, const char *command,
         code = table_print_object(options, order, result);
     else {
         print_line("%s", json_text(result, "token"));
-        report_notice(options, "for %s, once, until %s; there: chapterd join TOKEN --dir DIR",
+        report_notice(options,
+                      "Chapter %s can use this token once, until %s. At that chapter, run: "
+                      "chapterd join TOKEN --dir DIR",
                       json_text(result, "chapter"), json_text(result, "expires"));
     }
     json_decref(result);
@@ -91,8 +94,8 @@ static const struct table_column invitation_columns[] = {
     { "NAME", "name", NULL, COLUMN_VERBOSE | COLUMN_SHRINKS, 2 }
 };
 
-/* A key that people compare stands on a line of its own, so that every terminal shows all of
- * it. */
+/* Print the invitations.  Each key that must be compared gets its own line, so that a narrow
+ * terminal does not hide it. */
 static enum exit_code print_invitations(const struct options *options,
                                         const json_t *invitations)
 {
@@ -104,8 +107,8 @@ static enum exit_code print_invitations(const struct options *options,
         const json_t *invitation = json_array_get(invitations, i);
 
         if (strcmp(json_text(invitation, "state"), "waiting") == 0)
-            print_line("%s waits; its KEY: %s", json_text(invitation, "chapter"),
-                       json_text(invitation, "key"));
+            print_line("%s is awaiting approval with this key: %s",
+                       json_text(invitation, "chapter"), json_text(invitation, "key"));
     }
     return code;
 }
@@ -150,7 +153,8 @@ static enum exit_code ask_of_invitation(struct session *session, int argc, char 
     if (options->form == OUTPUT_JSON)
         print_json(stdout, invitation);
     else
-        print_line("%s %s of %s", done, arguments.words[0], json_text(invitation, "chapter"));
+        print_line("%s invitation %s for %s", done, arguments.words[0],
+                   json_text(invitation, "chapter"));
     json_decref(result);
     return code;
 }
@@ -192,11 +196,11 @@ static const char *const chapter_order[] = { "chapter",   "name",      "country"
                                              "state",     "address",   "records_max",
                                              "bytes_max", "until_seq", NULL };
 
-/* Asks before something is done for good. */
+/* Ask the user before an irreversible action. */
 typedef bool confirmation(struct session *session, const char *code);
 
-/* Sends a command about one chapter, and prints what is said of it.  confirm: NULL if it can be
- * taken back. */
+/* Send a request about one chapter and print the reply.  confirm is NULL if the action can be
+ * undone. */
 static enum exit_code ask_of_chapter(struct session *session, int argc, char **argv,
                                      const char *command, const struct argument_rule *rules,
                                      size_t rule_count, const char *done, confirmation *confirm)

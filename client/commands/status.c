@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - status: is this node in step?  Its alarms, every feed and every peer.
- * Trouble with a feed or a peer is printed; it does not change the exit code. */
+/* status.c - Implement `status`, which prints this node's state, alarms, feeds and peers.
+ *
+ * Problems with a feed or a peer are printed, but do not change the exit code. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,53 +14,63 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 #include "client/output/terminal.h"
+#include "proto/words.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define FINGERPRINT_SIZE 16 /* characters of a hash that people compare */
-#define ALARMS_BRIEF 5      /* listed where the screen is small */
-#define LINES_AROUND 9      /* of status, besides its rows */
+#define ALARMS_BRIEF 5      /* alarms listed on a small screen */
+#define LINES_AROUND 9      /* lines of output besides the table rows */
 
 static const struct table_column feed_columns[] = {
-    { "CHAPTER", "chapter", "the chapter (or hq) whose records these are", 0, 0 },
-    { "NAME", "name", "its name in the roster", COLUMN_SHRINKS, 8 },
-    { "STATE", "state", "current, behind, stale (nothing fresh heard), forked or revoked", 0,
-      0 },
-    { "MEMBERS", "members", "records of members in this copy, of any status", COLUMN_RIGHT, 4 },
-    { "SEQ", "seq", "number of the newest change that this node has, verified", COLUMN_RIGHT,
+    { "CHAPTER", "chapter",
+      "the chapter (or hq) that owns this data; each row describes one feed, which is that "
+      "chapter's records and changes",
+      0, 0 },
+    { "NAME", "name", "the chapter's full name", COLUMN_SHRINKS, 8 },
+    { "STATE", "state",
+      "current, behind (changes are missing), stale (no recent news), forked (conflicting "
+      "histories) or revoked",
+      0, 0 },
+    { "MEMBERS", "members", "members in this node's copy, of any status", COLUMN_RIGHT, 4 },
+    { "SEQ", "seq", "sequence number of the newest verified change on this node", COLUMN_RIGHT,
       5 },
-    { "BEHIND", "behind_changes", "changes that are known to exist and are not here yet",
+    { "BEHIND", "behind_changes", "changes that are known to exist but have not arrived yet",
       COLUMN_RIGHT, 2 },
-    { "SINCE", "behind_seconds", "for how long this node has known that it lacks them",
+    { "SINCE", "behind_seconds", "how long this node has known that those changes are missing",
       COLUMN_RIGHT, 6 },
-    { "HEARD", "head_time", "how long ago it last said which of its changes is the newest",
+    { "HEARD", "head_time", "time since the chapter last announced its newest change",
       COLUMN_RIGHT, 3 },
-    { "HOLD", "hold_reason", "why nothing more is taken from it", 0, 1 },
-    { "EPOCH", "epoch", "counts restarts of the feed after a restore",
+    { "HOLD", "hold_reason", "why this node is not accepting changes from the chapter", 0, 1 },
+    { "EPOCH", "epoch", "a number that increases each time the feed restarts after a restore",
       COLUMN_RIGHT | COLUMN_VERBOSE, 13 },
-    { "DIGEST", "digest", "of the copy; equal on all nodes that are in step", COLUMN_VERBOSE,
+    { "DIGEST", "digest",
+      "checksum of this copy, which is the same on all nodes that are in sync", COLUMN_VERBOSE,
       9 },
-    { "HQ SEQ", "hq_seq", "how far the tier for HQ (names, e-mail) is here",
+    { "HQ SEQ", "hq_seq",
+      "sequence number of this node's copy of the fields shared with HQ (names, e-mail)",
       COLUMN_RIGHT | COLUMN_VERBOSE, 10 },
-    { "FETCHED", "fetched_bytes", "bytes asked for since the start, to fill gaps",
+    { "FETCHED", "fetched_bytes", "bytes requested to fill gaps since the daemon started",
       COLUMN_RIGHT | COLUMN_VERBOSE, 11 },
     { "REFUSED", "refused",
-      "messages of it refused since the start: not signed by it, or wrong",
+      "messages rejected since the daemon started, as invalid or not signed by the chapter",
       COLUMN_RIGHT | COLUMN_VERBOSE, 12 }
 };
 
 static const struct table_column peer_columns[] = {
-    { "PEER", "chapter", "a node that this one dials, or that dialled it", 0, 0 },
-    { "STATE", "state", "of the connection: up, connecting, denied (it refuses us) or down", 0,
+    { "PEER", "chapter", "another node with a connection to or from this one", 0, 0 },
+    { "STATE", "state",
+      "state of the connection: up, connecting, denied (the peer refuses this node) or down", 0,
       0 },
-    { "SENT", "sent", "newest change of this node's feed that was sent to it", COLUMN_RIGHT,
-      5 },
-    { "STORED", "stored", "newest one that it says it has stored", COLUMN_RIGHT, 6 },
-    { "VERIFIED", "verified", "newest one whose digest it says it has verified", COLUMN_RIGHT,
-      4 },
-    { "SEEN", "last_seen_seconds", "how long ago it said anything", COLUMN_RIGHT, 3 },
-    { "VERSION", "version", "of its chapterd, if it has told it", 0, 9 },
-    { "ADDRESS", "address", "where it is dialled", COLUMN_VERBOSE, 7 },
-    { "DIALLED", "dialled", "yes if this node dialled it", COLUMN_VERBOSE, 8 },
+    { "SENT", "sent", "this node's newest change that was sent to the peer", COLUMN_RIGHT, 5 },
+    { "STORED", "stored", "this node's newest change that the peer reports as stored",
+      COLUMN_RIGHT, 6 },
+    { "VERIFIED", "verified", "this node's newest change that the peer reports as verified",
+      COLUMN_RIGHT, 4 },
+    { "SEEN", "last_seen_seconds", "time since the peer's last message", COLUMN_RIGHT, 3 },
+    { "VERSION", "version", "the peer's version of chapterd, if known", 0, 9 },
+    { "ADDRESS", "address", "the address at which this node connects to the peer",
+      COLUMN_VERBOSE, 7 },
+    { "DIALLED", "dialled", "yes if this node opened the connection", COLUMN_VERBOSE, 8 },
 };
 
 static enum cell_color color_of(const char *state)
@@ -79,7 +90,7 @@ static enum cell_color color_of(const char *state)
     return CELL_WARNING;
 }
 
-/* A hash by its beginning. */
+/* Show only the start of a hash. */
 static void cell_hash(struct table *table, const char *key, const char *hash)
 {
     char start[FINGERPRINT_SIZE + 1];
@@ -120,16 +131,16 @@ static void add_peer(struct table *table, const json_t *peer)
     table_row_of(table, peer);
     table_color(table, "state", color_of(json_text(peer, "state")));
     cell_span(table, peer, "last_seen_seconds");
-    if (strcmp(json_text(peer, "state"), "up") != 0) { /* what it said is gone with the link */
+    if (strcmp(json_text(peer, "state"), "up") != 0) { /* these are unknown while offline */
         table_cell(table, "sent", "");
         table_cell(table, "stored", "");
         table_cell(table, "verified", "");
     }
 }
 
-/* --- rows in the order of trouble --------------------------------------------------------- */
+/* --- rows, worst state first -------------------------------------------------------------- */
 
-/* Worst first.  A state that is not listed comes from a newer daemon, and stands before them
+/* The states, worst first.  An unknown state comes from a newer daemon and sorts before them
  * all. */
 static const char *const feed_states[] = { "forked", "revoked", "behind", "stale", "current" };
 static const char *const peer_states[] = { "denied", "down", "connecting", "up" };
@@ -161,20 +172,21 @@ static size_t rank_of(const struct listing *listing, const json_t *row)
     return 0;
 }
 
-/* If the screen is too small for all rows, those that are well are only counted. */
+/* Return whether a row is healthy.  On a small screen, healthy rows are only counted. */
 static bool is_calm(const struct listing *listing, const json_t *row)
 {
     return rank_of(listing, row) == listing->state_count &&
            json_count(row, "behind_changes") == 0 && json_text(row, "hold_reason")[0] == '\0';
 }
 
-/* "86 feeds: 1 forked, 85 current (83 that are well are not listed: -v)" */
+/* Print a summary such as "86 feeds: 1 forked, 85 current (-v lists 83 more without
+ * problems)". */
 static void print_tally(const struct listing *listing, const json_t *rows, size_t unlisted)
 {
     const size_t count = json_array_size(rows);
     const char *separator = ": ";
 
-    printf("%zu %s%s", count, listing->noun, count == 1 ? "" : "s");
+    printf("%zu %s%s", count, listing->noun, words_plural(count, "", "s"));
     for (size_t rank = 0; rank <= listing->state_count; rank++) {
         size_t of_rank = 0;
 
@@ -187,13 +199,13 @@ static void print_tally(const struct listing *listing, const json_t *rows, size_
         separator = ", ";
     }
     if (unlisted == count && count > 0)
-        fputs(" (-v lists them)", stdout);
+        printf(" (-v lists %s)", words_plural(count, "it", "them"));
     else if (unlisted > 0)
-        printf(" (%zu that are well are not listed: -v)", unlisted);
+        printf(" (-v lists %zu more without problems)", unlisted);
     fputc('\n', stdout);
 }
 
-/* Prints all rows; if brief, only those that need the operator's eye. */
+/* Print all rows, or only those with problems if brief is true. */
 static enum exit_code print_listing(const struct options *options,
                                     const struct listing *listing, const json_t *rows,
                                     bool brief)
@@ -228,9 +240,9 @@ static const struct {
 } counters[] = {
 #define COUNTER_ROW(name, text) { #name, text },
     COUNTER_TABLE(COUNTER_ROW)
-        TRAFFIC_TABLE(COUNTER_ROW){ "store_used_bytes", "bytes of the store that are in use" },
-    { "fetched_bytes", "bytes asked for to fill gaps, of all feeds" },
-    { "refused", "messages refused, of all feeds: not signed by their origin, or wrong" },
+        TRAFFIC_TABLE(COUNTER_ROW){ "store_used_bytes", "bytes in use in the database" },
+    { "fetched_bytes", "bytes requested to fill gaps, for all feeds" },
+    { "refused", "messages rejected as invalid or not signed by their chapter, for all feeds" },
 #undef COUNTER_ROW
 };
 
@@ -246,7 +258,7 @@ static void print_counter(const char *name, json_int_t value)
     print_wrapped(first, meaning);
 }
 
-/* The node's counters, and the sums of what all feeds fetched and refused. */
+/* Print the node's counters, and the totals that all feeds fetched and refused. */
 static void print_counters(const json_t *status)
 {
     const json_t *feeds = json_object_get(status, "feeds");
@@ -259,7 +271,7 @@ static void print_counters(const json_t *status)
         fetched += json_count(json_array_get(feeds, i), "fetched_bytes");
         refused += json_count(json_array_get(feeds, i), "refused");
     }
-    puts("since the start:");
+    puts("since the daemon started:");
     json_object_foreach(json_object_get(status, "counters"), name, value)
         print_counter(name, json_integer_value(value));
     print_counter("fetched_bytes", fetched);
@@ -280,7 +292,7 @@ static void print_colored(const struct options *options, enum cell_color color,
         fputs("\033[0m", stdout);
 }
 
-/* The name is cut, so that the state stays on the line. */
+/* Print the node's heading.  The name is shortened so that the state fits on the line. */
 static void print_node(const struct options *options, const json_t *node)
 {
     const char *state = json_text(node, "state");
@@ -332,10 +344,10 @@ static void print_alarms(const struct options *options, const json_t *alarms, bo
     for (size_t i = 0; i < shown; i++)
         print_alarm(options, json_array_get(alarms, i));
     if (shown < count)
-        printf("  ! and %zu more; -v lists all\n", count - shown);
+        printf("  ! and %zu more (-v lists them all)\n", count - shown);
 }
 
-/* Those with one remedy stand together, and it is said once. */
+/* Print the notices.  Consecutive notices with the same remedy share one remedy line. */
 static void print_notices(const struct options *options, const json_t *notices)
 {
     for (size_t i = 0; i < json_array_size(notices); i++) {
@@ -350,7 +362,7 @@ static void print_notices(const struct options *options, const json_t *notices)
     }
 }
 
-/* Is this a terminal that cannot show all rows at once? */
+/* Return whether the terminal is too short to show all rows at once. */
 static bool is_brief(const struct options *options, const json_t *feeds, const json_t *peers)
 {
     const size_t height = terminal_height();

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* surplus.c - after a recovery: changes that only a former state of this chapter has.  The
- * operator adopts or discards them. */
+/* surplus.c - Implement the `surplus` commands, which handle changes left out by a recovery.
+ *
+ * These changes exist only in a state retained from before the recovery.  The operator adopts
+ * or discards each one. */
 #include <stdio.h>
 #include <string.h>
 
@@ -36,9 +38,10 @@ enum exit_code command_surplus_list(struct session *session, int argc, char **ar
     else
         code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], items);
     if (json_array_size(items) == 0)
-        report_notice(options, "nothing waits for your decision");
+        report_notice(options, "no changes are waiting for a decision");
     if (json_is_true(json_object_get(result, "more")))
-        report_notice(options, "there are more: decide about these first");
+        report_notice(options,
+                      "There are more changes. Adopt or discard these to see the rest.");
     json_decref(result);
     return code;
 }
@@ -63,7 +66,7 @@ static enum exit_code decide(struct session *session, int argc, char **argv,
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("%s: %" JSON_INTEGER_FORMAT ", left: %" JSON_INTEGER_FORMAT, done,
+        print_line("%s: %" JSON_INTEGER_FORMAT ", remaining: %" JSON_INTEGER_FORMAT, done,
                    json_count(result, "done"), json_count(result, "left"));
     json_decref(result);
     return code;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sync.c - wait: until this node is in step; verify: is this copy what its origins signed?
- * Both may take long, so they allow more time for the answer. */
+/* sync.c - Implement `wait`, which waits until this node is in sync, and `verify`, which checks
+ * its data against what each chapter signed.
+ *
+ * Both can take a long time, so they extend the timeout and show a progress bar. */
 #include <stdio.h>
 #include <string.h>
 
@@ -15,15 +17,15 @@
 #define VERIFY_SECONDS_EXTRA 60
 #define DEEP_SECONDS_EXTRA 3600
 
-/* --- how far the daemon has come ------------------------------------------------------- */
+/* --- progress -------------------------------------------------------------------------- */
 
-/* Asked over a second connection, while the first one waits for the answer. */
+/* Polls the daemon's status over a second connection while the first waits for the reply. */
 struct watcher {
     struct options options;
     struct session *session;
-    const char *chapter; /* whose feed is waited for, NULL: all */
-    bool recounts;       /* rows recounted, else changes fetched */
-    uint64_t first;      /* of them, when it began */
+    const char *chapter; /* the feed to wait for, or NULL for all */
+    bool recounts;       /* track rows recounted rather than changes fetched */
+    uint64_t first;      /* the counter's value at the start */
     struct progress progress;
 };
 
@@ -42,8 +44,8 @@ static void follow_rows(struct watcher *watcher, const json_t *status)
     progress_update(&watcher->progress, (uint64_t)counted - watcher->first);
 }
 
-/* Changes count when they are received: in the feeds, a long answer shows only at its end.  The
- * bar is full when no known change is missing. */
+/* Count changes as they are received, because a long fetch shows up in the feeds only when it
+ * ends.  The bar is full when no known change is missing. */
 static void follow_changes(struct watcher *watcher, const json_t *status)
 {
     const json_t *feeds = json_object_get(status, "feeds");
@@ -90,7 +92,7 @@ static void watcher_tick(void *context)
     json_decref(args);
 }
 
-/* A request whose answer may take long, with a bar if somebody can see it. */
+/* Send a slow request, and show a progress bar if it would be visible. */
 static enum exit_code request_watched(struct session *session, const char *command,
                                       json_t *args, struct watcher *watcher, const char *label,
                                       json_t **out_result)
@@ -113,7 +115,7 @@ static enum exit_code request_watched(struct session *session, const char *comma
 
 #define AWAY_TEXT_SIZE 2048
 
-/* The codes of those who were not waited for, with a space between them. */
+/* List the codes of the chapters that were not waited for, separated by spaces. */
 static const char *away_text(const json_t *result, char out[AWAY_TEXT_SIZE])
 {
     const json_t *away = json_object_get(result, "away");
@@ -140,13 +142,13 @@ static void print_waited(const struct options *options, const json_t *result)
                seconds, away);
     else {
         if (in_step)
-            printf("in step after %" JSON_INTEGER_FORMAT " s\n", seconds);
+            printf("in sync after %" JSON_INTEGER_FORMAT " s\n", seconds);
         else
-            print_line("not in step after %" JSON_INTEGER_FORMAT
-                       " s; %s status shows who is behind",
+            print_line("still not in sync after %" JSON_INTEGER_FORMAT
+                       " s (run %s status to see which chapters are behind)",
                        seconds, options->program);
         if (away[0] != '\0')
-            print_line("silent, and not waited for: %s", away);
+            print_line("did not wait for these silent nodes: %s", away);
     }
 }
 
@@ -194,11 +196,13 @@ static enum exit_code print_verified(const struct options *options, const json_t
     const json_int_t ok = json_count(result, "ok");
 
     if (options->form == OUTPUT_TEXT) {
-        print_line("%" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT
-                   " feeds are what their origins signed%s",
-                   ok, origins,
-                   json_is_true(json_object_get(result, "deep")) ? ", recounted from the rows"
-                                                                 : "");
+        print_line("%" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " %s %s%s", ok, origins,
+                   json_plural(result, "origins", "feed", "feeds"),
+                   json_plural(result, "ok", "matches its signed checksum",
+                               "match their signed checksums"),
+                   json_is_true(json_object_get(result, "deep"))
+                       ? " (recomputed from the stored records)"
+                       : "");
         if (json_array_size(differences) == 0)
             return EXIT_OK;
     }

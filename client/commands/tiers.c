@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - the tier of each field, and who sees what of a member. */
+/* tiers.c - Implement `tiers list`, `tiers set` and `who-sees`, which control who sees each
+ * field. */
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
@@ -38,7 +39,7 @@ static enum exit_code print_tiers(const struct options *options, const json_t *r
                                    json_object_get(result, "fields"));
     if (json_is_object(pending))
         report_notice(options,
-                      "records are being put anew: %" JSON_INTEGER_FORMAT
+                      "updating the members' records: %" JSON_INTEGER_FORMAT
                       " of %" JSON_INTEGER_FORMAT,
                       json_count(pending, "done"), json_count(pending, "total"));
     return code;
@@ -59,7 +60,8 @@ enum exit_code command_tiers_list(struct session *session, int argc, char **argv
     return code;
 }
 
-/* Waits until all records have been put anew.  The daemon goes on even if this program ends. */
+/* Wait until all records have been rewritten.  The daemon continues even if this program
+ * exits. */
 static enum exit_code follow(struct session *session, json_t **result)
 {
     const struct timespec pause = { 0, POLL_MS * 1000000l };
@@ -68,7 +70,7 @@ static enum exit_code follow(struct session *session, json_t **result)
     struct progress progress;
     enum exit_code code = EXIT_OK;
 
-    progress_begin(&progress, session_options(session), "records put anew",
+    progress_begin(&progress, session_options(session), "updating records",
                    (uint64_t)json_count(pending, "total"));
     while (code == EXIT_OK && json_is_object(pending)) {
         progress_update(&progress, (uint64_t)json_count(pending, "done"));
@@ -97,19 +99,21 @@ enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
     (void)json_object_set_new(arguments.args, "fields", fields);
     if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
         return EXIT_USAGE;
-    arguments_warn_unknown(options, fields, "this is about a column of your own");
+    arguments_warn_unknown(options, fields, "the tier applies to a custom field of that name");
     code = session_request(session, "tiers.set", arguments.args, &result);
     if (code == EXIT_OK)
         code = follow(session, &result);
     if (code == EXIT_OK && options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else if (code == EXIT_OK)
-        print_line("in force: %" JSON_INTEGER_FORMAT " records were put anew",
-                   json_count(result, "changed"));
+        print_line("the tiers are in effect, and %" JSON_INTEGER_FORMAT " %s updated",
+                   json_count(result, "changed"),
+                   json_plural(result, "changed", "record was", "records were"));
     if (code == EXIT_OK && json_count(result, "refused") != 0) {
-        report_notice(options,
-                      "%" JSON_INTEGER_FORMAT " records could not be: see the daemon's log",
-                      json_count(result, "refused"));
+        report_notice(
+            options,
+            "%" JSON_INTEGER_FORMAT " %s could not be updated. The daemon's log says why.",
+            json_count(result, "refused"), json_plural(result, "refused", "record", "records"));
         code = EXIT_DIFFERENCES;
     }
     json_decref(result);
@@ -118,7 +122,7 @@ enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
 
 /* --- who sees a member ----------------------------------------------------------------- */
 
-/* "every node (86)", or the few by name. */
+/* Describe the receivers as "every node (86)", or by name if there are few. */
 static json_t *words_of(const json_t *receivers, const char *tier)
 {
     const size_t count = json_array_size(receivers);
@@ -167,13 +171,15 @@ enum exit_code command_who_sees(struct session *session, int argc, char **argv)
         if (json_text(result, "sealed_for")[0] != '\0')
             report_notice(
                 options,
-                "on the way to %s, which can read all but id and external_id; until the "
-                "transfer ends every node holds them, sealed for that chapter's link key",
+                "This member is being transferred to %s, which can read every field except id "
+                "and external_id. Until the transfer ends, every node stores those fields, "
+                "encrypted so that only that chapter can read them.",
                 json_text(result, "sealed_for"));
         if (!json_is_true(json_object_get(result, "complete")))
-            report_notice(options,
-                          "a member of %s: that chapter may have fields that are not seen here",
-                          json_text(result, "chapter"));
+            report_notice(
+                options,
+                "this member belongs to %s, which may have more fields than this node can see",
+                json_text(result, "chapter"));
     }
     json_decref(result);
     return code;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfers.c - members who move to another chapter: members transfer and transfers. */
+/* transfers.c - Implement `members transfer` and `members transfers`, which pass members
+ * between chapters. */
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
@@ -7,6 +8,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/words.h"
 
 static const struct table_column columns[] = {
     { "ID", "id", NULL, 0, 0 },
@@ -33,16 +35,16 @@ enum exit_code command_members_transfer(struct session *session, int argc, char 
         return EXIT_USAGE;
     if (json_object_get(arguments.args, "to") == NULL) {
         report_error(options, "chapterctl members transfer ID --to CHAPTER",
-                     "members transfer needs the new chapter");
+                     "members transfer needs --to and the code of the new chapter");
         return EXIT_USAGE;
     }
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
     code = answer_change(session, "members.transfer", arguments.args, "transfer", "offered");
     if (code == EXIT_OK)
-        report_notice(
-            options,
-            "the member stays here until %s accepts; members transfers shows how far it is",
-            json_text(arguments.args, "to"));
+        report_notice(options,
+                      "The member stays in this chapter until %s accepts. To follow the "
+                      "transfer, run chapterctl members transfers.",
+                      json_text(arguments.args, "to"));
     return code;
 }
 
@@ -57,7 +59,7 @@ static enum exit_code list(struct session *session, json_t *args)
     if (code != EXIT_OK)
         return code;
     if (json_is_true(json_object_get(result, "more")))
-        report_warning(options, "there are more: answer these first");
+        report_warning(options, "there are more transfers. Answer these to see the rest.");
     if (options->form == OUTPUT_JSON) {
         print_json(stdout, transfers);
         return EXIT_OK;
@@ -70,11 +72,13 @@ static enum exit_code list(struct session *session, json_t *args)
     }
     code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], transfers);
     if (json_array_size(transfers) == 0)
-        report_notice(options, "nobody is on the way from or to this chapter");
+        report_notice(options, "there are no transfers from or to this chapter");
     if (waiting != 0)
         report_notice(options,
-                      "for you to answer: %zu; %s members transfers accept ID, or refuse ID",
-                      waiting, options->program);
+                      "%zu %s waiting for your answer. Run %s members transfers accept ID (or "
+                      "refuse ID).",
+                      waiting, words_plural(waiting, "transfer is", "transfers are"),
+                      options->program);
     return code;
 }
 
@@ -106,6 +110,7 @@ enum exit_code command_members_transfers(struct session *session, int argc, char
                              answers[i].done);
     }
     report_error(options, "chapterctl help members transfers",
-                 "an answer is accept ID, refuse ID or withdraw ID");
+                 "members transfers takes either no arguments, or \"accept ID\", \"refuse ID\" "
+                 "or \"withdraw ID\"");
     return EXIT_USAGE;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trend.c - growth by month and year, with a line of block characters. */
+/* trend.c - Print membership growth by month and year, with a chart of block characters. */
 #include "client/commands/trend.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -21,10 +21,10 @@
 #define MONTH_DAYS 28
 #define YEAR_DAYS 365
 
-/* The members at each point: of all, or of one of the series. */
+/* The number of members over time, for the whole federation or for one series. */
 struct line {
     const json_t *points;
-    const json_t *values; /* NULL: the points' own */
+    const json_t *values; /* NULL: use the totals in points */
     size_t last;
 };
 
@@ -48,7 +48,7 @@ static int32_t date_at(const struct line *line, size_t point)
     return date;
 }
 
-/* The last point that is not after date, else the first. */
+/* Return the last point on or before date, or the first point if there is none. */
 static size_t point_of(const struct line *line, int32_t date)
 {
     size_t point = line->last;
@@ -67,8 +67,8 @@ static double highest_of(const struct line *line)
     return highest;
 }
 
-/* One row of so many, counted from below.  Columns are equal spans of time; the scale begins at
- * 0. */
+/* Draw one of the chart's rows, counted from the bottom.  Columns cover equal spans of time,
+ * and the scale starts at 0. */
 static const char *draw(const struct line *line, int columns, int row, int rows,
                         char out[3 * CHART_COLUMNS + 1])
 {
@@ -128,7 +128,7 @@ static void add_figures(struct table *table, const struct line *line, size_t poi
     add_growth(table, "year", line, point, YEAR_DAYS);
 }
 
-/* Each New Year's Day, and all of the last year; with -v all. */
+/* Print each January 1 and every point of the last year.  With -v, print all points. */
 static enum exit_code print_points(const struct options *options, const struct line *line)
 {
     static const struct table_column columns[] = {
@@ -181,7 +181,7 @@ static enum exit_code print_series(const struct options *options, struct line li
     return table_print(table);
 }
 
-/* A row for each point, and a column for each of the series. */
+/* Print a row for each point and a column for each series. */
 static void print_csv(const struct line *all, const json_t *series)
 {
     fputs("date,source,memberships", stdout);
@@ -209,13 +209,17 @@ static void print_pace(const json_t *trend, const struct line *line)
     size_t estimated = 0;
 
     if (json_count(trend, "doubling_months") != 0)
-        print_line("at the pace since %s the members double in %" JSON_INTEGER_FORMAT " months",
-                   json_text(trend, "doubling_since"), json_count(trend, "doubling_months"));
+        print_line(
+            "at the growth rate since %s, the membership doubles in %" JSON_INTEGER_FORMAT
+            " %s",
+            json_text(trend, "doubling_since"), json_count(trend, "doubling_months"),
+            json_plural(trend, "doubling_months", "month", "months"));
     while (strcmp(text_at(line, estimated, "source"), "joined") == 0)
         estimated++;
     if (estimated != 0)
-        print_line("up to %s nobody counted: those figures are today's members by the month in "
-                   "which they joined.  Whoever left is missing, so growth looks too fast.",
+        print_line("The figures up to %s are estimates, because no counts were taken then. "
+                   "They count today's members by the month in which they joined. People who "
+                   "have left are missing, so growth looks faster than it was.",
                    text_at(line, estimated - 1, "date"));
 }
 

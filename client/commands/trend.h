@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trend.h - `counts --trend`: growth by month and year, with a line. */
+/* trend.h - Show how the membership has grown over time.
+ *
+ * The `counts` command calls trend_show() for --trend.  It requests the figures from the
+ * daemon, and prints a chart and a table of monthly and yearly growth. */
 #ifndef CHAPTERCTL_TREND_H
 #define CHAPTERCTL_TREND_H
 

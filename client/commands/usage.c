@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* usage.c - the synopsis of a command, part by part. */
+/* usage.c - Split a command's usage string into options and arguments. */
 #include "client/commands/usage.h"
 
 #include <string.h>
 
-/* Up to a space or a bracket, but for the bracket within "-w[SECONDS]". */
+/* Take the text up to the next space or closing bracket.  "-w[SECONDS" is one word. */
 static struct slice take_word(const char **usage)
 {
     const char *const begin = *usage;

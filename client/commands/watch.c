@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* watch.c - the option -w.
- * All that the command prints is gathered in memory.  Then a screenful of it is written at
- * once, each line over the last one, so that nothing flickers or scrolls. */
+/* watch.c - Repeat a command for the -w option.
+ *
+ * The command's output is captured in memory.  One screenful is then written over the previous
+ * one in a single write, so that nothing flickers or scrolls. */
 #include "client/commands/watch.h"
 
 #include <errno.h>
@@ -14,6 +15,7 @@
 
 #include "client/output/report.h"
 #include "client/output/terminal.h"
+#include "proto/words.h"
 
 #define FIRST_DRAWING "\033[2J"
 #define TO_THE_TOP "\033[?7l\033[H" /* lines that are too long are cut, not wrapped */
@@ -60,7 +62,7 @@ static bool redirect(int out, int errors)
     return dup2(out, STDOUT_FILENO) >= 0 && dup2(errors, STDERR_FILENO) >= 0;
 }
 
-/* All that the run printed; heap of the caller, NULL without memory. */
+/* Return the captured output, which the caller frees.  Return NULL if out of memory. */
 static char *gathered(const struct screen *screen)
 {
     const off_t end = lseek(screen->memory, 0, SEEK_END);
@@ -97,7 +99,7 @@ static size_t count_lines(const char *text)
     return count;
 }
 
-/* Puts as many lines as there is room for.  If there are more, the last line says how many. */
+/* Print as many lines as fit.  If there are more, the last line says how many. */
 static void put_lines(FILE *stream, const char *text, size_t room)
 {
     const size_t count = count_lines(text);
@@ -110,7 +112,8 @@ static void put_lines(FILE *stream, const char *text, size_t room)
         text += size + 1;
     }
     if (shown < count)
-        fprintf(stream, "... %zu more lines" END_OF_LINE, count - shown);
+        fprintf(stream, "... %zu more %s" END_OF_LINE, count - shown,
+                words_plural(count - shown, "line", "lines"));
 }
 
 static bool write_all(int out, const char *bytes, size_t size)
@@ -148,7 +151,7 @@ static bool draw(struct screen *screen, const char *text)
     return ok;
 }
 
-/* One run, gathered and drawn.  Only a usage error is printed as it is. */
+/* Run the command once, capture its output and draw it.  A usage error is printed normally. */
 static enum exit_code run_on_screen(struct screen *screen, int argc, char **argv,
                                     bool *out_goes_on)
 {
@@ -194,7 +197,7 @@ enum exit_code watch(const struct options *options, const struct command *comman
         return EXIT_FAILED;
     }
     while (goes_on) {
-        /* commands reorder their words */
+        /* Copy the arguments, because a command may reorder them. */
         memcpy(words, argv, (size_t)argc * sizeof *words);
         code = on_screen ? run_on_screen(&screen, argc, words, &goes_on)
                          : run_below(options, command, argc, words, &goes_on);

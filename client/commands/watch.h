@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* watch.h - the same command again and again (-w).
- * On a terminal each run is drawn over the last one; elsewhere the outputs follow each
- * other. */
+/* watch.h - Repeat a read-only command at an interval.
+ *
+ * main.c calls watch() when -w is given.  On a terminal, each run's output replaces the
+ * previous one.  In a file or pipe, the outputs follow each other. */
 #ifndef CHAPTERCTL_WATCH_H
 #define CHAPTERCTL_WATCH_H
 
 #include "client/commands/command.h"
 
-/* Ends if the output can't be written, or if the command is used wrongly. */
+/* Run the command repeatedly.  Return only after a usage error, or if the output cannot be
+ * written. */
 enum exit_code watch(const struct options *options, const struct command *command, int argc,
                      char **argv);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* web.c - web: the page in the browser, served by a process that has neither keys nor a
- * database. */
+/* web.c - Implement the `web` commands, which serve the web UI and manage personal links to it.
+ *
+ * The server process has no access to the keys or the database. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -18,19 +19,20 @@
 #include "proto/token.h"
 
 #define ADDRESS_DEFAULT "127.0.0.1:7450"
-#define LOOK_MS 1000 /* whether a signal came */
+#define LOOK_MS 1000 /* how often to check for a signal */
 
 static enum exit_code report_address(const struct options *options, const char *address,
                                      enum status status)
 {
     report_error(options,
-                 status == DENIED ? "chapterctl web --listen ADDRESS --origin URL   (URL: where"
-                                    " browsers find it, through a proxy with TLS)"
+                 status == DENIED ? "chapterctl web --listen ADDRESS --origin URL   (URL is "
+                                    "the address of the HTTPS proxy that browsers use)"
                                   : "chapterctl web --listen 127.0.0.1:7451",
-                 status == INVALID ? "%s is not HOST:PORT"
+                 status == INVALID ? "%s is not in the format HOST:PORT"
                  : status == DENIED
-                     ? "%s can be reached by others, or may not be used: that needs --origin"
-                     : "%s cannot be used: something else listens there",
+                     ? "cannot listen on %s. Either the system does not allow it, or other "
+                       "computers can reach it, which requires --origin."
+                     : "cannot listen on %s because another program is using it",
                  address);
     return status == INVALID ? EXIT_USAGE : EXIT_FAILED;
 }
@@ -41,8 +43,9 @@ static bool load_files(const struct options *options, struct web_files *files)
     const enum status status = web_files_load(files, directory, sizeof directory);
 
     if (status != OK)
-        report_error(options, "install chapterd again", "the page is not in %s: %s", directory,
-                     status == IO ? strerror(errno) : "it has no index.html");
+        report_error(options, "reinstall chapterd",
+                     "cannot load the web UI's files from %s: %s", directory,
+                     status == IO ? strerror(errno) : "index.html is missing");
     return status == OK;
 }
 
@@ -52,11 +55,11 @@ static bool make_guard(const struct options *options, struct guard *guard, uint1
     if (guard_init(guard, port, origin) == OK)
         return true;
     report_error(options, "chapterctl web --origin https://members.example.org",
-                 "%s is not the address of a server", origin);
+                 "%s is not a valid server address for --origin", origin);
     return false;
 }
 
-/* The address to open, with its token: on one line, whatever the terminal's width. */
+/* Print the address with its token, on one line regardless of the terminal's width. */
 static void print_address(const struct options *options, const char *place, const char *token)
 {
     json_auto_t *answer = json_pack("{s:s++}", "address", place, "/?token=", token);
@@ -70,7 +73,8 @@ static void print_address(const struct options *options, const char *place, cons
     (void)fflush(stdout);
 }
 
-/* So that personal links lead here.  The page is served without a daemon, too, and says so. */
+/* Tell the daemon where the web UI is served, so that personal links point here.  If the daemon
+ * does not answer, warn and serve the web UI anyway. */
 static void tell_daemon(const struct web *web, const char *place)
 {
     json_auto_t *args =
@@ -107,14 +111,15 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
         return report_address(options, address, status);
     web_prepare(web);
     if (!confine_to_working_files())
-        report_warning(options, "this kernel cannot take the files from a process (Landlock):"
-                                " run this as a user who may not read the daemon's");
+        report_warning(options,
+                       "this kernel has no Landlock, so the server's file access cannot be "
+                       "restricted. Run it as a user who cannot read the daemon's files.");
     interrupt_catch();
     (void)snprintf(place, sizeof place, "%s%s", origin == NULL ? "http://" : "",
                    origin == NULL ? address : web->guard.origin);
     tell_daemon(web, place);
     print_address(options, place, web->guard.token);
-    report_notice(options, "open that address in a browser; Ctrl-C ends the page");
+    report_notice(options, "Open this address in a browser. Press Ctrl-C to stop the web UI.");
     while (!interrupted())
         http_serve(http, LOOK_MS);
     interrupt_release();
@@ -174,8 +179,8 @@ enum exit_code command_web_invite(struct session *session, int argc, char **argv
     place = guard.origin[0] != '\0' ? guard.origin : json_text(result, "address");
     print_address(options, place[0] != '\0' ? place : "http://" ADDRESS_DEFAULT, guard.token);
     report_notice(options,
-                  "for %s alone, and shown only now; it opens the page that chapterctl web "
-                  "serves, until: chapterctl web revoke NAME",
+                  "Give this link only to %s. It will not be shown again, and it works while "
+                  "chapterctl web is running. To cancel it, run chapterctl web revoke NAME.",
                   arguments.words[0]);
     return EXIT_OK;
 }
@@ -217,6 +222,6 @@ enum exit_code command_web_revoke(struct session *session, int argc, char **argv
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("revoked the link of %s", arguments.words[0]);
+        print_line("revoked the link for %s", arguments.words[0]);
     return EXIT_OK;
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-# Alerts for Prometheus about nodes whose figures it scrapes (chapterctl metrics).
+# Alerts for Prometheus about nodes whose metrics it scrapes (chapterctl metrics).
 groups:
   - name: chapterd
     rules:
@@ -15,50 +15,50 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "nobody serves figures of chapterd"
+          summary: "Prometheus is receiving no chapterd metrics"
           remedy: "systemctl status chapterd-metrics"
       - alert: ChapterdCannotWork
         expr: chapterd_alarms{level="critical"} > 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "the node {{ $labels.instance }} cannot write, or nobody takes what it writes"
+          summary: "{{ $labels.instance }} cannot save changes, or other nodes reject them"
           remedy: "chapterctl status"
       - alert: ChapterdNeedsAnEye
         expr: chapterd_alarms{level="warning"} > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} alarms at {{ $labels.instance }}"
+          summary: "{{ $labels.instance }} needs attention (warnings: {{ $value }})"
           remedy: "chapterctl status"
       - alert: ChapterdBehind
         expr: chapterd_feed_behind_seconds > 600
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} lacks changes of {{ $labels.chapter }}"
+          summary: "{{ $labels.instance }} is missing changes from {{ $labels.chapter }}"
           remedy: "chapterctl explain {{ $labels.chapter }}"
       - alert: ChapterdUndelivered
         expr: chapterd_undelivered_seconds > 600
         labels: {severity: warning}
         annotations:
-          summary: "HQ lacks changes that were written at {{ $labels.instance }}"
+          summary: "changes made at {{ $labels.instance }} have not reached HQ"
           remedy: "chapterctl explain hq"
       - alert: ChapterdAlone
         expr: chapterd_node_state{state="alone"} == 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is connected to nobody"
+          summary: "{{ $labels.instance }} is not connected to any other node"
           remedy: "chapterctl doctor"
       - alert: ChapterdRestarts
         expr: resets(chapterd_turns_total[1h]) > 3
         labels: {severity: warning}
         annotations:
-          summary: "the daemon of {{ $labels.instance }} starts again and again"
+          summary: "chapterd on {{ $labels.instance }} keeps restarting"
           remedy: "journalctl -u chapterd"
       - alert: ChapterSilent
         expr: time() - chapterd_feed_heard_timestamp_seconds > 7 * 86400
         labels: {severity: info}
         annotations:
-          summary: "{{ $labels.chapter }} was not heard at {{ $labels.instance }} for a week"
+          summary: "{{ $labels.instance }} has not heard from {{ $labels.chapter }} for a week"
           remedy: "chapterctl explain {{ $labels.chapter }}"

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* json.c - the daemon's answers, read without an error where a member is missing. */
+/* json.c - Read, sort and format values in the daemon's replies. */
 #include "client/output/json.h"
 
 #include <stdlib.h>
 #include <string.h>
+
+#include "proto/words.h"
 
 const char *json_text(const json_t *object, const char *key)
 {
@@ -15,6 +17,12 @@ const char *json_text(const json_t *object, const char *key)
 json_int_t json_count(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
+}
+
+const char *json_plural(const json_t *object, const char *key, const char *one,
+                        const char *many)
+{
+    return words_plural((uint64_t)json_count(object, key), one, many);
 }
 
 struct sort_keys {

@@ -1,22 +1,26 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* json.h - the members of the daemon's answers, and their values as text.
- * The daemon may be of another version, so a member that is absent or of another type is
- * empty. */
+/* json.h - Read values from the daemon's JSON replies.
+ *
+ * Commands use these helpers when they print a reply.  The daemon may be of another version, so
+ * a key that is missing or has an unexpected type gives an empty value instead of an error. */
 #ifndef CHAPTERCTL_JSON_H
 #define CHAPTERCTL_JSON_H
 
 #include <jansson.h>
 
-/* "" or 0 if the member is absent or of another type. */
+/* Return the value of key, or "" or 0 if it is missing or has another type. */
 const char *json_text(const json_t *object, const char *key);
 json_int_t json_count(const json_t *object, const char *key);
+/* Choose the English singular or plural for the count under key. */
+const char *json_plural(const json_t *object, const char *key, const char *one,
+                        const char *many);
 
-/* A new array with the same objects, in the order of the text under key, then of that under
- * second.  Empty if array is none; NULL only without memory. */
+/* Return a new array of the same objects, sorted by the text under key and then under second.
+ * The result is empty if array is not an array, and NULL if out of memory. */
 json_t *json_sorted(const json_t *array, const char *key, const char *second);
 
-/* A scalar as text: "" for null, yes and no, others as JSON.  Heap of the caller; NULL only
- * without memory. */
+/* Format a value as text: "" for null, "yes" or "no" for a boolean, a string unchanged, and
+ * anything else as JSON.  The caller frees the result.  Return NULL if out of memory. */
 char *json_format(const json_t *value);
 
 #endif

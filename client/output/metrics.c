@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* metrics.c - each metric with its help, its type and its unit in the name. */
+/* metrics.c - Write each Prometheus metric with its help text and type. */
 #include "client/output/metrics.h"
 
 #include <string.h>
@@ -21,7 +21,7 @@ static void gauge(FILE *stream, const char *name, const char *help, json_int_t v
     fprintf(stream, "chapterd_%s %" JSON_INTEGER_FORMAT "\n", name, value);
 }
 
-/* A label's value, as the format wants it. */
+/* Write a label value, quoted and escaped for Prometheus. */
 static void write_value(FILE *stream, const char *text)
 {
     fputc('"', stream);
@@ -33,7 +33,7 @@ static void write_value(FILE *stream, const char *text)
     fputc('"', stream);
 }
 
-/* --- how many of each word ---------------------------------------------------------------- */
+/* --- counts by state ---------------------------------------------------------------------- */
 
 static size_t count_word(const json_t *rows, const char *key, const char *word)
 {
@@ -44,7 +44,8 @@ static size_t count_word(const json_t *rows, const char *key, const char *word)
     return count;
 }
 
-/* Words of a newer daemon are counted as "other": labels stay bounded. */
+/* Count the rows for each word.  Unknown words from a newer daemon count as "other", which
+ * keeps the set of labels bounded. */
 static void tally(FILE *stream, const char *name, const char *help, const json_t *rows,
                   const char *key, const char *const *words)
 {
@@ -67,18 +68,20 @@ static void write_node(FILE *stream, const json_t *node)
     static const char *const labels[] = { "chapter", "role", "version" };
     json_t *rows = json_pack("[O]", node);
 
-    begin(stream, "info", "gauge", "Which node this is; always 1.");
+    begin(stream, "info", "gauge", "Identity of this node, in the labels. Always 1.");
     for (size_t i = 0; i < COUNT_OF(labels); i++) {
         fprintf(stream, "%s%s=", i == 0 ? "chapterd_info{" : ",", labels[i]);
         write_value(stream, json_text(node, labels[i]));
     }
     fputs("} 1\n", stream);
-    tally(stream, "node_state", "1 for the state that the node is in.", rows, "state", states);
-    gauge(stream, "uptime_seconds", "Time since the daemon's start.",
+    tally(stream, "node_state", "1 for the node's current state, 0 for the others.", rows,
+          "state", states);
+    gauge(stream, "uptime_seconds", "Time since the daemon started.",
           json_count(node, "uptime_seconds"));
     if (json_is_object(json_object_get(node, "at_hq")))
         gauge(stream, "undelivered_seconds",
-              "For how long HQ has lacked changes that were written here; 0 if it has all.",
+              "Time for which changes made here have been waiting to reach HQ, or 0 if HQ has "
+              "them all.",
               json_count(json_object_get(node, "at_hq"), "behind_seconds"));
     json_decref(rows);
 }
@@ -90,12 +93,13 @@ static const struct {
     const char *key;
     const char *help;
 } feed_metrics[] = {
-    { "feed_members", "members", "Members in this node's copy, of any status." },
-    { "feed_sequence", "seq", "Number of the newest change that is here." },
+    { "feed_members", "members",
+      "Members in this node's copy of the chapter's data, of any status." },
+    { "feed_sequence", "seq", "Sequence number of the chapter's newest change on this node." },
     { "feed_behind_changes", "behind_changes",
-      "Changes that are known to exist and are not here." },
+      "Changes that are known to exist but have not arrived here." },
     { "feed_behind_seconds", "behind_seconds",
-      "For how long this node has lacked a change that it knows of." },
+      "Time for which this node has been missing a change that it knows about." },
 };
 
 static void write_of_feed(FILE *stream, const char *name, const json_t *feed, json_int_t value)
@@ -110,8 +114,9 @@ static void write_feeds(FILE *stream, const json_t *feeds)
     static const char *const states[] = { "current", "behind",  "stale",
                                           "forked",  "revoked", NULL };
 
-    tally(stream, "feeds", "Feeds of this node, its own among them, by state.", feeds, "state",
-          states);
+    tally(stream, "feeds",
+          "Number of feeds (one per chapter and one for HQ, including this node's), by state.",
+          feeds, "state", states);
     for (size_t i = 0; i < COUNT_OF(feed_metrics); i++) {
         begin(stream, feed_metrics[i].name, "gauge", feed_metrics[i].help);
         for (size_t j = 0; j < json_array_size(feeds); j++) {
@@ -122,7 +127,7 @@ static void write_feeds(FILE *stream, const json_t *feeds)
         }
     }
     begin(stream, "feed_heard_timestamp_seconds", "gauge",
-          "When the chapter last said which of its changes is the newest.");
+          "Time at which the chapter last announced its newest change.");
     for (size_t i = 0; i < json_array_size(feeds); i++) {
         const json_t *feed = json_array_get(feeds, i);
         int64_t heard;
@@ -141,7 +146,8 @@ static void write_counters(FILE *stream, const json_t *counters)
         const char *metric;
         const char *help;
     } rows[] = {
-#define COUNTER_ROW(name, text) { #name, #name "_total", "Since the start: " text "." },
+#define COUNTER_ROW(name, text)                                                                \
+    { #name, #name "_total", "Total since the daemon started: " text "." },
         COUNTER_TABLE(COUNTER_ROW) TRAFFIC_TABLE(COUNTER_ROW)
 #undef COUNTER_ROW
     };
@@ -153,7 +159,7 @@ static void write_counters(FILE *stream, const json_t *counters)
         fprintf(stream, "chapterd_%s %" JSON_INTEGER_FORMAT "\n", rows[i].metric,
                 json_count(counters, rows[i].name));
     }
-    gauge(stream, "store_used_bytes", "Bytes of the store that are in use.",
+    gauge(stream, "store_used_bytes", "Bytes in use in the database.",
           json_count(counters, "store_used_bytes"));
 }
 
@@ -162,14 +168,15 @@ void metrics_write(FILE *stream, const json_t *status)
     static const char *const peer_states[] = { "up", "connecting", "denied", "down", NULL };
     static const char *const levels[] = { "critical", "warning", "passing", NULL };
 
-    gauge(stream, "up", "1 if the daemon answers.", status != NULL);
+    gauge(stream, "up", "1 if the daemon answers, 0 if not.", status != NULL);
     if (status == NULL)
         return;
     write_node(stream, json_object_get(status, "node"));
-    tally(stream, "alarms", "What an operator must know or do, by level.",
+    tally(stream, "alarms", "Number of alarms that need an operator's attention, by level.",
           json_object_get(status, "alarms"), "level", levels);
     write_feeds(stream, json_object_get(status, "feeds"));
-    tally(stream, "peers", "Other nodes that this one dials, or that dialled it, by state.",
+    tally(stream, "peers",
+          "Number of peers (other nodes with a connection to or from this one), by state.",
           json_object_get(status, "peers"), "state", peer_states);
     write_counters(stream, json_object_get(status, "counters"));
 }

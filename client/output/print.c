@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* print.c - text that may come from strangers, on its way to a terminal or a log.
- * Whatever could move the cursor or turn text around is made visible. */
+/* print.c - Escape and wrap untrusted text for a terminal or a log.
+ *
+ * Characters that could move the cursor or reverse the text direction are made visible. */
 #include "client/output/print.h"
 
 #include <stdarg.h>
@@ -53,7 +54,7 @@ void print_json(FILE *stream, const json_t *value)
     free(text);
 }
 
-/* width 0: one line */
+/* Print text wrapped at width, or on one line if width is 0. */
 static void put_wrapped(FILE *stream, size_t width, const char *first, const char *text)
 {
     size_t indent = terminal_text_width(first);

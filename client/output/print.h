@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* print.h - the one gate between other people's data and a terminal or a log.
- * Control, C1 and bidirectional characters become visible, as \uXXXX like in JSON. */
+/* print.h - Print untrusted text safely to a terminal or a log.
+ *
+ * Member data and text from other nodes may contain terminal escape sequences, so commands
+ * print it through this module.  Control, C1 and bidirectional characters appear as \uXXXX, as
+ * in JSON. */
 #ifndef CHAPTERCTL_PRINT_H
 #define CHAPTERCTL_PRINT_H
 
@@ -8,18 +11,20 @@
 #include <stdio.h>
 
 void print_escaped(FILE *stream, const char *text);
-/* The same into a heap string of the caller; NULL only without memory. */
+/* Return an escaped copy of text, which the caller frees.  Return NULL if out of memory. */
 char *print_escaped_copy(const char *text);
 
-/* One JSON value on a line of its own. */
+/* Print one JSON value on a line of its own. */
 void print_json(FILE *stream, const json_t *value);
 
-/* Data and a line's end on stdout, wrapped at its terminal's width. */
+/* Translate, format and escape a line, and print it to stdout, wrapped at the terminal's
+ * width. */
 void print_line(const char *format, ...) __attribute__((format(printf, 1, 2)));
-/* first, then text, wrapped at the terminal's width.  Further lines are indented as far as
- * first reaches.  If stdout is no terminal, all is one line. */
+/* Print the prefix `first` and then text, wrapped at the terminal's width.  Continuation lines
+ * are indented by the width of the prefix.  If stdout is not a terminal, print a single
+ * line. */
 void print_wrapped(const char *first, const char *text);
-/* The same on standard error, at the width of its terminal. */
+/* Like print_wrapped(), but for standard error. */
 void print_wrapped_error(const char *first, const char *text);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* progress.c - a bar on the terminal's last line: part done, rate, time left.
- * Each drawing is one write, so that the bar does not flicker. */
+/* progress.c - Draw a progress bar with the percentage done, the rate and the time left.
+ *
+ * Each update is a single write, so that the bar does not flicker. */
 #include "client/output/progress.h"
 
 #include <inttypes.h>
@@ -14,7 +15,7 @@
 
 #define BAR_WIDTH 30
 #define BAR_WIDTH_MIN 5
-#define FIGURES_WIDTH 40 /* brackets, per cent, rate and time left */
+#define FIGURES_WIDTH 40 /* brackets, percentage, rate and time left */
 #define QUIET_SECONDS 0.5
 #define DRAW_SECONDS 0.1
 
@@ -49,7 +50,7 @@ static void format_left(char *out, size_t out_size, double seconds)
         (void)snprintf(out, out_size, "%lu:%02lu h left", whole / 3600, whole / 60 % 60);
 }
 
-/* A line that is wider than the terminal could not be drawn over. */
+/* Fit the bar to the terminal.  A line that wraps could not be redrawn in place. */
 static size_t bar_width(const char *label)
 {
     const size_t taken = strlen(label) + FIGURES_WIDTH;

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* progress.h - how far long work has come: told to the listener, or a bar with rate and time
- * left on stderr.  There is no bar where stderr is no terminal, with -q, and for work that ends
- * within half a second. */
+/* progress.h - Show the progress of long-running work, such as an import.
+ *
+ * Commands call progress_update() as they work.  It draws a bar on stderr, or informs the
+ * listener in struct options if there is one.  No bar appears with -q, if stderr is not a
+ * terminal, or if the work ends within half a second. */
 #ifndef CHAPTERCTL_PROGRESS_H
 #define CHAPTERCTL_PROGRESS_H
 
@@ -14,23 +16,24 @@ struct progress {
     const struct listener *listener; /* NULL: a bar is drawn */
     const char *label;
     uint64_t total;
-    uint64_t rows; /* what the rate counts, where done and total are bytes */
+    uint64_t rows; /* rows done, for the rate, if done and total are bytes */
     bool shown;    /* a terminal, and not -q */
     bool drawn;    /* there is a bar on the line now */
     double begun;  /* monotonic seconds */
     double drawn_at;
 };
 
-/* label stays the caller's and must live until progress_end; total 0 if it is not known. */
+/* Start tracking progress.  label must stay valid until progress_end().  total is 0 if
+ * unknown. */
 void progress_begin(struct progress *progress, const struct options *options, const char *label,
                     uint64_t total);
-/* done of total; draws at most ten times a second. */
+/* Record that `done` of the total is complete.  Redraw at most ten times a second. */
 void progress_update(struct progress *progress, uint64_t done);
-/* Where done and total are bytes of rows. */
+/* Like progress_update(), but count done and total in bytes and show the rate in rows. */
 void progress_update_rows(struct progress *progress, uint64_t done, uint64_t rows);
-/* Wipes the bar before a line is printed; the next update draws it again. */
+/* Erase the bar before printing a line.  The next update draws it again. */
 void progress_hide(struct progress *progress);
-/* Wipes the bar, so that what is printed next starts on a clean line.  Takes one that ended. */
+/* Erase the bar and stop drawing.  It is safe to call this more than once. */
 void progress_end(struct progress *progress);
 
 #endif

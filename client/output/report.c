@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* report.c - messages on standard error, as text or as JSON. */
+/* report.c - Print errors, warnings and notices on standard error, as text or as JSON. */
 #include "client/output/report.h"
 
 #include <stdarg.h>
@@ -10,7 +10,7 @@
 #include "client/base/language.h"
 #include "client/output/print.h"
 
-/* "sudo chapterctl -s SOCKET ..." stands for this very command. */
+/* Replace the dots in "sudo chapterctl -s SOCKET ..." with the command that the user typed. */
 static char *with_command(const struct options *options, const char *remedy)
 {
     static const char again[] = "sudo chapterctl ";
@@ -25,7 +25,7 @@ static char *with_command(const struct options *options, const char *remedy)
                : text;
 }
 
-/* If this command was given a socket, the next one needs it, too. */
+/* If this command was given a socket, the suggested command needs it too. */
 char *report_remedy_here(const struct options *options, const char *remedy)
 {
     static const char program[] = "chapterctl ";
@@ -81,7 +81,7 @@ void report_error(const struct options *options, const char *remedy, const char 
     free(next);
 }
 
-/* To the listener, if there is one; returns whether there is. */
+/* Pass a notice to the listener, if there is one.  Return whether there is one. */
 static bool tell(const struct options *options, const char *text)
 {
     const struct listener *listener = options->listener;

@@ -1,21 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* report.h - what the program says to people on standard error.
- * An error names what happened and the next command; under --json it is an object. */
+/* report.h - Print errors, warnings and notices on standard error.
+ *
+ * Every command reports problems through this module.  An error says what happened and suggests
+ * a remedy.  Under --json, errors and warnings are JSON objects.  If struct options has a
+ * listener, the messages go to the listener instead. */
 #ifndef CHAPTERCTL_REPORT_H
 #define CHAPTERCTL_REPORT_H
 
 #include "client/base/options.h"
 
-/* remedy as it is to be typed here: if it is a chapterctl command, with this one's -s.  Heap of
- * the caller; NULL only without memory. */
+/* Return a copy of a remedy that the user can run as it is.  If it starts with "chapterctl ",
+ * add this command's -s option.  The caller frees the result.  Return NULL if out of memory. */
 char *report_remedy_here(const struct options *options, const char *remedy);
-/* "chapterctl: what happened" and "  try: remedy", or {"error","remedy"}. */
+/* Print "chapterctl: what happened" and "try: remedy", or {"error","remedy"} under --json. */
 void report_error(const struct options *options, const char *remedy, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
-/* "chapterctl: warning: ...", or {"warning"}; not with -q. */
+/* Print "chapterctl: warning: ...", or {"warning"} under --json.  Print nothing with -q. */
 void report_warning(const struct options *options, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* A message for people, unless -q or --json. */
+/* Print an informational message, unless -q or --json was given. */
 void report_notice(const struct options *options, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
 

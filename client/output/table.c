@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* table.c - tables through libsmartcols, which knows how wide characters are on a terminal.
- * The first failure is kept, and table_print reports it. */
+/* table.c - Lay out tables with libsmartcols, which knows the display width of characters.
+ *
+ * The first failure is remembered, and table_print() reports it. */
 #include "client/output/table.h"
 
 #include <libsmartcols/libsmartcols.h>
@@ -16,8 +17,8 @@
 #include "client/output/terminal.h"
 
 #define COLUMNS_MAX 32
-#define SHRINK_WIDTH 20    /* names are cut to this before a column is left out, */
-#define SHRINK_WIDTH_MIN 4 /* and to this where none can be */
+#define SHRINK_WIDTH 20    /* shorten names to this before hiding a column */
+#define SHRINK_WIDTH_MIN 4 /* and to this if no column can be hidden */
 
 struct table {
     const struct options *options;
@@ -70,7 +71,7 @@ struct table *table_new(const struct options *options, const struct table_column
         return NULL;
     }
     (void)scols_table_enable_colors(table->scols, options->color);
-    /* too wide a table is cut here, where each column's worth is known */
+    /* This file fits the table to the terminal, because it knows each column's rank. */
     (void)scols_table_set_termforce(table->scols, SCOLS_TERMFORCE_NEVER);
     add_columns(table);
     return table;
@@ -93,7 +94,7 @@ void table_row(struct table *table)
     table->failed = table->line == NULL;
 }
 
-/* Where the shown column of that key stands; -1 if it is not shown. */
+/* Return the position of a column among those shown, or -1 if it is not shown. */
 static int position_of(const struct table *table, const char *key)
 {
     int position = 0;
@@ -152,7 +153,7 @@ void table_row_of(struct table *table, const json_t *object)
 
 /* --- fitting a terminal ------------------------------------------------------------------ */
 
-/* Of the shown columns, as they are to be printed. */
+/* The layout of the columns that are shown. */
 struct fit {
     const struct table_column *columns[COLUMNS_MAX];
     size_t count;
@@ -206,8 +207,8 @@ static size_t total_width(const struct fit *fit)
     return total == 0 ? 0 : total - 1;
 }
 
-/* Narrows the columns that may shrink by `over` columns of the terminal.  False if they cannot
- * give that much. */
+/* Narrow the shrinkable columns by `over` characters in total.  Return false if that is not
+ * possible. */
 static bool shrink(struct fit *fit, size_t over, size_t width_min)
 {
     size_t spare = 0;
@@ -230,8 +231,8 @@ static bool shrink(struct fit *fit, size_t over, size_t width_min)
     return true;
 }
 
-/* Hides one column: an empty one first, else the one of the highest rank.  False if none may
- * go. */
+/* Hide one column, preferring an empty one and then the highest rank.  Return false if no
+ * column may be hidden. */
 static bool leave_out(struct fit *fit)
 {
     size_t chosen = fit->count;
@@ -376,7 +377,7 @@ static enum exit_code report_no_memory(void)
     return EXIT_FAILED;
 }
 
-/* Without the blanks that fill up the last column. */
+/* Print the text without trailing spaces on its lines. */
 static void print_trimmed(const char *text)
 {
     while (*text != '\0') {
@@ -410,7 +411,8 @@ enum exit_code table_print(struct table *table)
     print_trimmed(text);
     free(text);
     if (table->left_out[0] != '\0')
-        report_notice(table->options, "(this terminal is too narrow for %s)", table->left_out);
+        report_notice(table->options, "(the terminal is too narrow to show %s)",
+                      table->left_out);
     return EXIT_OK;
 }
 

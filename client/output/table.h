@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* table.h - rows as aligned columns for people, or as CSV for programs.
- * On a terminal a table is never wider than that.  Every cell is escaped, except into a CSV
- * file. */
+/* table.h - Print rows as an aligned table, or as CSV under --csv.
+ *
+ * Most commands print their results with this module.  On a terminal, it shortens names and
+ * hides columns to make the table fit.  Control characters in cells are escaped, except in CSV
+ * that goes to a file or pipe. */
 #ifndef CHAPTERCTL_TABLE_H
 #define CHAPTERCTL_TABLE_H
 
@@ -13,11 +15,11 @@
 enum cell_color { CELL_PLAIN, CELL_GOOD, CELL_WARNING, CELL_BAD };
 
 struct table_column {
-    const char *title;   /* for people */
-    const char *key;     /* of the JSON member, and the heading of CSV */
-    const char *meaning; /* for -v; NULL if the title says it */
+    const char *title;   /* the heading in text output */
+    const char *key;     /* the JSON key, and the heading in CSV */
+    const char *meaning; /* the explanation for -v; NULL if none is needed */
     unsigned flags;
-    unsigned rank; /* on a narrow terminal the highest is left out first; 0 never */
+    unsigned rank; /* a narrow terminal hides the highest rank first; 0: never hidden */
 };
 #define COLUMN_RIGHT 1u   /* numbers */
 #define COLUMN_VERBOSE 2u /* only with -v */
@@ -25,32 +27,34 @@ struct table_column {
 
 struct table;
 
-/* columns must live as long as the table.  NULL without memory, which all functions here take
- * and table_print reports. */
+/* Create a table.  columns must outlive it.  Return NULL if out of memory.  The functions below
+ * accept a NULL table, and table_print() reports the error. */
 struct table *table_new(const struct options *options, const struct table_column *columns,
                         size_t count);
 void table_free(struct table **table);
-/* Begins a row; the following cells are of it.  Columns that are not shown are ignored. */
+/* Start a new row, which table_cell() then fills.  Cells of columns that are not shown are
+ * ignored. */
 void table_row(struct table *table);
 void table_cell(struct table *table, const char *key, const char *text);
 void table_color(struct table *table, const char *key, enum cell_color color);
-/* A row of the members of object that are named like the columns. */
+/* Add a row with the values of object whose keys match the columns. */
 void table_row_of(struct table *table, const json_t *object);
-/* Headings and rows to stdout; on stderr, what the terminal is too narrow for. */
+/* Print the table to stdout.  Name on stderr any columns that did not fit the terminal. */
 enum exit_code table_print(struct table *table);
-/* What the shown columns mean, a line each, to stdout. */
+/* Print the meaning of each visible column to stdout. */
 void table_explain(const struct table *table);
 
-/* A table of the objects of an array. */
+/* Print an array of objects as a table. */
 enum exit_code table_print_objects(const struct options *options,
                                    const struct table_column *columns, size_t count,
                                    const json_t *array);
-/* One object as lines of name and value; those named in first (ends with NULL) lead. */
+/* Print one object as lines of name and value.  The keys in `first`, a NULL-terminated list,
+ * come first. */
 enum exit_code table_print_object(const struct options *options, const char *const *first,
                                   const json_t *object);
 
-/* One field of CSV (RFC 4180), with what a spreadsheet would take for a formula defused, and
- * escaped where the stream is a terminal. */
+/* Print one CSV field (RFC 4180).  Put an apostrophe before text that a spreadsheet would run
+ * as a formula.  Escape control characters if the stream is a terminal. */
 void table_print_csv_field(FILE *stream, const char *text);
 
 #endif

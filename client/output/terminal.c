@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* terminal.c - the terminal's size, and the width of text on it.
- * The C library knows the widths.  A character that it does not know counts as one column. */
+/* terminal.c - Measure the terminal and the display width of text.
+ *
+ * Widths come from wcwidth().  A character that it does not know counts as one column. */
 #define _XOPEN_SOURCE 700 /* wcwidth */
 #include "client/output/terminal.h"
 
@@ -43,7 +44,7 @@ size_t terminal_height(void)
     return isatty(terminal) == 1 && ioctl(terminal, TIOCGWINSZ, &size) == 0 ? size.ws_row : 0;
 }
 
-/* Bytes of the character at text, which is not empty, and the columns that it takes. */
+/* Return the size in bytes of the first character, and its width.  text must not be empty. */
 static size_t next_character(const char *text, size_t *out_columns)
 {
     const size_t left = strnlen(text, MB_LEN_MAX);
@@ -53,7 +54,7 @@ static size_t next_character(const char *text, size_t *out_columns)
     int columns;
 
     *out_columns = 1;
-    if (taken == 0 || taken > left) /* no UTF-8: one byte, one column */
+    if (taken == 0 || taken > left) /* invalid UTF-8: one byte, one column */
         return 1;
     columns = wcwidth(character);
     if (columns >= 0)

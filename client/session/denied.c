@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* denied.c - what helps whom the file system keeps from the control socket. */
+/* denied.c - Build the remedy for "permission denied" on the control socket. */
 #include "client/session/denied.h"
 
 #include <grp.h>
@@ -20,7 +20,8 @@ static void directory_of(const char *path, char out[PATH_MAX])
     (void)snprintf(out, PATH_MAX, "%.*s", size == 0 ? 1 : (int)size, size == 0 ? "." : path);
 }
 
-/* The directory that holds the socket.  As a service that is behind a link in /run. */
+/* Find the directory that holds the socket.  For the system service, the path in /run is a
+ * symbolic link to it. */
 static void find_directory(const char *socket_path, char out[PATH_MAX])
 {
     char target[PATH_MAX];
@@ -63,10 +64,10 @@ void denied_remedy(const char *socket_path, char *out, size_t out_size)
     name_group(found.st_gid, group, sizeof group);
     (void)words_quote(quoted_directory, sizeof quoted_directory, directory);
     (void)snprintf(out + used, out_size - (size_t)used,
-                   "   (or, for status, counts and explain, as a member of the socket's group:"
-                   " %s%s%ssudo usermod -aG %s %s, and log in again)",
+                   "   (or join the socket's group, which may run commands such as status, "
+                   "counts and explain: run %s%s%ssudo usermod -aG %s %s, then log in again)",
                    (found.st_mode & S_IXGRP) != 0 ? "" : "sudo chmod g+x ",
                    (found.st_mode & S_IXGRP) != 0 ? "" : quoted_directory,
-                   (found.st_mode & S_IXGRP) != 0 ? "" : ", ", group,
+                   (found.st_mode & S_IXGRP) != 0 ? "" : " and ", group,
                    user != NULL ? user->pw_name : "USER");
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* json_mp.c - JSON to MessagePack and back.
- * Numbers are whole, keys are sorted, nesting is bounded.  Any other value is refused. */
+/* json_mp.c - Convert between JSON and MessagePack.
+ *
+ * Numbers must be integers, map keys are sorted, and nesting is limited.  Other values are
+ * rejected. */
 #include "client/session/json_mp.h"
 
 #include <inttypes.h>
@@ -78,7 +80,7 @@ static json_t *read_hex(struct mp_reader *reader)
     return text;
 }
 
-/* The bytes were validated as a whole before: depth and counts are bounded. */
+/* The whole input has already been validated, so depth and counts are bounded. */
 static json_t *read_value(struct mp_reader *reader, bool hex)
 {
     struct slice text;

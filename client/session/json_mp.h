@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* json_mp.h - JSON as the strict MessagePack of the control protocol, and back. */
+/* json_mp.h - Convert between JSON values and the control protocol's MessagePack.
+ *
+ * Commands work with JSON (jansson), but the daemon speaks a strict subset of MessagePack.
+ * session.c converts requests and replies with this module.  Export and chapterd-pg use it to
+ * decode records. */
 #ifndef CHAPTERCTL_JSON_MP_H
 #define CHAPTERCTL_JSON_MP_H
 
@@ -7,12 +11,14 @@
 
 #include "proto/mp.h"
 
-/* NULL without memory or if the value is not valid.  A number beyond 2^63 - 1 becomes a string
- * of its digits.  Binary values have no JSON form, and no command of chapterctl gets any. */
+/* Decode a value.  Return NULL if it is invalid, contains binary data, or memory runs out.  No
+ * chapterctl command receives binary data this way.  A number above 2^63 - 1 becomes a string
+ * of digits. */
 json_t *json_mp_read(struct slice value);
-/* The same for what a record may hold: binary values become hexadecimal digits. */
+/* Like json_mp_read(), but decode binary data, which records may contain, as hexadecimal
+ * text. */
 json_t *json_mp_read_any(struct slice value);
-/* False without memory or on a value that has no form there. */
+/* Encode a value.  Return false if the protocol cannot represent it or memory runs out. */
 bool json_mp_write(struct mp_writer *writer, const json_t *value);
 
 #endif

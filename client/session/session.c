@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* session.c - chapterctl's way to the daemon: the library's client, with JSON for the commands
- * and reports for people. */
+/* session.c - Wrap the client library for chapterctl, adding JSON conversion and error
+ * messages. */
 #include "client/session/session.h"
 
 #include <stdio.h>
@@ -19,12 +19,12 @@ struct session {
     struct options options;
     struct chapterd_client *client;
     struct mp_writer args;
-    const char *who;        /* NULL: nobody is named */
-    struct mp_writer named; /* the arguments with that name */
+    const char *who;        /* the person that changes are attributed to, or NULL */
+    struct mp_writer named; /* the arguments with "who" added */
     bool finishes;          /* waits for answers even if interrupted */
     void (*tick)(void *context);
     void *tick_context;
-    bool denied; /* the last failure */
+    bool denied; /* the last failure was "permission denied" on the socket */
 };
 
 /* --- opening, closing -------------------------------------------------------------------- */
@@ -54,10 +54,11 @@ enum status session_open(const struct options *options, struct session **out)
     }
     path = chapterd_socket(client);
     if (strlen(path) >= SOCKET_PATH_SIZE) {
-        report_error(options,
-                     "a shorter directory for chapterd run --dir DIR, or a symbolic link",
-                     "the socket path %s has %zu bytes, this system allows %zu", path,
-                     strlen(path), SOCKET_PATH_SIZE - 1);
+        report_error(
+            options,
+            "use a shorter directory with chapterd run --dir DIR, or a symbolic link to it",
+            "the socket path %s is too long (%zu bytes, and this system allows %zu)", path,
+            strlen(path), SOCKET_PATH_SIZE - 1);
         free(session);
         chapterd_close(client);
         return USAGE;
@@ -121,7 +122,8 @@ bool session_was_denied(const struct session *session)
 
 /* --- failures -------------------------------------------------------------------------- */
 
-/* The daemon's --dir as a word of a shell; "DIR" if the socket's path does not tell it. */
+/* Derive the daemon's --dir from the socket path, quoted for a shell.  Use "DIR" if the path
+ * does not reveal it. */
 static void quote_directory(const char *path, char *out, size_t out_size)
 {
     const char *slash = strrchr(path, '/');
@@ -133,15 +135,15 @@ static void quote_directory(const char *path, char *out, size_t out_size)
     (void)words_quote(out, out_size, directory);
 }
 
-/* Is it the socket of the system's service, and does systemd run (sd_booted(3))? */
+/* Return whether this is the system service's socket and systemd is running (sd_booted(3)). */
 static bool is_of_service(const char *path)
 {
     return strcmp(path, "/run/chapterd/" CONTROL_SOCKET_NAME) == 0 &&
            access("/run/systemd/system", F_OK) == 0 && access("/var/lib/chapterd", F_OK) == 0;
 }
 
-/* The remedy is to start the daemon of the socket's directory.  after: what only this program
- * can add. */
+/* Report that no daemon answered, and suggest how to start it.  `after` is appended to the
+ * client library's message. */
 static enum exit_code report_unreachable(const struct session *session, const char *after)
 {
     const char *path = chapterd_socket(session->client);
@@ -150,13 +152,14 @@ static enum exit_code report_unreachable(const struct session *session, const ch
 
     quote_directory(path, directory, sizeof directory);
     (void)snprintf(remedy, sizeof remedy,
-                   "chapterd run --dir %s   (or name another socket: chapterctl -s SOCKET)",
+                   "chapterd run --dir %s   to start the daemon (or choose another socket with "
+                   "chapterctl -s SOCKET)",
                    directory);
     if (is_of_service(path))
-        (void)snprintf(
-            remedy, sizeof remedy,
-            "as root: systemctl start chapterd   (in no federation yet: chapterd join"
-            " TOKEN; if it does not start: journalctl -u chapterd)");
+        (void)snprintf(remedy, sizeof remedy,
+                       "as root, run systemctl start chapterd. If this node has not joined a "
+                       "federation yet, first run chapterd join TOKEN. If the daemon does not "
+                       "start, see journalctl -u chapterd.");
     report_error(&session->options, remedy, "no answer from a daemon at %s: %s%s", path,
                  chapterd_error(session->client), after);
     return EXIT_UNREACHABLE;
@@ -165,7 +168,7 @@ static enum exit_code report_unreachable(const struct session *session, const ch
 static enum exit_code report_denied(const struct session *session)
 {
     const char *path = chapterd_socket(session->client);
-    char remedy[1024];
+    char remedy[2048];
 
     denied_remedy(path, remedy, sizeof remedy);
     report_error(&session->options, remedy, "permission denied at %s", path);
@@ -174,15 +177,17 @@ static enum exit_code report_denied(const struct session *session)
 
 static enum exit_code report_malformed(const struct session *session)
 {
-    report_error(&session->options, "the chapterctl that came with this chapterd",
+    report_error(&session->options,
+                 "use the version of chapterctl that was installed with this chapterd",
                  "the daemon's answer is malformed");
     return EXIT_UNREACHABLE;
 }
 
 static enum exit_code report_no_form(const struct session *session)
 {
-    report_error(&session->options, "fewer or smaller values; numbers must be whole",
-                 "the request is too large or has no form in the protocol");
+    report_error(
+        &session->options, "send fewer or smaller values, and use only whole numbers",
+        "the request is too large, or contains a value that cannot be sent to the daemon");
     return EXIT_FAILED;
 }
 
@@ -207,7 +212,8 @@ static enum exit_code report(struct session *session, enum chapterd_code code)
         report_error(&session->options, NULL, "out of memory");
         return EXIT_UNREACHABLE;
     default:
-        return report_unreachable(session, code == CHAPTERD_TIMEOUT ? " (-t)" : "");
+        return report_unreachable(session,
+                                  code == CHAPTERD_TIMEOUT ? " (use -t to wait longer)" : "");
     }
 }
 
@@ -219,7 +225,7 @@ static bool pack(struct session *session, json_t *args)
     return json_mp_write(&session->args, args);
 }
 
-/* Puts "who" at its place among the sorted keys, if somebody is named. */
+/* If session_act_for() was called, insert "who" at its place among the sorted keys. */
 static bool add_name(struct session *session, struct slice *args)
 {
     struct mp_writer *writer = &session->named;

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* session.h - chapterctl's connection to the local daemon.
- * Protocol: include/chapterd/control.h.  No database, no keys. */
+/* session.h - Send requests to the local daemon and report failures to the user.
+ *
+ * command_run() opens a session for each command.  A session talks to the daemon's control
+ * socket, using the protocol in include/chapterd/control.h.  This is chapterctl's only access
+ * to the data: it never opens the database or the keys. */
 #ifndef CHAPTERCTL_SESSION_H
 #define CHAPTERCTL_SESSION_H
 
@@ -12,50 +15,55 @@
 
 struct session;
 
-/* Nothing is sent yet.  USAGE with a printed error if the path is too long. */
+/* Create a session, without sending anything yet.  If the socket path is too long, report an
+ * error and return USAGE. */
 enum status session_open(const struct options *options, struct session **out) MUST_CHECK;
 void session_close(struct session **session);
 const struct options *session_options(const struct session *session);
 
-/* One request and its reply.  args and *out_result are JSON objects; the caller owns both
- * (args is not taken).  On failure an error with its remedy has been printed to stderr (as JSON
- * under --json) and the code is returned: EXIT_FAILED, EXIT_UNREACHABLE, ... */
+/* Send one request and wait for its reply.  args and *out_result are JSON objects, and the
+ * caller owns both.  On failure, report the error and its remedy on stderr (as JSON under
+ * --json), and return an exit code such as EXIT_FAILED or EXIT_UNREACHABLE. */
 enum exit_code session_request(struct session *session, const char *command, json_t *args,
                                json_t **out_result) MUST_CHECK;
 
-/* An answer to a request with one text as its argument, or none where key is NULL.  NULL,
- * without a word, if the daemon gives none. */
+/* Send a request with one text argument, or with none if key is NULL, and return the reply.  On
+ * failure, return NULL and print nothing. */
 json_t *session_look_up(const struct session *session, const char *command, const char *key,
                         const char *value);
 
-/* Pipelined: at most SESSION_WINDOW requests are under way, replies come back in the order of
- * sending.  After EXIT_UNREACHABLE nothing is under way any more. */
+/* Send requests without waiting for each reply.  At most SESSION_WINDOW requests may be
+ * pending, and replies arrive in the order sent.  After EXIT_UNREACHABLE, no requests are
+ * pending. */
 #define SESSION_WINDOW 64
 enum exit_code session_send(struct session *session, const char *command,
                             json_t *args) MUST_CHECK;
 enum exit_code session_receive(struct session *session, json_t **out_result) MUST_CHECK;
-/* The same for much data, as the MessagePack that it travels in.  args: a map.  The result is
- * a valid map; it stays until the next request or reply. */
+/* Like session_send() and session_receive(), but use raw MessagePack, for bulk data.  args must
+ * be a map.  The result is a valid map, and stays valid until the next request or reply. */
 enum exit_code session_send_raw(struct session *session, const char *command,
                                 struct slice args) MUST_CHECK;
 enum exit_code session_receive_raw(struct session *session,
                                    struct slice *out_result) MUST_CHECK;
-/* The same, but EXIT_USAGE is not reported: the daemon may be older than what it was asked. */
+/* Like session_receive_raw(), but do not report EXIT_USAGE, because an older daemon may not
+ * know the request. */
 enum exit_code session_receive_if_known(struct session *session,
                                         struct slice *out_result) MUST_CHECK;
 
-/* Changes are made in that name from now on.  who must stay. */
+/* Attribute later changes to this person.  The string must outlive the session. */
 void session_act_for(struct session *session, const char *who);
-/* tick is called about four times a second for as long as a reply is awaited; NULL ends it. */
+/* Call tick about four times a second while waiting for a reply.  Pass NULL to stop. */
 void session_while_waiting(struct session *session, void (*tick)(void *context), void *context);
-/* A wait for a reply ends with EXIT_FAILED, without a report, once interrupted(); from now on
- * it does not: what was asked for is done, and its outcome is to be told. */
+/* Keep waiting for replies even after Ctrl-C, so that the outcome of requests already sent can
+ * be reported.  By default, a wait ends silently with EXIT_FAILED once interrupted() is
+ * true. */
 void session_finish_when_interrupted(struct session *session);
-/* Seconds that the next replies may take beyond -t, for commands that work long; 0 ends it. */
+/* Allow later replies this many seconds beyond -t, for slow commands.  Pass 0 to reset. */
 void session_extend_timeout(struct session *session, double seconds);
-/* The text of the error that was reported last; "" if there was none. */
+/* Return the text of the last error, or "" if there was none. */
 const char *session_last_error(const struct session *session);
-/* After EXIT_UNREACHABLE: there may be a daemon, but this user may not ask it. */
+/* After EXIT_UNREACHABLE, return whether this user lacks permission to use the socket.  If so,
+ * the daemon may well be running. */
 bool session_was_denied(const struct session *session);
 
 #endif
