@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* daily.c - what is due every day: lapses, old invitations, old history, old removals. */
+/* daily.c - Start the daily maintenance: lapse expired members and delete old data. */
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/hq/invitation.h"
@@ -17,9 +17,9 @@
 #include "daemon/turn/turn.h"
 
 #define DAY_MS 86400000
-#define DAILY_RETRY_MS 60000   /* while nothing can be signed, or the clock is wrong */
-#define DAILY_CHECK_MS 3600000 /* at most: the wall clock may jump */
-#define PRUNE_SLICES 64        /* of ROWS_PER_SLICE entries of the history, a day */
+#define DAILY_RETRY_MS 60000   /* while the node cannot sign or the clock is wrong */
+#define DAILY_CHECK_MS 3600000 /* longest sleep, because the wall clock may jump */
+#define PRUNE_SLICES 64        /* per day; each covers ROWS_PER_SLICE history entries */
 
 struct prune_job {
     struct job job;
@@ -39,7 +39,7 @@ static bool prune_slice(struct node *node, struct job *job)
     return ++prune->slices == PRUNE_SLICES;
 }
 
-/* Entries that stay a day longer do no harm. */
+/* Restart the count of slices.  It does no harm if some entries stay for another day. */
 static void prune_undo(struct node *node, struct job *job)
 {
     (void)node;

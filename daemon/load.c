@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* load.c - taking everything from the store: at a start, and after a turn that failed. */
+/* load.c - Rebuild the node's in-memory state from the store, at startup and after a failed
+ * turn. */
 #include "daemon/load.h"
 #include "daemon/days/days.h"
 #include "daemon/erasure/erase.h"
@@ -80,7 +81,8 @@ static enum status load_feed(struct node *node, struct store_txn *txn,
             return STORE_DAMAGED;
         feed_mark_of(&head, mark);
     }
-    /* If tier hq is behind, it is to be fetched: nobody will say so again. */
+    /* Make sure that tier hq is fetched if it is behind, because no peer will announce it
+     * again. */
     if (feed->replica.feed.tier[TIER_FEDERATION].seq != 0)
         feeds_tell(node, &(struct replica_input){
                              .kind = INPUT_HEARD,
@@ -91,7 +93,7 @@ static enum status load_feed(struct node *node, struct store_txn *txn,
     return load_heads(txn, feed);
 }
 
-/* Forgets all that the store decides of a feed. */
+/* Clear the parts of a feed's in-memory state that are loaded from the store. */
 static void forget_feed(struct node_feed *feed)
 {
     struct feed *held = &feed->replica.feed;
@@ -106,8 +108,8 @@ static void forget_feed(struct node_feed *feed)
     feed->building = false;
 }
 
-/* A turn that failed may have left marks in memory that the store does not hold, even of a feed
- * that is not in the store at all.  So every feed is forgotten first. */
+/* A failed turn may have left positions in memory that the store does not hold, even for a feed
+ * that is not in the store at all.  So every feed is cleared first. */
 enum status load_node(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };

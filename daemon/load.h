@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* load.h - a node's memory, made from its store. */
+/* load.h - Rebuild the node's in-memory state from its database.
+ *
+ * node.c calls this module at startup, and again whenever a transaction fails.  Reloading is
+ * how the daemon rolls back the changes that the failed transaction made in memory. */
 #ifndef CHAPTERD_LOAD_H
 #define CHAPTERD_LOAD_H
 
@@ -7,7 +10,7 @@
 
 struct node;
 
-/* Loads everything from the store: at the start, and after a turn that failed. */
+/* Load the state of every module from the store. */
 enum status load_node(struct node *node) MUST_CHECK;
 
 #endif

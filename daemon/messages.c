@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* messages.c - which message goes to whom, and by which way it may come. */
+/* messages.c - Route each message from a peer to its handler. */
 #include "daemon/messages.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/hq/chapters.h"
@@ -28,7 +28,7 @@
 
 #include <string.h>
 
-/* --- messages that concern more than one room --------------------------------------------- */
+/* --- messages that concern more than one module ------------------------------------------- */
 
 static void on_hello(struct node *node, struct link *link, struct slice message)
 {
@@ -51,7 +51,7 @@ static void on_changes(struct node *node, struct link *link, struct slice messag
         pull_take(node, link, &chunk, message.size);
 }
 
-/* Without memory it is as if it had been lost on its way. */
+/* If memory runs out, the message is treated as lost in transit. */
 static void on_compressed(struct node *node, struct link *link, struct slice message)
 {
     CLEANUP(compress_buffer_done) struct compress_buffer chunk = { 0 };
@@ -81,11 +81,12 @@ typedef void message_handler(struct node *node, struct link *link, struct slice 
 
 enum message_ways {
     LINK_ONLY = 0,
-    PUBLISHED = 1, /* it may also come by a subscription */
-    RARE = 2       /* it costs a signature to check, or a place in the store */
+    PUBLISHED = 1, /* may also arrive through a subscription */
+    RARE = 2       /* rate-limited, because it costs a signature check or space in the store */
 };
 
-/* Enrolment is not here: whoever enrols has no place in the roster yet, and so no link. */
+/* Enrollment is not in this table, because a chapter that enrolls has no roster entry and
+ * therefore no link yet. */
 static const struct {
     unsigned type;
     message_handler *handle;
@@ -129,13 +130,13 @@ static void on_message(struct node *node, struct link *link, struct slice messag
             messages[i].handle(node, link, message);
         return;
     }
-    if (type > WIRE_TYPE_LAST) /* of a later version (R18.2) */
+    if (type > WIRE_TYPE_LAST) /* from a later version (R18.2) */
         node->turn->counters.messages_unknown++;
     else
         node->turn->counters.messages_malformed++;
 }
 
-/* The peer whom the proven key makes the sender; NO_PEER if it has no place in the roster. */
+/* Find the peer that owns a verified key.  Returns NO_PEER if no other enrolled node has it. */
 static uint32_t sender_of(struct node *node, const uint8_t key[KEY_SIZE])
 {
     const struct roster_node *found = roster_find_key(node, key);
@@ -158,7 +159,7 @@ void messages_on_peer(struct node *node, const struct transport_message *message
     }
     if (peer == NO_PEER || (link = links_meet(node, message, peer)) == NULL) {
         node->turn->counters.peers_refused++;
-        if (!message->dialled) /* whoever dials this node must be a peer */
+        if (!message->dialled) /* only peers may keep an incoming connection */
             transport_hang_up(node->turn->transport, message->link);
         return;
     }

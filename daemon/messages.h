@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* messages.h - which message goes to whom, and by which way it may come. */
+/* messages.h - Route each message from another node to the module that handles it.
+ *
+ * The event loop in node.c calls this module for every message that arrives directly from a
+ * peer or through a subscription to a peer's broadcasts.  The module checks that the sender is
+ * an enrolled node and that the message type is allowed on that path. */
 #ifndef CHAPTERD_MESSAGES_H
 #define CHAPTERD_MESSAGES_H
 

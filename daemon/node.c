@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* node.c - open, load, the turn, close.  Read node_turn first. */
+/* node.c - Open a node, run its event loop and close it.  Start reading at node_turn(). */
 #include "daemon/node.h"
 #include "daemon/control/members/search_index.h"
 #include "daemon/control/server.h"
@@ -72,7 +72,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define OUT_BYTES_MAX (32u * 1024 * 1024) /* unsent: then a turn takes in no more */
+#define OUT_BYTES_MAX (32u * 1024 * 1024) /* a turn stops reading once this much is unsent */
 
 /* --- effects of the replica --------------------------------------------------------------- */
 
@@ -110,7 +110,7 @@ static enum status load_identity_of_federation(struct node *node)
     if ((status = store_begin_read(node->turn->store, &txn)) != OK)
         return status;
     if ((status = store_get_meta(&txn, META_GENESIS, &value)) != OK)
-        return status; /* NOT_FOUND: neither init nor join was done */
+        return status; /* NOT_FOUND: neither init nor join has run */
     if (value.size > sizeof node->self->genesis_bytes)
         return STORE_DAMAGED;
     memcpy(node->self->genesis_bytes, value.data, value.size);
@@ -138,7 +138,7 @@ static enum status load_identity_of_federation(struct node *node)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* HQ's own place in the roster: the first change of its feed. */
+/* Write HQ's own roster entry if it is missing.  This is the first change in HQ's feed. */
 static enum status found_roster(struct node *node)
 {
     struct roster_entry entry;
@@ -217,14 +217,15 @@ static enum status open_parts(struct node *node)
 
     if ((status = directory_lock(node->self->dir, &node->self->lock_fd, &pid)) != OK)
         return status;
-    /* Is never swapped out.  libzmq has the links' key in each socket, too, where nobody can
-     * lock it. */
+    /* Keep the keys out of swap.  libzmq also holds the connection key in each socket, where it
+     * cannot be locked. */
     (void)sodium_mlock(&node->self->identity, sizeof node->self->identity);
     if ((status = identity_load(node->self->dir, &node->self->identity)) != OK)
         return status;
-    (void)crypto_generichash(
-        node->turn->id_set->key, ID_SET_KEY_SIZE, node->self->identity.sign.secret,
-        sizeof node->self->identity.sign.secret, NULL, 0); /* nobody knows it */
+    (void)crypto_generichash(node->turn->id_set->key, ID_SET_KEY_SIZE,
+                             node->self->identity.sign.secret,
+                             /* a hash key that peers cannot guess */
+                             sizeof node->self->identity.sign.secret, NULL, 0);
     status = store_open(node->self->dir,
                         node->self->config.store_size != 0 ? node->self->config.store_size
                                                            : STORE_SIZE_DEFAULT,
@@ -255,7 +256,8 @@ static void set_limits(struct node_config *config)
         config->rows_per_slice = ROWS_PER_SLICE;
 }
 
-/* The parts of a node, X(name), in one block with it.  Each line is a room's. */
+/* The parts of a node, as X(name).  They are allocated in one block with the node, and listed
+ * from the lowest layer up. */
 /* clang-format off */
 #define OWNED(X)                                                                               \
     X(self) X(turn) X(feeds) X(links) X(pending_work) X(jobs) X(roster) X(hq_closure)          \
@@ -269,7 +271,7 @@ static void set_limits(struct node_config *config)
 #define MEMBER(name) struct name name;
 
 struct node_memory {
-    struct node node; /* first: node_close frees the block by it */
+    struct node node; /* must be first, so that node_close() can free the block */
     OWNED(MEMBER)
 };
 
@@ -344,7 +346,8 @@ void node_close(struct node **node_pointer)
     free(node->roster->list);
     transport_close(&node->turn->transport);
     store_close(&node->turn->store);
-    (void)sodium_munlock(&node->self->identity, sizeof node->self->identity); /* and wiped */
+    /* also wipes the keys */
+    (void)sodium_munlock(&node->self->identity, sizeof node->self->identity);
     directory_unlock(&node->self->lock_fd);
     mp_writer_done(&node->turn->writer);
     free(node->turn->id_set);
@@ -398,13 +401,13 @@ static void drain(struct node *node)
             day_start_note_drained(node);
             return;
         }
-        /* What is compressed may be as large as any chunk. */
+        /* A compressed message may expand to the size of the largest chunk. */
         bytes += compress_is_frame(message.data) ? EVENT_SIZE_MAX : message.data.size;
         dispatch(node, &message);
     }
 }
 
-/* Forgets what the dropped turn derived from marks that do not hold any more. */
+/* Discard whatever the dropped turn derived from feed positions that are no longer valid. */
 static void forget_derived(struct node *node)
 {
     struct node_feed *own = feeds_own(node);
@@ -425,7 +428,7 @@ static void forget_derived(struct node *node)
             node->feeds->list[i]->replica.tier[tier].retry_at_ms = now + RETRY_MS_MIN;
 }
 
-/* The turn did not happen: says so, and takes everything from the store again. */
+/* Roll back a failed turn: log the failure, discard its output and reload from the store. */
 static enum status turn_dropped(struct node *node, enum status status)
 {
     store_abort(&node->turn->txn);
@@ -441,14 +444,16 @@ static enum status turn_dropped(struct node *node, enum status status)
     if (status == NO_SPACE || status == STORE_DAMAGED) {
         full_note(node, status);
     } else if (status == REFUSED) {
-        log_event(LOG_WARNING, "event=turn_dropped remedy=\"nothing to do: what was just being"
-                               " written was refused, since this chapter must recover\"");
+        log_event(LOG_WARNING,
+                  "event=turn_dropped remedy=\"no action is needed; changes in progress were "
+                  "rejected because this node has to recover first\"");
     } else {
-        log_event(LOG_ERROR, "event=turn_failed status=%s remedy=\"check the disk of %s\"",
+        log_event(LOG_ERROR,
+                  "event=turn_failed status=%s remedy=\"check the disk that holds %s\"",
                   status_name(status), node->self->dir);
     }
     if (status == IO)
-        return status; /* after one failed sync LMDB goes on succeeding: stop here */
+        return status; /* fatal: after a failed sync, LMDB would report success again */
     serve_drop_all(node);
     server_fail_all(node, status);
     forget_derived(node);
@@ -468,7 +473,8 @@ static enum status commit(struct node *node)
     if (status == OK && node->turn->txn.handle != NULL && node->turn->txn.writing) {
         const bool only_copies = commit_only_copies(node);
 
-        /* A key file changes only after the data file says so, which a lost log cannot undo. */
+        /* During a key change, bypass the redo log.  The key file may change only after the
+         * data file records the change, so that losing the log cannot undo it. */
         if ((status = census_flush(node)) == OK && (status = removals_flush(node)) == OK)
             status = node->signing->has_next ? store_commit_turn(&node->turn->txn)
                                              : commit_turn(node, only_copies);
@@ -535,16 +541,24 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     return timeout_ms < 0 ? due : earliest(due, timeout_ms);
 }
 
+/* Run one iteration of the event loop.  The order of the numbered phases matters. */
 enum status node_turn(struct node *node, int64_t timeout_ms)
 {
     enum status waited;
 
-    /* Only now is it known whether the last turn was dropped. */
+    /* 1. Settle the previous turn.  Its commit came last, so only now can requests and jobs
+     * learn whether their work is durable or was rolled back. */
     server_settle(node);
     jobs_settle(node);
+
+    /* 2. Sleep until a message arrives or the earliest timer is due.  There is no sleep if
+     * the previous turn left work unfinished. */
     waited = transport_wait(node->turn->transport, wait_ms(node, timeout_ms, node->turn->more));
     if (waited != OK && waited != TIMEOUT && waited != AGAIN)
         return waited;
+
+    /* If the disk was too full to record this start, try again.  No heartbeats are sent
+     * until it is recorded. */
     if (!node->self->boot_counted && full_has_paused(node)) {
         const enum status status = boot_count(node);
 
@@ -553,9 +567,17 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         if (node->self->boot_counted)
             pending_work_beat(node, 0);
     }
+
+    /* 3. Handle a bounded number of messages from peers and local clients.  This comes
+     * before the timers, so that they act on the latest information.  Writes go into one
+     * transaction, and outgoing messages are only queued. */
     node->turn->number++;
     drain(node);
     if (!node->turn->failed) {
+        /* 4. Run recovery, replication and waiting client requests.  epoch_turn() is first,
+         * because a message may have just shown that this node must not sign.  It then fails
+         * the turn, so that changes accepted in phase 3 are never published.  Fetches are
+         * planned last, when all news about the peers is in. */
         epoch_turn(node);
         chapters_turn(node);
         offers_turn(node);
@@ -569,6 +591,11 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         server_turn(node);
         plan_if_due(node);
         node->turn->more = false;
+
+        /* 5. Do a bounded slice of background work.  This pauses after the disk was found
+         * full, because each failed write drops the whole turn.  The steps that schedule
+         * jobs come before jobs_turn(), which runs them.  purge_prepare() is last, because a
+         * compaction may start only if the work before it has finished. */
         if (full_has_paused(node)) {
             node->turn->more |= staging_merge_slice(node);
             node->turn->more |= persons_slice(node);
@@ -586,12 +613,18 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             node->turn->more |= jobs_turn(node);
             purge_prepare(node);
         }
-        /* What is served ends with a head: it covers what this turn has written. */
+
+        /* 6. Sign this turn's changes, then serve readers.  Whatever is served must end with a
+         * signed head that covers everything written so far, so signing comes first. */
         if (turn_check(node, batch_seal(node)) == OK) {
             node->turn->more |= server_turn_signed(node);
             node->turn->more |= serve_turn(node);
             node->turn->more |= search_index_turn(node);
         }
     }
+
+    /* 7. Commit, and only then send the queued messages, so that no peer or client hears of
+     * a change that is rolled back.  A failed turn is dropped here instead.  Reloading the
+     * roster, compacting and checkpointing follow, because they need the committed state. */
     return commit(node);
 }

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* node.h - one chapterd: its store, its links, and the turns it takes.
+/* node.h - Open a node and run its event loop.
  *
- * A turn:
- * 1. takes in at most TURN_MESSAGES_MAX messages, and judges them;
- * 2. makes ONE commit;
- * 3. publishes and answers: nothing is sent or acknowledged before the commit.  Only what
- *    promises nothing leaves before the disk is flushed (turn/commit.h).
- * If the store fails, the turn is dropped, and all is loaded from the store as at a start. */
+ * A node is one running chapterd, with its database and its connections.  `chapterd run` and
+ * the simulator call node_turn() in a loop.  Each call runs one turn, which is one iteration of
+ * the event loop and one transaction:
+ *
+ * 1. Receive and validate at most TURN_MESSAGES_MAX messages, and do the work that is due.
+ * 2. Commit once.
+ * 3. Send broadcasts and replies.  Nothing is sent or acknowledged before the commit.  Only
+ *    messages that promise no durability leave before the disk is flushed (turn/commit.h).
+ *
+ * If the store fails, the turn is dropped and the node reloads its state as it does at
+ * startup. */
 #ifndef CHAPTERD_NODE_H
 #define CHAPTERD_NODE_H
 
@@ -17,11 +22,12 @@
 struct node;
 struct node_config;
 
-/* Opens DIR, loads everything, binds and dials.  Errors are logged with their remedy. */
+/* Open the node's directory, load its state, start listening and connect to peers.  The caller
+ * reports a failure. */
 enum status node_open(const struct node_config *config, struct node **out_node) MUST_CHECK;
 void node_close(struct node **node);
-/* Waits for at most timeout_ms (-1: until something is due), then takes a turn.  A status other
- * than OK is fatal: the daemon must stop. */
+/* Wait for at most `timeout_ms` (-1 to wait until something is due), then run one turn.  Any
+ * status other than OK is fatal, and the daemon must stop. */
 enum status node_turn(struct node *node, int64_t timeout_ms) MUST_CHECK;
 
 #endif

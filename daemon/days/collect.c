@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* collect.c - from the feeds into the ledger.  Tallies are looked up by their ids, so it is the
- * same whether they came in an event or a snapshot, before HQ's opening or after it. */
+/* collect.c - Copy tallies from the feeds into the ledger.
+ *
+ * Tallies are looked up by id.  So it does not matter whether they arrived in an event or a
+ * snapshot, or before or after HQ opened the count date. */
 #include "daemon/days/collect.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/ledger.h"
@@ -22,7 +24,7 @@
 
 #include <string.h>
 
-/* A turn's work, in rows; a tally's signature costs as much as so many. */
+/* The work allowed per turn, in rows, and the cost of checking one tally's signature. */
 #define WORK_MAX (8 * (uint64_t)ROWS_PER_SLICE)
 #define WORK_OF_TALLY 256
 
@@ -35,8 +37,8 @@ static bool key_is_good(const struct node *node, const char *origin,
         return false;
     if (strcmp(origin, "hq") == 0)
         return hq_keys_have(node, tally->key);
-    /* The roster forgets old keys.  The feed proves whose tally it is; only a result needs
-     * more. */
+    /* The roster forgets old keys.  The feed already proves who wrote the tally, so only HQ,
+     * which builds the result, needs to check the key. */
     return !node->self->is_hq || roster_signed(node, origin, tally->epoch, tally->seq,
                                                record->envelope, tally_verify);
 }
@@ -61,7 +63,7 @@ static enum status judge(struct node *node, const char *origin, const char *code
         status = compare_tally(node, feed, &record, out);
     if (status != OK || strcmp(origin, code) != 0 || out->verdict >= VERDICT_DIFFERENT)
         return status;
-    /* What can't be compared must at least be possible. */
+    /* A tally that cannot be compared must at least be plausible. */
     if (feed_compare(record.tally.epoch, record.tally.seq,
                      feeds_mark(node, feed, TIER_FEDERATION)->epoch,
                      row->seq[TIER_FEDERATION]) >= 0)
@@ -73,7 +75,8 @@ static enum status judge(struct node *node, const char *origin, const char *code
     return OK;
 }
 
-/* R23.12: NOT_FOUND with the slot for that value; OK if it needs none. */
+/* R23.12: find the ledger slot for a tally.  Returns NOT_FOUND and sets `*slot` if the tally
+ * has to be stored, or OK if it does not. */
 static enum status find_slot(struct node *node, int32_t date, const char *code,
                              struct slice value, enum ledger_slot *slot)
 {
@@ -111,13 +114,14 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
         log_event(LOG_WARNING, "event=%s feed=%s date=%s remedy=\"chapterctl days show %s\"",
                   slot == LEDGER_SECOND ? "second_tally" : "tally_differs", code, text, text);
     }
-    /* A restored copy has fetched its own back. */
+    /* A restored node may have fetched its own tally back. */
     return slot == LEDGER_FIRST && strcmp(code, node->self->code) == 0
                ? day_start_pass(node, date)
                : OK;
 }
 
-/* R23.14: in the turn of the opening; an HQ that was restored since, as soon as it can. */
+/* R23.14: make HQ's own count of a chapter, in the turn that opens the count date.  An HQ that
+ * has been restored since then counts as soon as it can. */
 static enum status count_at_hq(struct node *node, const char *code, int32_t date)
 {
     const uint32_t feed = feeds_find(node, code);
@@ -140,7 +144,7 @@ static enum status count_at_hq(struct node *node, const char *code, int32_t date
                       &(struct comparison){ .verdict = VERDICT_NOT_HELD });
 }
 
-/* What HQ's feed has of a day beside the opening. */
+/* Collect what HQ's feed holds for a count date, apart from the opening tally. */
 static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
 {
     struct ledger_day held;
@@ -187,11 +191,11 @@ enum status collect_turn(struct node *node)
     enum status status;
 
     (void)calendar_of(node);
-    /* Keys are judged by the roster, which a chapter reads when the turn is over. */
+    /* Keys are validated against the roster, which a chapter reloads only after the turn. */
     if (!node->pending_work->tallies_due ||
         (node->pending_work->roster_changed && !node->self->is_hq))
         return OK;
-    /* After this a comparison puts nothing, so rows that were read stay where they are. */
+    /* After this flush, comparisons write nothing, so the rows that were read stay valid. */
     status = census_flush(node);
     for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
         if (node->pending_work->tallies[i])

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* compare.c - a feed's figures from its census, and what is left of an earlier state in
- * them. */
+/* compare.c - Count a feed from its census, and check a tally against the unchanged rows. */
 #include "daemon/days/compare.h"
 #include "daemon/core/census.h"
 #include "daemon/io/store.h"
@@ -15,7 +14,7 @@
 #include <sodium.h>
 #include <string.h>
 
-/* Where more rows changed since, too little is left to be worth a turn's time. */
+/* If more rows than this have changed since the tally, comparing is not worth a turn's time. */
 #define CHANGED_ROWS_MAX DELTA_ONE_TURN_MAX
 
 static enum status add_counter(void *context, const uint8_t key[CENSUS_KEY_SIZE],
@@ -64,7 +63,8 @@ enum status compare_count(struct node *node, uint32_t feed, int32_t date,
     return read_census(node, stored->tier[TIER_FEDERATION].generation, &out->figures);
 }
 
-/* Takes the members above seq out of the figures.  TOO_LARGE: they are too many. */
+/* Subtract the members that changed after `seq` from the figures.  Returns TOO_LARGE if there
+ * are too many. */
 static enum status leave_unchanged(struct node *node, uint32_t generation, uint64_t seq,
                                    struct figures *figures, struct comparison *out)
 {
@@ -89,7 +89,7 @@ static enum status leave_unchanged(struct node *node, uint32_t generation, uint6
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Each who did not change is in the tally, and it has no more others than changed. */
+/* Check that the tally includes every unchanged member, and at most `changed` others. */
 static bool fits(const struct figures *unchanged, const struct figures *tally, uint64_t changed)
 {
     uint64_t others = 0;

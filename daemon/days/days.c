@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.c - two steps, because only the first is urgent: a node counts before anything can
- * change, and signs when it hears HQ. */
+/* days.c - Count this node's members on a count date, and sign the tally.
+ *
+ * These are separate steps because only the first is urgent.  A node counts before any member
+ * can change, but signs only when it is in contact with HQ. */
 #include "daemon/days/days.h"
 #include "daemon/core/feed.h"
 #include "daemon/core/freshness.h"
@@ -48,7 +50,7 @@ static void lapsed(struct node *node, void *context, const struct lapse_result *
         end_count(node);
 }
 
-/* R23.8: the lapses come first. */
+/* R23.8: lapse expired members before counting. */
 static void begin_count(struct node *node)
 {
     const int32_t date = day_start_uncounted(node);
@@ -61,7 +63,8 @@ static void begin_count(struct node *node)
     }
     if (turn_check(node, batch_seal(node)) != OK)
         return;
-    /* Else a clock that is a year ahead would lapse all, month by month, and never ask. */
+    /* Look ahead to today.  Otherwise a clock that is a year ahead would lapse everyone, month
+     * by month, without ever asking for confirmation. */
     if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date,
                         sure ? date : day_start_today(), draft_writer(date, node->days->writer),
                         lapsed) != OK)
@@ -80,7 +83,7 @@ static enum status finish_count(struct node *node)
     end_count(node);
     if (days->date <= node->day_start->last)
         return OK;
-    /* The own clock is ahead, and it has heard HQ open the day. */
+    /* The local clock is ahead, and this node has just seen HQ open the count date. */
     if (days->denied == days->date && clock_boot_ms() - days->denied_ms < BEAT_FRESH_MS &&
         ledger_get(node, days->date, "hq", LEDGER_FIRST, &opening) == OK)
         at_most_s = opening.record.tally.at;
@@ -97,7 +100,7 @@ bool days_await_surplus(struct node *node)
     return recovered_s != 0 && clock_wall_s() - recovered_s < SURPLUS_WAIT_S;
 }
 
-/* R23.10: by its hello HQ would have shown an old copy that it is one. */
+/* R23.10: sign only after HQ's hello, which would reveal that this node is an old copy. */
 static bool hears_hq(struct node *node)
 {
     const uint32_t peer = feeds_find_peer(node, "hq");
@@ -113,12 +116,12 @@ static bool hears_hq(struct node *node)
                            &node->feeds->hq_beats, false, turn_now(node)) == STATE_CURRENT;
 }
 
-/* The day whose tally may be signed now; 0: none. */
+/* Return the count date whose tally may be signed now, or 0 if there is none. */
 static int32_t owed(struct node *node)
 {
     const struct calendar *calendar = calendar_of(node);
 
-    if (node->self->is_hq) /* with a roster that has all whom this turn took in */
+    if (node->self->is_hq) /* wait until the roster includes this turn's new chapters */
         return day_start_is_due(node) && !node->pending_work->roster_changed
                    ? day_start_coming(node)
                    : 0;
@@ -178,7 +181,8 @@ static bool count_and_sign(struct node *node)
         end_count(node);
         return false;
     }
-    if (node->pending_work->tallies[node->feeds->own]) /* it may have the tally already */
+    /* the feed may already contain the tally */
+    if (node->pending_work->tallies[node->feeds->own])
         return true;
     if (counted && turn_check(node, finish_count(node)) != OK)
         return false;

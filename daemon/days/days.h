@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.h - a turn's part in the days: lapse, count, sign, and collect what others signed. */
+/* days.h - Count and sign this chapter's members on each count date.
+ *
+ * A count date is a day on which all chapters count their members, for example for dues or an
+ * election.  This module lapses expired members, counts the rest, signs the count (the tally)
+ * and collects the tallies of other chapters.  node_turn() calls it in every turn. */
 #ifndef CHAPTERD_DAYS_DAYS_H
 #define CHAPTERD_DAYS_DAYS_H
 
@@ -9,20 +13,21 @@ struct node;
 
 struct days {
     enum { DAYS_RESTING, DAYS_LAPSING, DAYS_LAPSED } phase;
-    int32_t date;     /* that is being counted */
-    uint64_t waiting; /* its expired members that are not lapsed */
+    int32_t date;     /* the count date being counted */
+    uint64_t waiting; /* expired members that could not be lapsed without confirmation */
     char writer[DRAFT_WRITER_SIZE];
-    bool no_drafts;    /* it is known that there are none */
-    int32_t denied;    /* the day that HQ last denied, */
-    int64_t denied_ms; /* and when, by clock_boot_ms */
+    bool no_drafts;    /* there are known to be no drafts */
+    int32_t denied;    /* the count date that HQ last denied having reached (R23.7) */
+    int64_t denied_ms; /* when it did, by clock_boot_ms() */
 };
 
-/* After a turn that failed. */
+/* Discard cached state after a failed turn. */
 void days_forget(struct node *node);
-/* True if there is more to do at once. */
+/* Do the work that is due.  Returns true if there is more to do immediately. */
 bool days_turn(struct node *node);
 int64_t days_next_ms(struct node *node);
-/* Less than a minute after a recovery, a peer may still offer what was signed before it. */
+/* Return true during the first minute after a recovery, when a peer may still offer a tally
+ * that was signed before it. */
 bool days_await_surplus(struct node *node);
 
 #endif

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* draft.c - "draft.2027-07-01" in the meta table -> a tally's record without a signature. */
+/* draft.c - Store unsigned tallies in the meta table:
+ *
+ *   "draft.2027-07-01" -> the tally's record without a signature */
 #include "daemon/days/draft.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/publish.h"
@@ -51,7 +53,8 @@ const char *draft_writer(int32_t date, char out[DRAFT_WRITER_SIZE])
     return out;
 }
 
-/* Lapses for this day or an earlier one belong before its midnight, whenever they were made. */
+/* Lapses for this count date or an earlier one count as made before its midnight, whenever they
+ * actually ran. */
 static enum status note_change(void *context, uint64_t number, uint64_t time_s,
                                struct slice value)
 {
@@ -70,8 +73,9 @@ static enum status note_change(void *context, uint64_t number, uint64_t time_s,
     return AGAIN;
 }
 
-/* R23.3: midnight, or the newest change in the figures.  What a recovery brought is of any
- * age. */
+/* R23.3: the tally's time is midnight, or that of the newest change that it includes.  Changes
+ * fetched back by a recovery have no known age, so the time of the recovery is used for
+ * them. */
 static enum status find_moment(struct node *node, struct tally *tally)
 {
     const uint64_t day_start = (uint64_t)date_midnight(tally->date);
@@ -81,7 +85,8 @@ static enum status find_moment(struct node *node, struct tally *tally)
     return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, tally);
 }
 
-/* R23.19.  Who hears of the election after its count has a roll if no member changed since. */
+/* R23.19.  A node that learns of an election after counting still gets a roll, provided that no
+ * member has changed since. */
 static enum status add_roll(struct node *node, struct tally_record *record)
 {
     const struct calendar_day *day = calendar_find(calendar_of(node), record->tally.date);
@@ -125,7 +130,7 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
                           mp_writer_bytes(writer));
 }
 
-/* R23.4: who is in the day. */
+/* R23.4: list the chapters that take part in the count date. */
 static void write_chapters(const struct node *node, struct mp_writer *writer)
 {
     size_t count = 0;
@@ -178,7 +183,8 @@ enum status draft_sign(struct node *node, int32_t date)
     return day_start_pass(node, date);
 }
 
-/* R23.7; or the clock was put right since; or HQ went on to a later day. */
+/* Return true if the draft was counted too early: HQ denies the date (R23.7), the clock has
+ * since been corrected, or HQ has moved on to a later date. */
 static bool was_early(struct node *node, int32_t date)
 {
     const struct calendar *calendar = calendar_of(node);
@@ -189,8 +195,8 @@ static bool was_early(struct node *node, int32_t date)
            (day_start_today() != 0 && clock_is_before(date));
 }
 
-/* R23.10: a machine that was set back, or a clone, has counted what was not the chapter's
- * state.  A directory that knows itself for a copy counts nothing: its drafts are the
+/* R23.10: a rolled-back or cloned machine has counted something other than the chapter's real
+ * state.  A directory that knows it is a copy counts nothing, so its drafts are the
  * original's. */
 static bool counted_another_history(const struct node *node)
 {
@@ -220,8 +226,8 @@ enum status draft_sweep(struct node *node, bool *out_left)
         }
         if (was_early(node, date))
             log_event(LOG_NOTICE,
-                      "event=count_was_early date=%s remedy=\"it is counted again when HQ "
-                      "opens it; check this computer's clock\"",
+                      "event=count_was_early date=%s remedy=\"check this computer's clock; the "
+                      "members will be counted again when HQ opens that count date\"",
                       name + strlen(META_DRAFT));
         if (turn_write(node) == NULL)
             return node->turn->error;

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* draft.h - the own figures of a day, from their count until they are signed or found early. */
+/* draft.h - Keep this chapter's member count for a count date until it can be signed.
+ *
+ * days.c calls this module to count the members as soon as a count date begins, and to sign and
+ * publish the count (the tally) later.  A draft that was made too early, for example because of
+ * a wrong clock, is discarded. */
 #ifndef CHAPTERD_DAYS_DRAFT_H
 #define CHAPTERD_DAYS_DRAFT_H
 
@@ -10,19 +14,22 @@ struct node;
 #define DRAFT_WRITER "count of "
 #define DRAFT_WRITER_SIZE (sizeof DRAFT_WRITER + DATE_TEXT_SIZE)
 
-/* Who made a day's lapses, for the history; returns out. */
+/* Format the author name under which the history records a count date's lapses.  Returns
+ * `out`. */
 const char *draft_writer(int32_t date, char out[DRAFT_WRITER_SIZE]);
 
-/* Counts the own feed as it stands.  waiting: expired members that are not lapsed.  at_most_s:
- * the figures are known to be of no later moment, whatever the own clock says. */
+/* Count this node's feed and store the draft.  `waiting` is the number of expired members that
+ * have not been lapsed.  `at_most_s` is an upper bound on the time of the figures, which
+ * overrides the local clock. */
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting,
                        uint64_t at_most_s) MUST_CHECK;
-/* Signs it, and puts it in the feed under a head of its own.  NOT_FOUND: there is none.
- * TOO_LARGE: the feed has no room, and nothing was done. */
+/* Sign the draft and publish it under a head of its own.  Returns NOT_FOUND if there is no
+ * draft.  Returns TOO_LARGE, without doing anything, if the feed is full. */
 enum status draft_sign(struct node *node, int32_t date) MUST_CHECK;
-/* Forgets those that will never be signed.  *out_left: there are others. */
+/* Delete the drafts that will never be signed.  Sets `*out_left` if others remain. */
 enum status draft_sweep(struct node *node, bool *out_left) MUST_CHECK;
-/* When this directory last began an epoch after a recovery, by its clock; 0: never. */
+/* Return when this directory last finished a recovery, by its own clock, or 0 if it never
+ * has. */
 uint64_t draft_recovered_s(struct node *node);
 
 #endif

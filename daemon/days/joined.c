@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* joined.c - today's active members by the month in which they joined. */
+/* joined.c - Group today's active members by the month in which they joined. */
 #include "daemon/days/joined.h"
 #include "daemon/core/census.h"
 #include "daemon/io/store.h"

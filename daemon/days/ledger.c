@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* ledger.c - tallies and results in the meta table, which a store of any version has:
+/* ledger.c - Store tallies and results in the meta table, which every store format has:
  *
- *   "tally.2027-07-01.fr.a" -> [value of the record (bin), came (s), verdict, changed]
- *   "day.2027-07-01"        -> value of the record, once it has a result
- */
+ *   "tally.2027-07-01.fr.a" -> [value of the record (bin), arrival (s), verdict, changed]
+ *   "day.2027-07-01"        -> value of the record, once it has a result */
 #include "daemon/days/ledger.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
@@ -93,7 +92,8 @@ enum status ledger_put(struct node *node, int32_t date, const char *code, enum l
 
 /* --- days --------------------------------------------------------------------------------- */
 
-/* What HQ's feed says of the date now; SLICE_NONE: nothing that is well-formed. */
+/* Read HQ's current record for the date.  `*out_value` is SLICE_NONE if it is missing or
+ * malformed. */
 static enum status read_published(struct node *node, int32_t date, struct day *out,
                                   struct slice *out_value)
 {

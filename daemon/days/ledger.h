@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* ledger.h - tallies and results as this node first held them.  A feed can replace any record;
- * a day must not change (R23.12).  Slices that come out are the store's, until the next put. */
+/* ledger.h - Keep a permanent copy of each signed member count (tally) and each final result.
+ *
+ * A node can replace any record that it has published, but the figures of a count date must
+ * never change (R23.12).  So collect.c saves the first version of each here, and the commands
+ * that show counts read from here.  Returned slices point into the store and stay valid until
+ * the next write. */
 #ifndef CHAPTERD_DAYS_LEDGER_H
 #define CHAPTERD_DAYS_LEDGER_H
 
@@ -9,43 +13,44 @@
 
 struct node;
 
-/* The letters are stored. */
+/* These letters are stored, so they must not change. */
 enum ledger_slot {
     LEDGER_FIRST = 'a',   /* the chapter's tally */
-    LEDGER_SECOND = 'b',  /* another that it signed */
-    LEDGER_BY_HQ = 'c',   /* HQ's count of the chapter, signed when the day was closed */
-    LEDGER_HQ_DRAFT = 'd' /* at HQ: that count, from the opening on */
+    LEDGER_SECOND = 'b',  /* a different tally that the chapter also signed */
+    LEDGER_BY_HQ = 'c',   /* HQ's count of the chapter, signed when the date was closed */
+    LEDGER_HQ_DRAFT = 'd' /* at HQ only: that count, from the opening of the date */
 };
 
 struct ledger_entry {
     struct slice value;
-    struct tally_record record; /* zeros where it is malformed */
+    struct tally_record record; /* all zeros if the tally is malformed */
     uint64_t came_s;
     struct comparison comparison;
 };
 
-/* NOT_FOUND */
+/* Read one entry.  Returns NOT_FOUND if the slot is empty. */
 enum status ledger_get(struct node *node, int32_t date, const char *code, enum ledger_slot slot,
                        struct ledger_entry *out) MUST_CHECK;
-/* value may be the store's own. */
+/* Write one entry.  `value` may point into the store. */
 enum status ledger_put(struct node *node, int32_t date, const char *code, enum ledger_slot slot,
                        struct slice value, const struct comparison *comparison) MUST_CHECK;
 
-/* A day with the chapters that are in it: day.result.count of day.tallies, closed or not. */
+/* A count date and its chapters.  The chapters are the first `day.result.count` elements of
+ * `day.tallies`, whether or not the date is closed. */
 struct ledger_day {
     struct day day;
     bool opened;
     uint64_t opened_s;
-    bool closed_twice; /* HQ's feed has another result than the first */
+    bool closed_twice; /* HQ's feed has a result that differs from the first */
 };
 
-/* Of any date; one of which HQ said nothing has no purpose and no chapters. */
+/* Read any date.  If HQ has published nothing about it, it has no purpose and no chapters. */
 enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out) MUST_CHECK;
-/* Keeps the result that HQ's feed has of the date, if it is the first. */
+/* Save the result that HQ's feed has for the date, unless one is already saved. */
 enum status ledger_keep_result(struct node *node, int32_t date) MUST_CHECK;
-/* The tally that counts for a chapter of the day: the one that the result names; before there
- * is a result the chapter's first if it is good, else HQ's count.  NOT_FOUND: it is not
- * here. */
+/* Get the tally that applies to a chapter.  That is the one that the result names.  Before
+ * there is a result, it is the chapter's first tally if that is valid, or else HQ's count.
+ * Returns NOT_FOUND if this node does not have it. */
 enum status ledger_get_counting(struct node *node, const struct day *day, size_t index,
                                 struct ledger_entry *out,
                                 enum ledger_slot *out_slot) MUST_CHECK;

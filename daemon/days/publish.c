@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* publish.c - tallies and days become records of the own feed. */
+/* publish.c - Write tallies and count dates as records of this node's feed. */
 #include "daemon/days/publish.h"
 #include "daemon/io/store.h"
 #include "daemon/own/batch.h"

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* publish.h - tallies and days become records of the own feed. */
+/* publish.h - Publish signed member counts (tallies) and count dates to the other nodes.
+ *
+ * draft.c and result.c call this module to add such a record to this node's replicated changes
+ * (its feed), after checking that it fits within the size limits. */
 #ifndef CHAPTERD_DAYS_PUBLISH_H
 #define CHAPTERD_DAYS_PUBLISH_H
 
@@ -7,10 +10,11 @@
 
 struct node;
 
-/* Signs what the turn has written so far.  TOO_LARGE: so many more records, whose values have
- * so many bytes in all, are beyond the limits of the feed. */
+/* Sign what the turn has written so far, and check the feed's limits.  Returns TOO_LARGE if
+ * `records` more records, with values of `bytes` in total, would exceed them. */
 enum status publish_make_room(struct node *node, size_t records, size_t bytes) MUST_CHECK;
-/* Into the turn's batch.  value is not the store's, nor in the turn's writer. */
+/* Add a record to the turn's batch.  `value` must not point into the store or the turn's
+ * writer. */
 enum status publish_put(struct node *node, enum record_type type, const char *code,
                         int32_t date, struct slice value) MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* result.c - declarations, results and certificates. */
+/* result.c - Declare and close count dates, and write their certificates. */
 #include "daemon/days/result.h"
 #include "daemon/core/feed.h"
 #include "daemon/days/collect.h"

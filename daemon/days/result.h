@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* result.h - HQ declares a day and closes it; any node makes its certificate. */
+/* result.h - Declare and close count dates at headquarters, and write their certificates.
+ *
+ * Closing a count date signs the sum of the chapters' signed member counts (tallies).  Any node
+ * can then write a certificate that lets an outsider verify the sum.  The control commands
+ * behind `chapterctl days` call this module. */
 #ifndef CHAPTERD_DAYS_RESULT_H
 #define CHAPTERD_DAYS_RESULT_H
 
@@ -7,14 +11,15 @@
 
 struct node;
 
-/* Both: TOO_LARGE if HQ's feed has no room, and nothing was done; after other errors the turn
- * has failed. */
+/* Declare a count date.  This function and result_close() return TOO_LARGE, without doing
+ * anything, if HQ's feed is full.  Any other error fails the turn. */
 enum status result_declare(struct node *node, const struct day_terms *terms) MUST_CHECK;
-/* Signs the sum of the chapters' first tallies, and of HQ's own counts of those whose place in
- * the day is marked in `without` (R23.15). */
+/* Sign the sum of the chapters' first tallies.  For each chapter whose index is set in
+ * `without`, HQ's own count is used instead (R23.15). */
 enum status result_close(struct node *node, struct day *day, const bool *without) MUST_CHECK;
 
-/* Of a closed day.  NOT_FOUND with the chapter whose tally is not here. */
+/* Write the certificate of a closed count date.  If this node lacks a tally, returns NOT_FOUND
+ * and names the chapter in `*out_lacking`. */
 enum status result_write_certificate(struct node *node, const struct day *day,
                                      struct mp_writer *writer,
                                      const char **out_lacking) MUST_CHECK;

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rolls.c - rolls in the meta table, in the order of their leaves:
+/* rolls.c - Store election rolls in the meta table, in the order of their leaves:
  *
- *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each)
- */
+ *   "roll.2027-07-01.00000003" -> root of the fourth block (32) || its places (49 each) */
 #include "daemon/days/rolls.h"
 #include "daemon/io/store.h"
 #include "daemon/records/erased.h"
@@ -95,7 +94,8 @@ enum status rolls_forget_old(struct node *node, int32_t today)
     return forget_between(node, 0, today - ROLL_KEPT_DAYS);
 }
 
-/* The leaf stays, so all other lines still prove, and nobody can tell whose it was. */
+/* Blank the places of erased members.  The leaf stays, so all other proofs remain valid, but it
+ * can no longer be linked to a person. */
 static enum status blank_erased(struct node *node, const char *name, struct roll_block *block)
 {
     bool changed = false;
@@ -169,7 +169,8 @@ static enum status draw(struct node *node, struct drawn *list, size_t size)
     }
     if (status != NOT_FOUND)
         return status;
-    /* In the order of the feed, which all see, a number would tell whose it is. */
+    /* Sort by leaf.  All nodes see the order of the feed, so a number in that order would
+     * identify the member. */
     qsort(list, count, sizeof *list, compare_leaves);
     return count == size ? OK : STORE_DAMAGED;
 }
@@ -180,7 +181,8 @@ static enum status put_blocks(struct node *node, int32_t date, const struct draw
     uint8_t leaves[ROLL_BLOCK][HASH_SIZE];
     char name[META_NAME_SIZE];
     struct roll_block block;
-    enum status status = forget_between(node, date, date); /* of a count that came too early */
+    /* left by a count that ran too early */
+    enum status status = forget_between(node, date, date);
 
     for (size_t index = 0, next = 0; next < size && status == OK; index++) {
         for (block.count = 0; block.count < ROLL_BLOCK && next < size; next++) {
@@ -218,7 +220,7 @@ enum status rolls_freeze(struct node *node, struct tally_record *record)
 
 /* --- proving ------------------------------------------------------------------------------ */
 
-/* If the member is in the block: its line, as far as the block's root. */
+/* If the member is in this block, build their proof up to the block's root. */
 static void begin_line(const struct roll_block *block, size_t index, const uint8_t id[ID_SIZE],
                        struct roll_line *out)
 {

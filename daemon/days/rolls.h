@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rolls.h - who of the own members was eligible on a day.  It never leaves this node
- * (R23.19). */
+/* rolls.h - Record which of this chapter's members may vote in an election, and prove it.
+ *
+ * The list of voters (the roll) never leaves this node.  Only the root of its hash tree is
+ * published (R23.19).  draft.c creates the roll when it counts for an election, and the control
+ * commands behind `chapterctl roll` read it and produce each voter's proof. */
 #ifndef CHAPTERD_DAYS_ROLLS_H
 #define CHAPTERD_DAYS_ROLLS_H
 
@@ -9,11 +12,11 @@
 struct node;
 
 #define ROLL_KEPT_DAYS 400
-#define ROLL_BLOCK 256 /* places that are stored together; a power of two, so a subtree */
+#define ROLL_BLOCK 256 /* places stored together; a power of two, so they form a subtree */
 
-/* As it is stored. */
+/* One member on the roll, in the stored layout. */
 struct roll_place {
-    uint8_t kind; /* KIND_NONE: erased; then id is zeros, and token is the leaf */
+    uint8_t kind; /* KIND_NONE if erased; then `id` is zeros and `token` is the leaf */
     uint8_t id[ID_SIZE];
     uint8_t token[ROLL_TOKEN_SIZE];
 };
@@ -24,17 +27,18 @@ struct roll_block {
     size_t count;
 };
 
-/* Draws a token for each active member that was just counted, and gives the tally its root. */
+/* Create a random token for each active member just counted, and put the roll's root in the
+ * tally. */
 enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CHECK;
-/* NOT_FOUND beyond the last. */
+/* Read one block.  Returns NOT_FOUND after the last one. */
 enum status rolls_get_block(struct node *node, int32_t date, size_t index,
                             struct roll_block *out) MUST_CHECK;
-/* MISMATCH: the roll that the tally names is not here.  With an id also that member's line;
- * NOT_FOUND: it is not on the roll. */
+/* Check that this node has the roll that the tally names, and return MISMATCH if not.  If `id`
+ * is given, also build that member's proof, or return NOT_FOUND if they are not on the roll. */
 enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
                         struct roll_line *out) MUST_CHECK;
 
-/* Both within a turn that writes. */
+/* Blank erased members, or delete expired rolls.  Both need a turn that is already writing. */
 enum status rolls_forget_erased(struct node *node) MUST_CHECK;
 enum status rolls_forget_old(struct node *node, int32_t today) MUST_CHECK;
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* databases.c - each is an entry of the store's meta table:
+/* databases.c - Store what each external database has confirmed.
+ *
+ * Each database is an entry in the store's meta table:
  *   "db." and its name -> [address, {origin: horizon}] */
 #include "daemon/erasure/databases.h"
 #include "daemon/io/store.h"
@@ -92,7 +94,7 @@ bool databases_is_awaited(struct store_txn *txn, const char *code,
     struct store_feed feed = { .origin = "" };
     struct store_purged purged;
 
-    /* Only of feeds that are held: of others there is no horizon that it could confirm. */
+    /* Consider only feeds that this node holds.  The others have no horizon to confirm. */
     while (store_next_feed(txn, feed.origin, &feed) == OK) {
         const uint64_t horizon = databases_horizon(database, feed.origin);
 

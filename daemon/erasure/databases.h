@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* databases.h - the databases in which programs keep this node's feeds.  They hold persons,
- * too, so the node confirms an erasure only when they have: R13.21. */
+/* databases.h - Track the external databases that hold copies of this node's data.
+ *
+ * Programs such as chapterd-pg copy member records into their own databases.  The node confirms
+ * an erasure only after all of those have deleted the person too (R13.21).  The control
+ * commands record each database's progress here, and erase.c and purge.c read it. */
 #ifndef CHAPTERD_ERASURE_DATABASES_H
 #define CHAPTERD_ERASURE_DATABASES_H
 
@@ -10,24 +13,25 @@ struct store_txn;
 
 #define DATABASES_MAX 16
 
-/* The slices are valid until the transaction ends or writes. */
+/* The slices stay valid until the transaction writes or ends. */
 struct database {
     char name[DATABASE_NAME_SIZE];
-    struct slice address;  /* text, for people */
-    struct slice horizons; /* {origin: seq}: it holds nothing that was removed up to there */
+    struct slice address;  /* human-readable text */
+    struct slice horizons; /* {origin: seq}: all removals up to seq have been purged */
 };
 
-/* The one whose name follows database->name, which is "" at first.  NOT_FOUND. */
+/* Read the database whose name follows `database->name`.  Start with an empty name.  Returns
+ * NOT_FOUND after the last one. */
 enum status databases_next(struct store_txn *txn, struct database *database) MUST_CHECK;
 enum status databases_put(struct store_txn *txn, const struct database *database) MUST_CHECK;
 enum status databases_delete(struct store_txn *txn, const char *name) MUST_CHECK;
-/* 0 where it has confirmed nothing. */
+/* Return the sequence number that the database has confirmed for `origin`, or 0 if none. */
 uint64_t databases_horizon(const struct database *database, const char *origin);
-/* Of those whose horizon of that origin is below seq, the one furthest behind.  If there is
- * none, the name is "" and the seq is the one given. */
+/* Find the database that is furthest behind `seq` in the feed of `origin`.  If none is behind,
+ * the result has an empty name and the given `seq`. */
 enum status databases_slowest(struct store_txn *txn, const char *origin, uint64_t seq,
                               struct wire_awaited *out) MUST_CHECK;
-/* Does it hold back what the node of that code could confirm? */
+/* Return true if this database is delaying a confirmation that the node `code` could give. */
 bool databases_is_awaited(struct store_txn *txn, const char *code,
                           const struct database *database);
 

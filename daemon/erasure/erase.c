@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* erase.c - erasing a member: removal, history, and what must not come back unnoticed. */
+/* erase.c - Erase a member, purge their history, and remember enough to notice if they
+ * return. */
 #include "daemon/erasure/erase.h"
 #include "daemon/days/rolls.h"
 #include "daemon/erasure/purge.h"
@@ -23,7 +24,7 @@
 
 #include <string.h>
 
-#define PURGE_ROWS 1024 /* entries of the history, a turn */
+#define PURGE_ROWS 1024 /* history entries per turn */
 
 /* --- loading ------------------------------------------------------------------------------ */
 
@@ -75,8 +76,9 @@ enum status erase_load(struct node *node, struct store_txn *txn)
 
 /* --- the history -------------------------------------------------------------------------- */
 
-/* Is the entry about somebody who was erased?  Then it goes.  Hashes of the e-mail, external id
- * and name in it are kept, so that nobody comes back unnoticed under an older e-mail. */
+/* Return true if a history entry is about an erased person and must be deleted.  Hashes of its
+ * e-mail, external id and name are kept, so that the person is also recognized under an older
+ * e-mail address. */
 static bool is_of_erased(void *context, struct slice value)
 {
     struct history_entry entry;
@@ -117,7 +119,7 @@ static bool purge_slice(struct node *node, struct job *job)
     return next == 0;
 }
 
-/* load_node has read again how far it came. */
+/* There is nothing to undo, because load_node() has reloaded the job's progress. */
 static void purge_undo(struct node *node, struct job *job)
 {
     (void)node;
@@ -143,8 +145,9 @@ static enum status refuse(struct write_result *result, enum status status, const
     return OK;
 }
 
-/* All nodes have forgotten the member's removal; only the history here still tells of them.
- * When that is purged, this node says anew that its files hold nothing. */
+/* Schedule another compaction for a member whose tombstone has already expired on all nodes,
+ * and who remains only in the local history.  Once the history is purged, this node confirms
+ * again that its files are clean. */
 static enum status tell_anew(struct node *node)
 {
     struct store_purged purged = { .epoch = 0 };
@@ -190,7 +193,8 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = remove_it(node, id, out_seq)) != OK ||
         (status = transfers_forget(node, id)) != OK)
         return status;
-    /* The box of a move goes later than its member. */
+    /* The sealed fields of a transfer are removed after the member, so wait for that change
+     * too. */
     if (horizon->withdrawn > *out_seq)
         *out_seq = horizon->withdrawn;
     if ((status = erased_note_id(node, id, who, *out_seq)) != OK ||
@@ -206,7 +210,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
 static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
                               struct slice value)
 {
-    struct slice *id = context; /* size 0 from then on */
+    struct slice *id = context; /* set to size 0 when found */
     struct history_entry entry;
 
     (void)number;
@@ -217,8 +221,7 @@ static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
     return AGAIN;
 }
 
-/* Was the member removed, and is that forgotten by all?  Then the history alone tells of
- * them. */
+/* Check whether a member remains only in the history, because their tombstone has expired. */
 static enum status in_history_alone(struct node *node, const uint8_t id[ID_SIZE],
                                     bool *out_found)
 {
@@ -251,15 +254,16 @@ enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const cha
         return turn_check(node, status);
     if (!scratch->exists && !found)
         return write_belongs_elsewhere(node, id)
-                   ? refuse(out_result, REFUSED,
-                            "that id belongs to another chapter's member: it is erased there")
-                   : refuse(out_result, NOT_FOUND, "no member of this chapter has that id");
+                   ? refuse(
+                         out_result, REFUSED,
+                         "that member belongs to another chapter and can only be erased there")
+                   : refuse(out_result, NOT_FOUND, "this chapter has no member with that id");
     if (scratch->exists && scratch->type != RECORD_MEMBER)
-        return refuse(out_result, REFUSED, "that id is not a member's");
+        return refuse(out_result, REFUSED, "that id does not belong to a member");
     return turn_check(node, erase(node, id, who, &out_result->seq));
 }
 
-/* --- what became of it -------------------------------------------------------------------- */
+/* --- progress of an erasure --------------------------------------------------------------- */
 
 static void add_database(struct erase_report *report, const char *code,
                          const char name[DATABASE_NAME_SIZE])
@@ -294,7 +298,7 @@ static bool awaits_database(const struct erase_report *report, const char *code)
     return false;
 }
 
-/* The epoch of what a node said does not matter: seq never restarts. */
+/* The epoch of a node's confirmation is irrelevant, because sequence numbers never restart. */
 static enum status sort_node(struct node *node, struct store_txn *txn,
                              const struct roster_entry *entry, struct erase_report *report)
 {

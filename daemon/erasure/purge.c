@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* purge.c - when an origin's horizon has passed removals, the store is copied without its
- * free pages.  This node says so to HQ, which tells the origin: R13.18, R13.19. */
+/* purge.c - Compact the store once a feed's horizon has passed tombstones, and confirm the
+ * purge.
+ *
+ * Compacting copies the store without its free pages.  Each node confirms to HQ, and HQ passes
+ * the confirmations on to the feed's origin (R13.18, R13.19). */
 #include "daemon/erasure/purge.h"
 #include "daemon/erasure/databases.h"
 #include "daemon/records/erased.h"
@@ -19,14 +22,15 @@
 
 #include <string.h>
 
-#define COMPACT_BUSY_MS 500     /* something else must be done first */
-#define COMPACT_FAILED_MS 60000 /* the disk is full, say */
-#define SAY_AGAIN_MS 60000      /* what was said may have been lost */
-#define COMPACT_SHARE 20        /* at most a twentieth of the time is spent on it */
+#define COMPACT_BUSY_MS 500     /* retry when other work must finish first */
+#define COMPACT_FAILED_MS 60000 /* retry after a failure, such as a full disk */
+#define SAY_AGAIN_MS 60000      /* repeat confirmations, which may have been lost */
+#define COMPACT_SHARE 20        /* spend at most a twentieth of the time compacting */
 
 /* --- what is held ------------------------------------------------------------------------- */
 
-/* What this node may say of a feed after a compaction: the lowest horizon of its tiers. */
+/* Compute what a compaction would let this node confirm for a feed: the lowest horizon of its
+ * tiers. */
 static bool state_of_feed(const struct node *node, const struct node_feed *feed,
                           struct store_purged *out)
 {
@@ -83,12 +87,12 @@ enum status purge_load(struct node *node, struct store_txn *txn)
     return OK;
 }
 
-/* --- saying so ---------------------------------------------------------------------------- */
+/* --- confirming --------------------------------------------------------------------------- */
 
 struct statement {
     struct mp_writer writer;
     size_t count;
-    struct wire_awaited awaited; /* what held the last entry of this node back */
+    struct wire_awaited awaited; /* the database that limited this node's last entry */
 };
 
 static void state(struct statement *statement, const struct store_purged *purged)
@@ -103,7 +107,7 @@ static void state(struct statement *statement, const struct store_purged *purged
     statement->count++;
 }
 
-/* R13.21: of itself a node says no more than its databases have confirmed. */
+/* R13.21: a node confirms no more than its external databases have confirmed. */
 static void state_own(struct statement *statement, struct store_txn *txn,
                       struct store_purged purged)
 {
@@ -134,7 +138,7 @@ static void gather_about(const struct node *node, const char *about, struct stor
 {
     struct store_purged purged;
 
-    for (size_t i = 0; i < node->roster->count; i++) { /* ascending, as entries must be */
+    for (size_t i = 0; i < node->roster->count; i++) { /* in ascending order, as required */
         if (store_get_purged(txn, node->roster->list[i]->entry.code, about, &purged) != OK)
             continue;
         if (strcmp(purged.node, node->self->code) == 0)
@@ -144,7 +148,8 @@ static void gather_about(const struct node *node, const char *about, struct stor
     }
 }
 
-/* Entries of that node, or if there is none about that origin. */
+/* Send the confirmations made by node `of`.  If `of` is empty, send those about the feed
+ * `about`. */
 static void tell(struct node *node, const struct link *link, const char *of, const char *about)
 {
     CLEANUP(statement_done) struct statement statement = { 0 };
@@ -171,7 +176,8 @@ static void tell(struct node *node, const struct link *link, const char *of, con
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
-/* R13.19: a chapter tells HQ of its own files, HQ tells a chapter what is known of its feed. */
+/* R13.19: a chapter sends HQ its own confirmations.  HQ sends a chapter all confirmations about
+ * that chapter's feed. */
 void purge_greet(struct node *node, struct link *link)
 {
     const char *code = link->peer == NO_PEER ? "" : node->feeds->peers[link->peer]->code;
@@ -222,8 +228,8 @@ static enum status keep(struct node *node, const struct store_purged *purged, bo
                                     : store_put_purged(&node->turn->txn, purged);
 }
 
-/* R13.19: HQ takes what a node says of itself, a chapter what HQ says of that chapter's
- * feed. */
+/* R13.19: HQ accepts a node's own confirmations.  A chapter accepts those that HQ passes on
+ * about the chapter's feed. */
 static bool may_say(const struct node *node, const char *sender,
                     const struct wire_cleared_entry *entry)
 {
@@ -261,7 +267,7 @@ void purge_on_message(struct node *node, struct link *link, struct slice message
             tell_origin(node, entry.origin);
     }
     if (node->self->is_hq)
-        tell(node, link, "", sender); /* the answer may have been lost before */
+        tell(node, link, "", sender); /* an earlier answer may have been lost */
 }
 
 void purge_on_awaited(struct node *node, struct link *link, struct slice message)
@@ -285,7 +291,8 @@ static bool is_fetching(const struct node *node, const struct store_staging *sta
            (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active);
 }
 
-/* Drops answers that came in part: they may hold what is to go.  True: there were some. */
+/* Drop partly received fetch replies, which may contain erased data.  Returns true if there
+ * were any. */
 static bool drop_stagings(struct node *node)
 {
     struct store_staging staging = { .origin = "" };
@@ -311,8 +318,8 @@ static bool drop_stagings(struct node *node)
     return busy;
 }
 
-/* Is an answer still to come that was asked for before the horizon moved?  It may bring what
- * the horizon has passed. */
+/* Return true if a fetch that began before the horizon moved is still running.  Its reply may
+ * contain rows that the horizon has passed. */
 static bool awaits_answer(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
@@ -354,7 +361,8 @@ void purge_prepare(struct node *node)
         pending_work->compact_at_ms = turn_now(node) + COMPACT_BUSY_MS;
 }
 
-/* Is a state of a closed epoch of that feed kept?  It may hold what was removed since. */
+/* Check whether the feed has a retained state from a closed epoch.  Such a state may contain
+ * members who have since been removed. */
 static enum status is_retained(struct store_txn *txn, const char *origin, bool *out_retained)
 {
     struct store_retained retained;
@@ -368,7 +376,7 @@ static enum status is_retained(struct store_txn *txn, const char *origin, bool *
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Notes of each feed what may be said now that the store was copied. */
+/* Record, for each feed, what this node can confirm now that the store has been compacted. */
 static enum status state_all(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -407,10 +415,11 @@ static void compacted(struct node *node, enum status status, int64_t begun_ms)
         return;
     }
     pending_work->compact_at_ms = now + COMPACT_FAILED_MS;
-    log_event(LOG_ERROR,
-              "event=compaction_failed status=%s remedy=\"free as much space on the disk of %s"
-              " as the store takes; it is tried again\"",
-              status_name(status), node->self->dir);
+    log_event(
+        LOG_ERROR,
+        "event=compaction_failed status=%s remedy=\"on the disk that holds %s, free as much "
+        "space as the database takes; the compaction will be retried automatically\"",
+        status_name(status), node->self->dir);
 }
 
 enum status purge_turn(struct node *node)

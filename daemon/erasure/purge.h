@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* purge.h - the store is copied without its free pages, and this node says so. */
+/* purge.h - Remove erased people from the store's free pages.
+ *
+ * Deleting a row leaves its bytes in LMDB's free pages.  After an erasure, this module compacts
+ * the store and then confirms the purge to the peers.  node_turn() calls it once per turn.  On
+ * the wire, a confirmation is the message called "cleared". */
 #ifndef CHAPTERD_ERASURE_PURGE_H
 #define CHAPTERD_ERASURE_PURGE_H
 
@@ -10,28 +14,29 @@ struct node;
 struct store_txn;
 
 struct compaction {
-    bool ready; /* nothing else must be done first: it is done after this turn's commit */
+    bool ready; /* nothing blocks the compaction, so it runs after this turn's commit */
     uint64_t compactions;
-    enum status status; /* of the last one */
+    enum status status; /* result of the last compaction */
     uint64_t bytes_before;
-    int64_t last_ms;             /* how long it took */
-    int64_t say_at_ms;           /* a chapter says again what its files do not hold */
-    struct wire_awaited awaited; /* the database that HQ waits for; name "": none */
+    int64_t last_ms;             /* duration of the last compaction */
+    int64_t say_at_ms;           /* when a chapter next repeats its confirmations */
+    struct wire_awaited awaited; /* the database that HQ waits for; no name if none */
 };
 
-/* Plans a compaction for this turn. */
+/* Schedule a compaction for the current turn. */
 void purge_compact_now(struct node *node);
 enum status purge_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* Within the turn: clears what stands in the way of a compaction that is due. */
+/* Remove whatever blocks a compaction that is due.  Call this during the turn, before the
+ * commit. */
 void purge_prepare(struct node *node);
-/* Compacts if that is due; no transaction may be open.  IO is fatal. */
+/* Compact the store if that is due.  No transaction may be open.  IO is fatal. */
 enum status purge_turn(struct node *node) MUST_CHECK;
 int64_t purge_next_ms(const struct node *node);
-/* After a link's first hello: says what is known of cleared files. */
+/* Send the peer the confirmations that concern it.  Call this after a link's first hello. */
 void purge_greet(struct node *node, struct link *link);
 void purge_on_message(struct node *node, struct link *link, struct slice message);
 void purge_on_awaited(struct node *node, struct link *link, struct slice message);
-/* Says what is known of cleared files to all whom it concerns. */
+/* Send the known confirmations to every peer that they concern. */
 void purge_tell_all(struct node *node);
 
 #endif

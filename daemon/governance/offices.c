@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offices.c - seats with terms. */
+/* offices.c - Read and write offices, and find terms that end without a successor. */
 #include "daemon/governance/offices.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/self.h"
@@ -10,7 +10,7 @@
 #include <unistr.h>
 
 #define OFFICE_SIZE_MAX (3 * SEAT_TEXT_MAX + HOLDER_TEXT_MAX + 128)
-#define HANDOVER_DAYS 31 /* a successor may begin so much earlier */
+#define HANDOVER_DAYS 31 /* a successor's term may begin this much earlier */
 
 static int compare_offices(const void *a, const void *b)
 {
@@ -79,7 +79,8 @@ static bool is_same_seat(const struct office *a, const struct office *b)
             offices_same_name(a->appointed_by, b->appointed_by));
 }
 
-/* A board may call all its seats "trustee": then each who leaves needs a successor. */
+/* Several seats may share a name, such as "trustee".  Each departing holder then needs a
+ * separate successor. */
 bool offices_needs_successor(const struct offices *offices, const struct office *office,
                              int32_t today)
 {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offices.h - seats with terms: HQ's trustees, a chapter's officers. */
+/* offices.h - Read and write the terms of office of HQ's trustees and a chapter's officers.
+ *
+ * The control commands for offices call this module.  rules.c uses it to check that a chapter
+ * has filled the required seats. */
 #ifndef CHAPTERD_GOVERNANCE_OFFICES_H
 #define CHAPTERD_GOVERNANCE_OFFICES_H
 
@@ -7,9 +10,9 @@
 
 struct node;
 
-#define OFFICE_NOTICE_DAYS 90 /* before a term ends, and after it */
+#define OFFICE_NOTICE_DAYS 90 /* warn this long before and after a term ends */
 
-/* All of one feed, who leaves first in front.  Valid until the turn writes. */
+/* All offices in one feed, ordered by the end of their terms.  Valid until the turn writes. */
 struct offices {
     struct office *list;
     size_t count;
@@ -17,12 +20,13 @@ struct offices {
 
 enum status offices_load(struct node *node, uint32_t feed, struct offices *out) MUST_CHECK;
 void offices_done(struct offices *offices);
-/* Into the own feed.  TOO_LARGE as for typed_records_put. */
+/* Write an office to this node's feed.  Returns TOO_LARGE if the feed is full. */
 enum status offices_put(struct node *node, const struct office *office) MUST_CHECK;
 
-/* Names of seats and bodies are typed by many people: capitals make no difference. */
+/* Compare the names of two seats or bodies, ignoring case, because many people type them. */
 bool offices_same_name(struct slice a, struct slice b);
-/* Does the term end within OFFICE_NOTICE_DAYS of today, with nobody entered to follow? */
+/* Return true if the term ends within OFFICE_NOTICE_DAYS of today and no successor is
+ * recorded. */
 bool offices_needs_successor(const struct offices *offices, const struct office *office,
                              int32_t today);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rules.c - the federation's rules for its chapters, and the facts by which one is judged. */
+/* rules.c - Store the federation's rules, and gather the facts needed to check a chapter. */
 #include "daemon/governance/rules.h"
 #include "daemon/days/ledger.h"
 #include "daemon/governance/offices.h"
@@ -48,7 +48,8 @@ static struct health_seat look_at_seat(const struct offices *offices, const char
     return seat;
 }
 
-/* HQ's count of a silent chapter is taken once the day is closed: before, HQ alone has it. */
+/* Add one count date to the facts.  HQ's count of a chapter that sent no tally is used only
+ * once the date is closed, because until then only HQ has it. */
 static enum status add_day(struct node *node, int32_t date, const char *code,
                            struct health_facts *facts)
 {
@@ -78,7 +79,8 @@ static enum status add_day(struct node *node, int32_t date, const char *code,
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Would older days change nothing?  For most chapters the newest is enough. */
+/* Return true if older count dates cannot affect the result.  The newest one usually
+ * suffices. */
 static bool has_enough_days(const struct rules *rules, const struct health_facts *facts)
 {
     for (size_t i = 0; i < rules->rule[RULE_OFFICES].number; i++)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* chapters.c - a chapter's place in the roster changes (HQ): suspended, resumed, revoked, or
- * described anew; and what follows from it later.  Where its feed ends is stated by epoch and
- * seq; no clock decides it. */
+/* chapters.c - Suspend, resume, revoke and edit chapters at HQ, and handle the consequences.
+ *
+ * The end of a chapter's feed is given as an epoch and a sequence number, never as a time. */
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/epochs.h"
 #include "daemon/own/write.h"
@@ -28,7 +28,7 @@
 
 #define PLACES_EVERY_MS 10000
 #define LOOKS_BEHIND_MAX 6
-#define CLOSED_FOR_THAT_MAX 3 /* since the start, of each feed */
+#define CLOSED_FOR_THAT_MAX 3 /* per feed, since the daemon started */
 
 static enum status objection(enum status status, const char *error, const char **out_error)
 {
@@ -36,16 +36,17 @@ static enum status objection(enum status status, const char *error, const char *
     return status;
 }
 
-/* The entry to be changed. */
+/* Find the roster entry to change. */
 static enum status find_entry(struct node *node, const char *code,
                               struct roster_entry *out_entry, const char **out_error)
 {
     const struct roster_node *place = roster_find(node, code);
 
     if (!node->self->is_hq)
-        return objection(REFUSED, "only HQ changes the roster: run this at HQ", out_error);
+        return objection(REFUSED, "only HQ can change the roster, so run this command at HQ",
+                         out_error);
     if (place == NULL || !place->present)
-        return objection(NOT_FOUND, "no chapter has that code", out_error);
+        return objection(NOT_FOUND, "there is no chapter with that code", out_error);
     *out_entry = place->entry;
     return OK;
 }
@@ -55,11 +56,11 @@ static enum status put_entry(struct node *node, const struct roster_entry *entry
 {
     const enum status status = write_entry(node, entry);
 
-    return status == OK ? OK : objection(status, "the store cannot be written", out_error);
+    return status == OK ? OK : objection(status, "cannot write to the database", out_error);
 }
 
-/* Closes an epoch while its instance goes on.  A former key of an earlier epoch stays then
- * (R21.10). */
+/* Close an epoch without changing its instance.  A former key from an earlier epoch stays in
+ * the entry (R21.10). */
 static void close_where_hq_stands(const struct node *node, struct roster_entry *entry)
 {
     const struct roster_entry was = *entry;
@@ -72,8 +73,8 @@ static void close_where_hq_stands(const struct node *node, struct roster_entry *
     entry->former_seq = was.former_seq;
 }
 
-/* R4.1: the feed ends where HQ itself stands.  R4.6: if a restored HQ stands at a head that its
- * own roster forbids, that becomes the closed head, which everybody takes. */
+/* R4.1: end the feed at the head that HQ holds.  R4.6: if a restored HQ holds a head that its
+ * own roster forbids, that head becomes the closed head, which all nodes accept. */
 static void end_here(const struct node *node, struct roster_entry *entry)
 {
     const uint32_t index = feeds_find(node, entry->code);
@@ -99,15 +100,14 @@ static enum status check_state(const struct roster_entry *entry, enum chapter_st
     if (entry->state == state)
         return objection(EXISTS,
                          state == CHAPTER_ENROLLED    ? "that chapter is not suspended"
-                         : state == CHAPTER_SUSPENDED ? "that chapter is suspended already"
-                                                      : "that chapter is revoked already",
+                         : state == CHAPTER_SUSPENDED ? "that chapter is already suspended"
+                                                      : "that chapter is already revoked",
                          out_error);
     if (entry->state == CHAPTER_REVOKED)
-        return objection(
-            REFUSED,
-            "that chapter is revoked for good: it can only be invited under another"
-            " code",
-            out_error);
+        return objection(REFUSED,
+                         "that chapter is permanently revoked and can only be invited again "
+                         "under another code",
+                         out_error);
     return OK;
 }
 
@@ -122,8 +122,7 @@ enum status chapters_set_state(struct node *node, const char *code, enum chapter
         return status;
     if (epochs_is_moving(node, code))
         return objection(AGAIN,
-                         "what that chapter sent is just being put in place: try again in a"
-                         " second",
+                         "HQ is still applying data from that chapter; try again in a moment",
                          out_error);
     if (state == CHAPTER_ENROLLED)
         entry.until_epoch = entry.until_seq = 0;
@@ -143,16 +142,18 @@ enum status chapters_edit(struct node *node, const char *code, const struct chap
         return status;
     if (edit->name != NULL) {
         if (!words_name_valid(edit->name, NAME_SIZE_MAX))
-            return objection(INVALID,
-                             "a name is 1 to 255 bytes of UTF-8 without control characters",
-                             out_error);
+            return objection(
+                INVALID, "the name must be 1 to 255 bytes of UTF-8 without control characters",
+                out_error);
         memset(entry.name, 0, sizeof entry.name);
         memcpy(entry.name, edit->name, strlen(edit->name));
     }
     if (edit->country != NULL) {
         if (edit->country[0] != '\0' && !country_valid(slice_of_text(edit->country)))
             return objection(
-                INVALID, "a country is two capital letters of ISO 3166, such as FR", out_error);
+                INVALID,
+                "the country must be an ISO 3166 code of two capital letters, such as FR",
+                out_error);
         memset(entry.country, 0, sizeof entry.country);
         memcpy(entry.country, edit->country, strlen(edit->country));
     }
@@ -163,7 +164,7 @@ enum status chapters_edit(struct node *node, const char *code, const struct chap
     return put_entry(node, &entry, out_error);
 }
 
-/* --- a chapter has moved ------------------------------------------------------------------ */
+/* --- a chapter's address changes ---------------------------------------------------------- */
 
 /* R16.11 */
 void chapters_on_address(struct node *node, struct link *link, struct slice message)
@@ -181,7 +182,7 @@ void chapters_on_address(struct node *node, struct link *link, struct slice mess
     if (find_entry(node, code, &entry, &error) != OK || strcmp(entry.address, address) == 0 ||
         signing_ready(node, &error, &remedy) != OK ||
         !peer_limits_allow_entry(node, link->peer))
-        return; /* it asks again */
+        return; /* the chapter will ask again */
     memcpy(entry.address, address, sizeof entry.address);
     if (put_entry(node, &entry, &error) == OK)
         log_event(LOG_NOTICE, "event=address_changed chapter=%s address=\"%s\"", code, address);
@@ -189,7 +190,7 @@ void chapters_on_address(struct node *node, struct link *link, struct slice mess
 
 /* --- revoked before HQ held anything ------------------------------------------------------ */
 
-/* R4.4: HQ held nothing of the feed, so nothing of it stays with anybody. */
+/* R4.4: HQ held nothing of the feed, so no node may keep any of it. */
 static enum status drop_feed(struct node *node, uint32_t index)
 {
     struct node_feed *feed = node->feeds->list[index];
@@ -250,8 +251,9 @@ static void close_again(struct node *node, const struct roster_entry *old)
                   (unsigned long long)entry.closed_seq);
 }
 
-/* R21.13: a peer shows heads of the epoch in force that another instance signed.  Only HQ's
- * former life can have named that one; or the peer lies, which is why there is a limit. */
+/* R21.13: a peer has shown heads of the current epoch that another instance signed.  Only HQ
+ * before its restore can have named that instance.  The peer may also be lying, so the number
+ * of such closures is limited. */
 static bool was_begun_before(struct node_feed *feed)
 {
     const bool noted = feed->begun_before;
@@ -260,8 +262,8 @@ static bool was_begun_before(struct node_feed *feed)
     return noted && feed->closed_for_that < CLOSED_FOR_THAT_MAX;
 }
 
-/* R21.13: does HQ stand beyond or beside the closed head, or for so long before it that perhaps
- * nobody has it? */
+/* R21.13: return true if HQ's copy is ahead of or forked from the closed head, or has been
+ * behind it for so long that possibly no node has it. */
 static bool lacks_closed_head(struct node *node, uint32_t index)
 {
     struct node_feed *feed = node->feeds->list[index];
@@ -271,7 +273,8 @@ static bool lacks_closed_head(struct node *node, uint32_t index)
     roster_term_of(node, feed->stored.origin, &term);
     if (feed->replica.own || term.ended || mark->epoch >= term.epoch ||
         feed_is_closed_head(&term, mark->epoch, mark->seq, mark->hash) ||
-        feed_frozen(&feed->replica.feed, term.epoch)) { /* its origin asks for the next */
+        /* the origin will ask for a new epoch */
+        feed_frozen(&feed->replica.feed, term.epoch)) {
         feed->looks_behind = 0;
         return false;
     }
@@ -309,6 +312,6 @@ void chapters_turn(struct node *node)
         node->signing->phase != EPOCH_SIGNING || turn_now(node) < node->grants->places_at_ms)
         return;
     node->grants->places_at_ms = turn_now(node) + PLACES_EVERY_MS;
-    if (!first) /* by the second look HQ has heard of the epochs that have begun */
+    if (!first) /* by the second check, HQ has heard of the epochs that have begun */
         look_at_places(node);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* enrol.c - invitations, and taking in the chapters that come with one (HQ).
- * Invitations are in the store, under the hash of their secret; HQ keeps no secret. */
+/* enrol.c - Create invitations at HQ, and enroll the chapters that present one.
+ *
+ * An invitation is stored under the hash of its secret.  HQ does not keep the secret itself. */
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
 #include "daemon/hq/invitation.h"
@@ -27,7 +28,7 @@
 #define FULL_TOLD_MS 5000
 #define INVITED_PER_SECOND_MAX 100
 
-/* --- what is open ------------------------------------------------------------------------- */
+/* --- open invitations --------------------------------------------------------------------- */
 
 enum status enrol_load(struct node *node)
 {
@@ -62,45 +63,51 @@ static enum status check_invitation(const struct node *node, const char *code, c
     const struct roster_node *present = roster_find(node, code);
 
     if (!node->self->is_hq)
-        return objection(REFUSED, "only HQ invites: run this at HQ", out_error);
+        return objection(REFUSED, "only HQ can create invitations, so run this command at HQ",
+                         out_error);
     if (!code_valid(slice_of_text(code)))
         return objection(INVALID,
-                         "a chapter's code is a lower-case letter, then up to 14 of a-z, 0-9"
-                         " and -",
+                         "a chapter code must be a lowercase letter followed by up to 14 "
+                         "lowercase letters, digits or hyphens",
                          out_error);
     if (strcmp(code, "hq") == 0)
         return objection(INVALID,
-                         rekey ? "hq is HQ's own code: its keys change by keys rotate and"
-                                 " chapterd recover"
-                               : "hq is HQ's own code: choose another",
+                         rekey
+                             ? "HQ cannot be rekeyed this way; change its signing key with "
+                               "chapterctl keys rotate or chapterd recover"
+                             : "the code hq is reserved for headquarters; choose another code",
                          out_error);
     if (!words_name_valid(name, NAME_SIZE_MAX))
-        return objection(
-            INVALID, "a name is 1 to 255 bytes of UTF-8 without control characters", out_error);
-    if (country[0] != '\0' && !country_valid(slice_of_text(country)))
-        return objection(INVALID, "a country is two capital letters of ISO 3166, such as FR",
+        return objection(INVALID,
+                         "the name must be 1 to 255 bytes of UTF-8 without control characters",
                          out_error);
+    if (country[0] != '\0' && !country_valid(slice_of_text(country)))
+        return objection(
+            INVALID, "the country must be an ISO 3166 code of two capital letters, such as FR",
+            out_error);
     if (ttl_s > TTL_S_MAX)
-        return objection(INVALID, "an invitation is open for 366 days at most", out_error);
+        return objection(INVALID, "an invitation can be valid for at most 366 days", out_error);
     if (rekey && present == NULL)
-        return objection(NOT_FOUND, "no chapter of that code is in the roster", out_error);
+        return objection(NOT_FOUND, "there is no chapter with that code", out_error);
     if (present != NULL && present->entry.state == CHAPTER_ENROLLED && !rekey)
         return objection(EXISTS,
-                         "that chapter is enrolled already (a new key for it: chapters rekey)",
+                         "that chapter is already enrolled; to replace its keys, use "
+                         "chapterctl chapters rekey",
                          out_error);
     if (present != NULL && present->entry.state != CHAPTER_ENROLLED)
-        return objection(EXISTS,
-                         present->entry.state == CHAPTER_REVOKED
-                             ? "that chapter is revoked for good: choose another code"
-                             : "that chapter is suspended: resume it first (chapters resume)",
-                         out_error);
+        return objection(
+            EXISTS,
+            present->entry.state == CHAPTER_REVOKED
+                ? "that chapter is permanently revoked; choose another code"
+                : "that chapter is suspended; resume it first with chapterctl chapters resume",
+            out_error);
     if (node->roster->count >= ORIGINS_MAX && !rekey)
-        return objection(TOO_LARGE, "this federation has as many chapters as it can have",
-                         out_error);
+        return objection(
+            TOO_LARGE, "this federation has reached the maximum number of chapters", out_error);
     if (node->self->advertise[0] == '\0')
         return objection(REFUSED,
-                         "HQ has no address for others to dial: set listen and"
-                         " advertise, and start HQ again",
+                         "HQ has no address that chapters can connect to; set listen and "
+                         "advertise in chapterd.conf, then restart HQ",
                          out_error);
     return OK;
 }
@@ -134,23 +141,25 @@ static enum status store_invitation(struct node *node, const struct invitation *
     enum status status;
 
     if (turn_write(node) == NULL)
-        return objection(node->turn->error, "the store cannot be written", out_error);
+        return objection(node->turn->error, "cannot write to the database", out_error);
     if ((status = invitation_find_open(&node->turn->txn, clock_wall_s(), &open)) != OK)
-        return objection(turn_check(node, status), "the store cannot be read", out_error);
+        return objection(turn_check(node, status), "cannot read the database", out_error);
     if (open.count >= INVITES_MAX)
-        return objection(TOO_LARGE, "too many invitations are open: revoke some (invite list)",
+        return objection(TOO_LARGE,
+                         "too many invitations are open; list them with chapterctl invite list "
+                         "and revoke some",
                          out_error);
     fill_token(node, invitation, &token);
     token_secret_hash(token.secret, hash);
     status = token_format(&token, text, sizeof text);
     sodium_memzero(&token, sizeof token);
     if (status != OK)
-        return objection(status, "the token would be too long: choose shorter names",
+        return objection(status, "the token would be too long; choose shorter names",
                          out_error);
     if ((status = invitation_put(&node->turn->txn, hash, invitation)) != OK)
-        return objection(turn_check(node, status), "the store cannot be written", out_error);
-    /* In force before the commit, which does no harm: if the turn fails, nobody has the
-     * token. */
+        return objection(turn_check(node, status), "cannot write to the database", out_error);
+    /* This takes effect before the commit.  That is harmless, because the token is never handed
+     * out if the turn fails. */
     if (invitation->expires > node->roster->invites_open_until)
         node->roster->invites_open_until = invitation->expires;
     memcpy(out_token, text, sizeof text);
@@ -197,7 +206,8 @@ static bool same_key(const uint8_t a[KEY_SIZE], const uint8_t b[KEY_SIZE])
     return sodium_memcmp(a, b, KEY_SIZE) == 0;
 }
 
-/* A turn that fails answers nobody: after one, those who ask are told instead of tried. */
+/* A failed turn sends no replies.  So for a while after a failure, tell chapters that HQ is
+ * full instead of trying to enroll them. */
 static bool store_is_full(const struct node *node)
 {
     return node->turn->full_since_ms != 0 &&
@@ -218,8 +228,8 @@ static bool is_invited(struct node *node, struct slice message)
     return store_get_invite(txn, hash, &value) == OK;
 }
 
-/* R16.5: strangers may try while an invitation is open, but cannot use up what is for those who
- * were invited. */
+/* R16.5: any client may try while an invitation is open.  Invited chapters have a separate rate
+ * limit, so that unauthenticated connections cannot crowd them out. */
 static bool within_rate(struct node *node, struct slice message)
 {
     const bool invited = is_invited(node, message);
@@ -254,7 +264,8 @@ static void reply(struct node *node, transport_link link, enum wire_enrol_result
     turn_send(node, link, mp_writer_bytes(writer));
 }
 
-/* R16.4: is the message well-formed, and of the key that the link proved? */
+/* R16.4: check that the message is well-formed and names the key that the connection
+ * verified. */
 static bool read_message(const uint8_t key[KEY_SIZE], struct slice message,
                          struct wire_enrol *out_enrol)
 {
@@ -264,7 +275,7 @@ static bool read_message(const uint8_t key[KEY_SIZE], struct slice message,
     return address_announceable(out_enrol->address);
 }
 
-/* R16.8: the same keys get the same answer; only their address may be new. */
+/* R16.8: the same keys get the same answer.  Only their address may change. */
 static enum wire_enrol_result enrol_again(struct node *node, const struct wire_enrol *enrol)
 {
     const struct roster_node *present = roster_find(node, enrol->code);
@@ -272,8 +283,8 @@ static enum wire_enrol_result enrol_again(struct node *node, const struct wire_e
     uint32_t peer;
 
     if (present == NULL)
-        return ENROL_OK; /* within the turn that took it in */
-    /* A token of keys that were replaced, or of a chapter that was shut out, is void. */
+        return ENROL_OK; /* enrolled earlier in this turn */
+    /* The token is invalid if its keys were replaced or the chapter is suspended or revoked. */
     if (present->entry.state != CHAPTER_ENROLLED ||
         !same_key(present->entry.sign_key, enrol->sign_key) ||
         !same_key(present->entry.curve_key, enrol->curve_key))
@@ -327,11 +338,11 @@ static enum status put_entry(struct node *node, const struct wire_enrol *enrol,
     entry.bytes_max = invitation->bytes_max;
     if ((status = write_roster(node, &entry)) != OK)
         return turn_check(node, status);
-    /* Sealed at once, so that the answer can name the head that holds the entry. */
+    /* Sign at once, so that the answer can name the head that contains the entry. */
     return turn_check(node, batch_seal(node));
 }
 
-/* The invitation is bound to these keys from now on. */
+/* Bind the invitation to these keys. */
 static enum status keep(struct node *node, const struct wire_enrol *enrol,
                         const uint8_t hash[HASH_SIZE], struct invitation *invitation)
 {
@@ -350,7 +361,7 @@ static enum status keep(struct node *node, const struct wire_enrol *enrol,
     return turn_check(node, status);
 }
 
-/* R16.9: HQ's operator compares the keys first. */
+/* R16.9: wait until HQ's operator has compared the keys. */
 static enum wire_enrol_result let_wait(struct node *node, const struct wire_enrol *enrol,
                                        const uint8_t hash[HASH_SIZE],
                                        struct invitation *invitation)
@@ -366,8 +377,8 @@ static enum wire_enrol_result let_wait(struct node *node, const struct wire_enro
     hex_format(enrol->curve_key, KEY_SIZE, key);
     invitation_id(hash, id);
     log_event(LOG_NOTICE,
-              "event=approval_waits chapter=%s key=%s remedy=\"compare the key with the"
-              " chapter's, then: chapterctl invite approve %s\"",
+              "event=approval_waits chapter=%s key=%s remedy=\"check that the chapter sees the "
+              "same key, then run chapterctl invite approve %s\"",
               enrol->code, key, id);
     return ENROL_WAITING;
 }
@@ -382,7 +393,7 @@ static bool replaces_keys(const struct node *node, const struct wire_enrol *enro
            !same_key(present->entry.curve_key, enrol->curve_key);
 }
 
-/* R21.28: the chapter begins anew with these keys, in its next epoch. */
+/* R21.28: the chapter starts again with these keys, in its next epoch. */
 static enum wire_enrol_result replace_keys(struct node *node, const struct wire_enrol *enrol)
 {
     struct roster_entry entry = roster_find(node, enrol->code)->entry;
@@ -405,7 +416,7 @@ static enum wire_enrol_result replace_keys(struct node *node, const struct wire_
     return ENROL_OK;
 }
 
-/* Marks the invitation used and puts the entry: in one turn, so both or neither. */
+/* Mark the invitation as used and write the roster entry.  Both happen in one transaction. */
 static enum wire_enrol_result take_in(struct node *node, const struct wire_enrol *enrol,
                                       const uint8_t hash[HASH_SIZE],
                                       const struct invitation *invitation)
@@ -429,7 +440,8 @@ static enum wire_enrol_result take_in(struct node *node, const struct wire_enrol
     return ENROL_OK;
 }
 
-/* The roster in memory is that of the last commit, so a turn takes in one chapter at most. */
+/* Enroll at most one chapter per turn, because the roster in memory is as of the last
+ * commit. */
 static bool turn_is_taken(struct node *node)
 {
     if (node->enrolment->turn == node->turn->number)
@@ -444,7 +456,7 @@ static bool same_keys(const struct invitation *invitation, const struct wire_enr
            same_key(invitation->curve_key, enrol->curve_key);
 }
 
-/* The invitation that the chapter came with; ENROL_OK if there is one. */
+/* Find the invitation that the chapter presented.  Returns ENROL_OK if it exists. */
 static enum wire_enrol_result find_invitation(struct node *node, const struct wire_enrol *enrol,
                                               uint8_t out_hash[HASH_SIZE],
                                               struct invitation *out_invitation)
@@ -514,14 +526,14 @@ enum status enrol_approve(struct node *node, const uint8_t hash[HASH_SIZE],
     memcpy(enrol.curve_key, invitation->curve_key, KEY_SIZE);
     memcpy(enrol.address, invitation->address, ADDRESS_SIZE);
     if (roster_find(node, enrol.code) != NULL && !replaces_keys(node, &enrol, invitation))
-        return objection(EXISTS, "that chapter is in the roster already", out_error);
+        return objection(EXISTS, "that chapter is already in the roster", out_error);
     if (key_is_taken(node, &enrol))
-        return objection(EXISTS, "another chapter has one of these keys", out_error);
+        return objection(EXISTS, "another chapter already uses one of these keys", out_error);
     if (node->roster->count >= ORIGINS_MAX || turn_is_taken(node))
-        return objection(AGAIN, "another chapter is just being taken in", out_error);
+        return objection(AGAIN, "another chapter is being enrolled right now", out_error);
     if (take_in(node, &enrol, hash, invitation) != ENROL_OK)
         return objection(node->turn->failed ? node->turn->error : REFUSED,
-                         "the store cannot be written", out_error);
+                         "cannot write to the database", out_error);
     return OK;
 }
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* epochs.c - a directory that may not sign asks HQ for an epoch.  HQ closes the present one at
- * the head that it holds, and opens the next, unless another daemon with the same keys is
- * alive.  The rules are those of core/epoch.h. */
+/* epochs.c - Answer a recovering chapter's request for a new epoch.
+ *
+ * HQ closes the current epoch at the head that it holds and opens the next, unless another
+ * daemon with the same keys is running.  The rules are in core/epoch.h. */
 #include "daemon/hq/epochs.h"
 #include "daemon/own/write.h"
 #include "daemon/sync/evidence.h"
@@ -18,10 +19,10 @@
 
 #include <string.h>
 
-#define PROBE_MS 3000 /* a node that is alive answers a hello by then */
+#define PROBE_MS 3000 /* a running node answers a hello within this time */
 
-/* R21.7: is another node with the requester's key alive?  One that asks for an epoch itself
- * does not count: it signs nothing. */
+/* R21.7: check whether another node with the requester's key is running.  A node that is itself
+ * asking for an epoch does not count, because it signs nothing. */
 static enum epoch_others others_of(struct node *node, const struct link *asker,
                                    uint64_t instance)
 {
@@ -64,14 +65,15 @@ void epochs_close(const struct node *node, struct roster_entry *entry, uint64_t 
     const uint32_t index = feeds_find(node, entry->code);
     const struct feed_mark *held = feeds_mark(node, index, TIER_FEDERATION);
 
-    /* R21.10: what is offered of this epoch is proven by its former key, too. */
+    /* R21.10: keep this epoch's former key, because offers from the epoch may be signed with
+     * it. */
     if (entry->former_epoch != entry->epoch) {
         memset(entry->former_key, 0, KEY_SIZE);
         entry->former_epoch = entry->former_seq = 0;
     } else if (entry->former_seq == 0) {
         entry->former_epoch = 0;
     }
-    if (held->epoch > entry->epoch) /* a restored HQ may have forgotten what it opened */
+    if (held->epoch > entry->epoch) /* a restored HQ may have forgotten epochs that it opened */
         entry->epoch = held->epoch;
     entry->epoch++;
     entry->instance = instance;
@@ -79,8 +81,8 @@ void epochs_close(const struct node *node, struct roster_entry *entry, uint64_t 
     memcpy(entry->closed_hash, held->hash, HASH_SIZE);
 }
 
-/* HQ's copy is damaged, so it is not served; and frozen, so nobody mends it: its head is
- * lost. */
+/* Return true if the head of HQ's copy is lost.  A damaged copy is not served, and a frozen one
+ * cannot be repaired. */
 static bool cannot_be_mended(const struct node *node, const char *code)
 {
     const struct replica_feed *feed = &node->feeds->list[feeds_find(node, code)]->replica;
@@ -106,7 +108,7 @@ static enum epoch_answer close_epoch(struct node *node, const struct roster_entr
         head->epoch - entry.epoch <= EPOCH_LEAP_MAX)
         entry.epoch = head->epoch;
     epochs_close(node, &entry, instance);
-    /* HQ holds nothing that it could serve: the feed is closed where the requester stands. */
+    /* If HQ holds nothing that it could serve, close the feed at the requester's head. */
     if (head != NULL && ((entry.closed_seq == 0 && head->epoch < entry.epoch) ||
                          (head->epoch == old->epoch && cannot_be_mended(node, old->code)))) {
         entry.closed_seq = head->seq;
@@ -120,7 +122,7 @@ static enum epoch_answer close_epoch(struct node *node, const struct roster_entr
     return EPOCH_GRANTED;
 }
 
-/* R21.8: is it a head of the requester's own feed, and proven? */
+/* R21.8: check that the head belongs to the requester's own feed and has a valid signature. */
 static bool head_is_good(struct node *node, const char *code, struct slice envelope,
                          struct head *out_head)
 {

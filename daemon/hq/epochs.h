@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* epochs.h - HQ closes an epoch of a chapter, and opens the next. */
+/* epochs.h - Let a restored chapter write again by giving it a new signing period (epoch).
+ *
+ * This is headquarters' side of a chapter's recovery.  HQ fixes the point at which the
+ * chapter's old changes end and records the new epoch in its list of chapters.  messages.c
+ * passes the chapters' requests to this module.  chapters.c and enrol.c also use it to close an
+ * epoch. */
 #ifndef CHAPTERD_HQ_EPOCHS_H
 #define CHAPTERD_HQ_EPOCHS_H
 
@@ -11,17 +16,18 @@ struct node;
 struct roster_entry;
 
 struct grants {
-    /* By peer: when HQ asked whether another node of that origin is alive; 0: it did not. */
+    /* For each peer, when HQ probed for another running node with the same keys, or 0 if it has
+     * not. */
     int64_t probed_at_ms[ORIGINS_MAX];
     uint64_t closing_turn; /* the last turn that closed an epoch */
-    int64_t places_at_ms;  /* the next look at the chapters' closed epochs */
+    int64_t places_at_ms;  /* when to check the chapters' closed epochs next */
 };
 
 void epochs_on_request(struct node *node, struct link *link, struct slice message);
-/* HQ: is its copy of that feed being merged, turn by turn, to a later head?  Then the feed is
- * neither closed nor ended where it stands now (R21.12). */
+/* Return true while HQ is merging a later state into its copy of the feed, which takes several
+ * turns.  The feed must not be closed or ended in the meantime (R21.12). */
 bool epochs_is_moving(const struct node *node, const char *code);
-/* HQ: closes the epoch of entry at the head that HQ holds, and opens the next. */
+/* Update `entry` to close its epoch at the head that HQ holds and to open the next. */
 void epochs_close(const struct node *node, struct roster_entry *entry, uint64_t instance);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* invitation.c - invitations as HQ keeps them: under the hash of their secret. */
+/* invitation.c - Store invitations under the hash of their secret. */
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
 #include "daemon/turn/state.h"
@@ -9,10 +9,12 @@
 
 #define INVITATION_VERSION 4
 #define INVITATION_SIZE_MAX 1024
-#define KEPT_S (30ull * 24 * 3600) /* after it expired: for a late reply, and to tell why */
+/* kept after expiry, to answer late requests with a reason */
+#define KEPT_S (30ull * 24 * 3600)
 
-/* [4, code, name, country, expires, used, sign key, curve key, records_max, bytes_max, approve,
- * waiting, address, rekey]; keys and address are of who used it or waits */
+/* The stored format is [4, code, name, country, expires, used, sign key, curve key,
+ * records_max, bytes_max, approve, waiting, address, rekey].  The keys and the address are
+ * those of the chapter that used the invitation or awaits approval. */
 enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                            const struct invitation *invitation)
 {

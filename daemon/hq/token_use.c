@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* token_use.c - tokens that came with other keys than those that used them. */
+/* token_use.c - Record invitation tokens that were presented again with different keys. */
 #include "daemon/hq/token_use.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
@@ -74,7 +74,7 @@ void token_use_note(struct node *node, const char *code, const uint8_t first_key
         if (strcmp(uses[i].code, code) != 0)
             continue;
         if (memcmp(uses[i].other_key, other_key, KEY_SIZE) == 0)
-            return; /* it asks again and again */
+            return; /* a repeated request, already recorded */
         memmove(&uses[i], &uses[i + 1], (count - i) * sizeof *uses);
         count--;
         break;
@@ -88,8 +88,8 @@ void token_use_note(struct node *node, const char *code, const uint8_t first_key
     hex_format(first_key, KEY_SIZE, first_hex);
     hex_format(other_key, KEY_SIZE, other_hex);
     log_event(LOG_ERROR,
-              "event=token_used_twice chapter=%s first_key=%s other_key=%s remedy=\"somebody"
-              " else has this chapter's token: ask the chapter which key is theirs (chapterd"
-              " join prints it)\"",
+              "event=token_used_twice chapter=%s first_key=%s other_key=%s remedy=\"ask the "
+              "chapter which of the two keys is its own (chapterd join prints it), because "
+              "someone else also has its token\"",
               code, first_hex, other_hex);
 }

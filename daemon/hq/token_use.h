@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* token_use.h - tokens that came with other keys than those that used them: somebody else has
- * them, too.  HQ's operator is told for a week (R16.6). */
+/* token_use.h - Record invitation tokens that were presented again with different keys.
+ *
+ * Such a token has probably leaked.  enrol.c records each case at headquarters, and the status
+ * alarms show it to the operator for a week (R16.6). */
 #ifndef CHAPTERD_HQ_TOKEN_USE_H
 #define CHAPTERD_HQ_TOKEN_USE_H
 
@@ -8,19 +10,19 @@
 
 struct node;
 
-#define TOKEN_USES_TOLD 8 /* chapters; the newest stay */
+#define TOKEN_USES_TOLD 8 /* number of chapters remembered; the newest are kept */
 
 struct token_use {
     char code[CODE_SIZE];
-    uint8_t first_key[KEY_SIZE]; /* of links, which chapterd join prints */
+    uint8_t first_key[KEY_SIZE]; /* connection keys, as `chapterd join` prints them */
     uint8_t other_key[KEY_SIZE];
-    uint64_t time; /* s since 1970 */
+    uint64_t time; /* seconds since 1970 */
 };
 
-/* The token of that chapter came again, with other keys. */
+/* Record that the token of chapter `code` was presented again with another key. */
 void token_use_note(struct node *node, const char *code, const uint8_t first_key[KEY_SIZE],
                     const uint8_t other_key[KEY_SIZE]);
-/* What the operator is to be told now; returns how many. */
+/* Get the cases from the last week, and return their number. */
 size_t token_use_told(struct node *node, struct token_use out_uses[TOKEN_USES_TOLD]);
 
 #endif

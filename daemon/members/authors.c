@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* authors.c - a note for each request, in meta: {after, epoch, name, time} under its epoch and
- * last seq.  So the first note from a seq on is the only one that can cover it. */
+/* authors.c - Store one author note per request in the meta table.
+ *
+ * A note is {after, epoch, name, time}, keyed by its epoch and last sequence number.  So only
+ * the first note at or after a sequence number can cover that change. */
 #include "daemon/members/authors.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"

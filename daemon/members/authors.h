@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* authors.h - in whose name changes of the own feed were made, by their seq: for `log`.  It
- * never leaves this node, and is kept as long as the history. */
+/* authors.h - Record in whose name each change on this node was made.
+ *
+ * The control server adds a note when a request names its author, and `chapterctl log` shows
+ * the names.  The notes never leave this node, and are kept as long as the history. */
 #ifndef CHAPTERD_MEMBERS_AUTHORS_H
 #define CHAPTERD_MEMBERS_AUTHORS_H
 
@@ -11,18 +13,21 @@ struct store_txn;
 
 #define AUTHOR_SIZE 32 /* a name and its NUL */
 
-/* Does the daemon write under it?  It acts on some of these names in the history. */
+/* Return true if the daemon itself uses this name.  Some of these names have a special meaning
+ * in the history. */
 bool authors_name_reserved(struct slice name);
-/* Not empty, too long or reserved, without control characters or a space at either end? */
+/* Return true if the name is not empty, too long or reserved, has no control characters, and
+ * has no space at either end. */
 bool authors_name_valid(struct slice name);
-/* The newest own change, be it signed or not. */
+/* Return the sequence number of this node's newest change, whether or not it is signed yet. */
 uint64_t authors_seq(const struct node *node);
-/* All own changes after that seq were made in this name. */
+/* Record `name` as the author of all of this node's changes after the sequence number
+ * `after`. */
 enum status authors_note(struct node *node, uint64_t after, struct slice name) MUST_CHECK;
-/* False if nobody was named for that change of the epoch in force. */
+/* Find the author of a change in the current epoch.  Returns false if none was recorded. */
 bool authors_find(const struct node *node, struct store_txn *txn, uint64_t seq,
                   struct slice *out_name);
-/* Forgets up to max notes from before that time. */
+/* Delete up to `max` notes that are older than `before_s`. */
 enum status authors_prune(struct store_txn *txn, uint64_t before_s, size_t max) MUST_CHECK;
 
 #endif

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* imports.c - the numbers of imports, and the marks of their changes.
+/* imports.c - Number the imports, and mark their changes in the history.
  *
  *   "import.0000000007" -> [time, who, file, first mark, last mark, added, changed,
  *                           removed, undoes, undone by]
  *
- * A change writes its entry of the history as always.  One that came with an import is followed
- * by a second entry of the same form, a mark: its seq is the import's number, and in the place
- * of the former value stands the map of what the change has set.  So whatever clears the
- * history of somebody who is erased takes the marks along.  Of a new member the mark has a
- * hash alone, under the empty name, which no field has. */
+ * Every change writes a history entry.  A change made by an import is followed by a second
+ * entry in the same format, called a mark.  The mark holds the import's number in place of the
+ * sequence number, and the map of the fields that were set in place of the previous value.
+ * Because marks are history entries, purging an erased member's history also removes them.  The
+ * mark of a new member holds only a hash, under the empty name, which no field can have. */
 #include "daemon/members/imports.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
@@ -111,7 +111,7 @@ enum status imports_put(struct node *node, const struct import *import)
     return turn_check(node, store_put_meta(&node->turn->txn, name, mp_writer_bytes(&writer)));
 }
 
-/* The oldest come first. */
+/* The scan meets the oldest imports first. */
 enum status imports_forget_old(struct node *node)
 {
     struct store_txn *txn = turn_write(node);
@@ -129,7 +129,7 @@ enum status imports_forget_old(struct node *node)
     return turn_check(node, status == NOT_FOUND ? OK : status);
 }
 
-/* The end of a name that is too long is worth more than its beginning. */
+/* Shorten a long file name from the front, because its end is more informative. */
 static void copy_file(struct slice file, char out[IMPORT_FILE_SIZE])
 {
     while (file.size >= IMPORT_FILE_SIZE || (file.size > 0 && (file.data[0] & 0xc0) == 0x80)) {
@@ -166,7 +166,8 @@ static bool is_changed(const struct write_field *field)
                            : !slice_equal(field->raw, field->old_raw));
 }
 
-/* The fields that the change in the scratch has set; they are in order since it was packed. */
+/* Write the fields that the change in the scratch area has set.  Packing has already sorted
+ * them. */
 static void write_changed(struct mp_writer *writer, const struct write_scratch *scratch)
 {
     size_t count = 0;
@@ -271,7 +272,7 @@ enum status imports_apply(struct node *node, struct import *import, const struct
         return turn_check(node, status);
     if ((status = write_apply(node, op, who, out_result)) != OK || out_result->status != OK)
         return status;
-    /* A put that changes nothing has no entry, and needs no mark. */
+    /* A write that changes nothing has no history entry and needs no mark. */
     if ((status = store_last_history(&node->turn->txn, &after)) == OK && after != before)
         status = append_mark(node, import, op, out_result->id);
     return turn_check(node, status);

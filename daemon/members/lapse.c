@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lapse.c - own active members whose expires has passed become lapsed: counted first, and
- * written only if they are few enough or the operator said so.  Before a day that counts, those
- * who will be due then are counted, too. */
+/* lapse.c - Mark this chapter's active members as lapsed once their `expires` date has passed.
+ *
+ * The members are counted first.  They are changed only if they are few or the operator has
+ * confirmed.  Before a count date, the members who will have expired by then are counted
+ * too. */
 #include "daemon/members/lapse.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
@@ -20,7 +22,7 @@
 #include <string.h>
 
 #define LAPSES_PER_SLICE 1024
-#define FORESEE_AFTER_START_MS 5000 /* catching up goes first */
+#define FORESEE_AFTER_START_MS 5000 /* let the node catch up first */
 #define FORESEE_PAUSE_MS 1000
 #define FORESEE_MEMBERS_PER_MS 10 /* the pause grows with the work */
 
@@ -33,12 +35,12 @@ struct lapse_job {
     const char *who;
     enum lapse_phase phase;
     int32_t today;
-    int32_t ahead;      /* today or later, */
-    uint64_t due_ahead; /* and how many more are due then */
-    uint64_t reached;   /* seq of the own feed; up to `last` */
-    uint64_t last;      /* where the feed stood: who is lapsed gets a seq above it */
+    int32_t ahead;      /* today or a later date */
+    uint64_t due_ahead; /* additional members who are due by `ahead` */
+    uint64_t reached;   /* progress through this node's feed, up to `last` */
+    uint64_t last;      /* end of the feed at the start; lapses are written after it */
     uint64_t active;
-    uint64_t retained_reached; /* as they were before the slice, should its turn be dropped */
+    uint64_t kept_reached; /* progress before the slice, in case its turn is dropped */
     uint64_t kept_lapsed;
     bool asks;
     struct lapse_result result;
@@ -59,7 +61,8 @@ static bool expires_of(struct store_txn *txn, const struct change *change,
             mp_map_get_text(private_map, "expires", out_expires));
 }
 
-/* Is it a member to be lapsed?  *out_active: it is an active member. */
+/* Return true if the record is a member who must be lapsed.  Sets `*out_active` if it is an
+ * active member. */
 static bool is_due(struct store_txn *txn, const struct change *change, int32_t today,
                    bool *out_active)
 {
@@ -77,8 +80,9 @@ static bool is_due(struct store_txn *txn, const struct change *change, int32_t t
            days < today;
 }
 
-/* Goes through up to ROWS_PER_SLICE own rows and counts the members that are due; out_ids,
- * unless NULL, gets their ids, at most LAPSES_PER_SLICE.  *out_more: there are rows left. */
+/* Scan up to ROWS_PER_SLICE of this node's rows and count the members who are due.  Unless
+ * `out_ids` is NULL, it receives at most LAPSES_PER_SLICE of their ids.  Sets `*out_more` if
+ * rows remain. */
 static enum status scan(struct node *node, struct lapse_job *job, uint8_t (*out_ids)[ID_SIZE],
                         size_t *out_due, bool *out_more)
 {
@@ -119,7 +123,7 @@ static enum status scan(struct node *node, struct lapse_job *job, uint8_t (*out_
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Few enough to be done without asking? */
+/* Return true if this many members may be lapsed without confirmation. */
 static bool are_few(const struct lapse_job *job, uint64_t due)
 {
     return due <= LAPSE_ALWAYS_ALLOWED || due * 100 <= job->active * LAPSE_PERCENT_MAX;
@@ -146,7 +150,7 @@ static bool count_slice(struct node *node, struct lapse_job *job)
     }
     job->phase = LAPSE_WRITING;
     job->reached = 0;
-    job->retained_reached = 0;
+    job->kept_reached = 0;
     return false;
 }
 
@@ -172,7 +176,8 @@ static enum status lapse_one(struct node *node, struct lapse_job *job,
     return OK;
 }
 
-/* Can nothing be signed any more?  Then whoever was not lapsed yet is due the next time. */
+/* Return true if the node can no longer sign.  The remaining members are lapsed in the next
+ * run. */
 static bool must_stop(struct node *node, struct lapse_job *job)
 {
     const char *error;
@@ -190,7 +195,7 @@ static bool write_slice(struct node *node, struct lapse_job *job)
 
     if (must_stop(node, job))
         return true;
-    job->retained_reached = job->reached;
+    job->kept_reached = job->reached;
     job->kept_lapsed = job->result.lapsed;
     if (turn_check(node, scan(node, job, ids, &due, &more)) != OK)
         return false;
@@ -217,7 +222,7 @@ static void lapse_undo(struct node *node, struct job *base)
     struct lapse_job *job = (struct lapse_job *)base;
 
     (void)node;
-    job->reached = job->retained_reached;
+    job->reached = job->kept_reached;
     job->result.lapsed = job->kept_lapsed;
     job->asks = false;
     if (job->phase == LAPSE_COUNTING) {
@@ -234,8 +239,8 @@ static void lapse_end(struct node *node, struct job *base)
     job->result.waiting = job->asks ? job->result.due : 0;
     if (job->result.waiting != 0 && node->lapse->asked != job->result.due)
         log_event(LOG_WARNING,
-                  "event=lapse_asks due=%llu active=%llu remedy=\"chapterctl members lapse"
-                  " --confirm\"",
+                  "event=lapse_asks due=%llu active=%llu remedy=\"if that many memberships "
+                  "have really expired, run chapterctl members lapse --confirm\"",
                   (unsigned long long)job->result.due, (unsigned long long)job->active);
     if (job->result.status == OK && (!job->of_day || job->result.waiting != 0))
         node->lapse->asked = job->result.waiting;
@@ -297,7 +302,7 @@ enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, cons
 
 /* --- looking ahead ------------------------------------------------------------------------ */
 
-/* A warning is not worth a failed turn: a row that cannot be read ends the count. */
+/* An unreadable row just ends the count, because a warning is not worth failing the turn. */
 static bool foresee_slice(struct node *node, struct job *job)
 {
     size_t due = 0;
@@ -322,7 +327,7 @@ static const struct job_kind job_foresee = { .slice = foresee_slice,
                                              .end = foresee_end,
                                              .release = lapse_release };
 
-/* The next day that counts, if it is within a week; else 0. */
+/* Return the next count date if it is within a week, or else 0. */
 static int32_t near_day(struct node *node)
 {
     const int32_t today = day_start_today();

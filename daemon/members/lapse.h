@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lapse.h - own active members whose expires has passed become lapsed. */
+/* lapse.h - Mark this chapter's members as lapsed when their membership has expired.
+ *
+ * The work runs as a background job, which the daily maintenance, each count date and
+ * `chapterctl members lapse` start.  If unusually many members have expired, the job changes
+ * nothing until the operator confirms. */
 #ifndef CHAPTERD_MEMBERS_LAPSE_H
 #define CHAPTERD_MEMBERS_LAPSE_H
 
@@ -11,36 +15,36 @@
 struct node;
 
 struct lapse {
-    uint64_t asked; /* members that the daily job did not lapse without asking; 0: none */
-    /* So many will have expired by a day that is less than a week ahead, that it will ask. */
+    uint64_t asked; /* expired members that await confirmation; 0 if none */
+    /* The number of members who will have expired by a count date in the coming week, if they
+     * are enough to need confirmation.  Otherwise 0. */
     uint64_t foreseen;
     int32_t foreseen_date;
-    uint64_t foreseen_seq; /* of the own feed, when they were counted */
+    uint64_t foreseen_seq; /* position of this node's feed when they were counted */
     bool foresee_due;
-    int64_t foresee_at_ms; /* not before; 0: they were never counted */
+    int64_t foresee_at_ms; /* earliest next count; 0 if there has been none */
 };
 
 struct lapse_result {
-    enum status status; /* not OK: it stopped half-way, and may be asked again */
+    enum status status; /* not OK: the job stopped partway and may be started again */
     uint64_t due;
     uint64_t lapsed;
-    uint64_t waiting; /* for the operator's word */
+    uint64_t waiting; /* members that await the operator's confirmation */
 };
 
 typedef void lapse_done(struct node *node, void *context, const struct lapse_result *result);
 
 extern const struct job_kind job_lapse;
 
-/* Counts the own active members whose expires has passed, and lapses them if they are few
- * enough or the operator confirmed it.  done is called once that is durable.  REFUSED: the
- * clock is wrong. */
+/* Count the active members who have expired, and lapse them if they are few or `confirmed` is
+ * set.  `done` is called once the result is durable.  Returns REFUSED if the clock is wrong. */
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done,
                         void *context) MUST_CHECK;
-/* The same for a day's count: those who expired before date, if those who did before `ahead`
- * are few enough.  who is for the history, and is kept. */
+/* Lapse the members who expired before the count date `date`, provided that those who expire
+ * before `ahead` are few.  `who` is the author for the history, and must outlive the job. */
 enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, const char *who,
                             lapse_done *done) MUST_CHECK;
-/* Keeps `foreseen` up to date. */
+/* Keep `foreseen` up to date. */
 void lapse_turn(struct node *node);
 int64_t lapse_next_ms(const struct node *node);
 

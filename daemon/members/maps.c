@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* maps.c - maps of columns by the kind of file.
+/* maps.c - Store the column mapping for each kind of import file:
  *
  *   "map.0a1b2c..." -> [time, map] */
 #include "daemon/members/maps.h"
@@ -42,7 +42,7 @@ enum status maps_get(struct store_txn *txn, struct slice kind, struct slice *out
     return status == OK ? decode(value, &time_s, out_map) : status;
 }
 
-/* Makes room for another one. */
+/* Delete the oldest mapping if there are more than MAPS_MAX. */
 static enum status forget_oldest(struct store_txn *txn)
 {
     char name[META_NAME_SIZE] = "";

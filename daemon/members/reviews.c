@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reviews.c - the rows that wait, each under an id made of its fields.
+/* reviews.c - Store the import rows that await review, each under an id derived from its
+ * fields:
  *
- *   "review.0190a1b2-..." -> [time, import, member or nil, reason, fields]; fields nil: skipped
+ *   "review.0190a1b2-..." -> [time, import, member or nil, reason, fields]
  *
- * They hold personal data: they go when somebody whom they tell of is erased. */
+ * The fields are nil if the row was skipped.  The rows contain personal data, so they are
+ * deleted when the person is erased. */
 #include "daemon/members/reviews.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/write.h"
@@ -152,7 +154,7 @@ static enum status refuse(struct write_result *result, enum status status, const
     return OK;
 }
 
-/* The import that the row came with, unless it is forgotten. */
+/* Get the import that the row came from.  If that no longer exists, begin a new one. */
 static enum status import_of(struct node *node, uint64_t number, const char *who,
                              struct import *out)
 {
@@ -186,7 +188,7 @@ static enum status answer(struct node *node, struct review *review, enum review_
 {
     enum status status;
 
-    if (answer == REVIEW_SKIP) { /* remembered without what it said */
+    if (answer == REVIEW_SKIP) { /* remember the row, but not its content */
         review->fields = SLICE_NONE;
         review->has_member = false;
         review->reason = SLICE_NONE;
@@ -212,13 +214,13 @@ enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum re
         return node->turn->error;
     status = get(txn, id, &review);
     if (status == NOT_FOUND || (status == OK && review.fields.size == 0))
-        return refuse(out_result, NOT_FOUND, "no row with that id waits for an answer");
+        return refuse(out_result, NOT_FOUND, "no row with that id is waiting for review");
     if (status != OK)
         return turn_check(node, status);
     if (how == REVIEW_SAME && !review.has_member)
         return refuse(out_result, REFUSED,
-                      "there is no member whom that row could mean: new, or skip");
-    /* What is written moves the store's bytes. */
+                      "that row matches no existing member; answer new or skip");
+    /* Copy the fields, because a write invalidates pointers into the store. */
     if ((fields = malloc(review.fields.size)) == NULL)
         return turn_check(node, NO_MEMORY);
     memcpy(fields, review.fields.data, review.fields.size);
@@ -230,8 +232,8 @@ enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum re
 
 /* --- forgetting --------------------------------------------------------------------------- */
 
-/* Is it about somebody who was erased?  A name alone is looked at only where there is nothing
- * else, as when somebody comes again. */
+/* Check whether a row is about an erased person.  As when a member is added, the name is
+ * compared only if the row has no e-mail address or external id. */
 static enum status tells_of_erased(struct node *node, const struct review *review,
                                    bool *out_tells)
 {
@@ -261,7 +263,7 @@ static enum status tells_of_erased(struct node *node, const struct review *revie
     return status;
 }
 
-/* Of one import, or if import is NULL, those that tell of somebody who was erased. */
+/* Delete the rows of one import or, if `import` is NULL, the rows about erased people. */
 static enum status forget_each(struct node *node, const uint64_t *import)
 {
     struct store_txn *txn = turn_write(node);

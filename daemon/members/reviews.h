@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reviews.h - rows of imports that wait for an answer: is it that member, or somebody new? */
+/* reviews.h - Hold imported rows until the user says whether each is an existing member or a
+ * new one.
+ *
+ * The importer saves a row here when it cannot tell.  The control commands behind `chapterctl
+ * import review` list the rows and apply the answers. */
 #ifndef CHAPTERD_MEMBERS_REVIEWS_H
 #define CHAPTERD_MEMBERS_REVIEWS_H
 
@@ -8,34 +12,35 @@
 #define REVIEW_REASON_SIZE 256
 
 struct review {
-    uint8_t id[ID_SIZE]; /* made of the fields; a new member gets it, too */
+    uint8_t id[ID_SIZE]; /* derived from the fields; also the id of a new member */
     uint64_t time_s;
-    uint64_t import; /* that the row came with; 0: it brought nothing else */
+    uint64_t import; /* the import that the row came from; 0 if it changed nothing else */
     bool has_member;
-    uint8_t member[ID_SIZE]; /* who it may be */
+    uint8_t member[ID_SIZE]; /* the existing member that the row may describe */
     struct slice reason;
     struct slice fields; /* MessagePack map of the row */
 };
 
-/* The same row is asked about once, and not again after it was skipped. */
+/* Add a row.  Identical rows are listed only once, and a skipped row is not added again. */
 enum status reviews_add(struct node *node, const struct review *review) MUST_CHECK;
-/* The first whose id is above `after` (NULL: of all).  The slices are the store's.
- * NOT_FOUND */
+/* Read the first row whose id is above `after`, or the first of all if `after` is NULL.  The
+ * slices point into the store.  Returns NOT_FOUND after the last row. */
 enum status reviews_next(struct store_txn *txn, const uint8_t *after,
                          struct review *out) MUST_CHECK;
 enum review_answer { REVIEW_SAME, REVIEW_NEW, REVIEW_SKIP };
-/* Does what the answer means, as a change of the import that the row came with, or of one of
- * its own.  The result's id is the member's.  out_import: the import, 0 if nothing changed. */
+/* Apply an answer, as part of the row's import or else of a new one.  The result has the
+ * member's id.  `*out_import` is the import's number, or 0 if nothing changed. */
 enum status reviews_answer(struct node *node, const uint8_t id[ID_SIZE], enum review_answer how,
                            const char *who, struct write_result *out_result,
                            uint64_t *out_import) MUST_CHECK;
-/* A row that became a member after all, because somebody has mended it, waits no longer. */
+/* Remove a row from review because the user has fixed the problem and it has become a
+ * member. */
 enum status reviews_settle(struct node *node, struct slice fields) MUST_CHECK;
-/* Those that tell of somebody who was erased. */
+/* Delete the rows about erased people. */
 enum status reviews_forget_erased(struct node *node) MUST_CHECK;
-/* Those of an import that was taken back. */
+/* Delete the rows of an import that was undone. */
 enum status reviews_forget_import(struct node *node, uint64_t number) MUST_CHECK;
-/* Those older than HISTORY_DAYS. */
+/* Delete the rows that are older than HISTORY_DAYS. */
 enum status reviews_forget_old(struct node *node) MUST_CHECK;
 
 #endif

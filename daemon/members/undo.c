@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* undo.c - what the history tells of a change is laid over the record as it is now.
- * Nothing here depends on how far an earlier run came: what is back already is left alone. */
+/* undo.c - Revert changes by applying their history entries to the current records.
+ *
+ * Undoing is idempotent.  Whatever an earlier run has already reverted is left alone. */
 #include "daemon/members/undo.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
@@ -12,10 +13,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ENTRIES_MAX 4096 /* that are looked at before others get their turn */
+#define ENTRIES_MAX 4096 /* history entries scanned before yielding to other work */
 #define DAY_S 86400
 
-/* What is found in the store moves with the next write, so it is copied. */
+/* Copies of data from the store, whose pointers the next write invalidates. */
 struct undo_buffers {
     uint8_t mark[HISTORY_ENTRY_SIZE_MAX];
     uint8_t change[HISTORY_ENTRY_SIZE_MAX];
@@ -37,7 +38,7 @@ static struct slice copy(uint8_t buffer[HISTORY_ENTRY_SIZE_MAX], struct slice by
 
 /* --- the history -------------------------------------------------------------------------- */
 
-/* A mark of the import, and the entry of the change before it. */
+/* A mark of the import, and the history entry of the change that precedes it. */
 struct search {
     struct undo *undo;
     size_t looked_at;
@@ -55,7 +56,7 @@ static enum status look(void *context, uint64_t number, uint64_t time_s, struct 
     struct history_entry entry;
 
     (void)time_s;
-    /* Where the change's own entry has gone, this may be a mark itself. */
+    /* If the change's own entry has been deleted, this entry may itself be a mark. */
     if (search->has_mark && history_read(value, &entry) &&
         memcmp(entry.id, search->mark.id, ID_SIZE) == 0) {
         search->has_change = history_read(copy(buffers->change, value), &search->change);
@@ -112,7 +113,7 @@ static enum status remove_added(struct node *node, struct undo *undo,
     if (!scratch->exists || scratch->removed)
         return OK;
     if (!history_has_hash(scratch->old, mark->hash)) {
-        tell(undo, mark->id, scratch->old, "was changed since the import added them");
+        tell(undo, mark->id, scratch->old, "was edited after the import added this member");
         return OK;
     }
     op.remove = true;
@@ -136,7 +137,7 @@ static enum status put_removed(struct node *node, struct undo *undo,
     return apply(node, undo, &op);
 }
 
-/* What the way back does with a field. */
+/* What the undo does with a field. */
 enum field_fate { FIELD_IS_BACK, FIELD_GOES_BACK, FIELD_STAYS };
 
 static enum field_fate fate_of(struct slice made, struct slice now, struct slice before)
@@ -150,10 +151,10 @@ static enum field_fate fate_of(struct slice made, struct slice now, struct slice
 
 struct field_back {
     struct slice name;
-    struct slice raw; /* size 0: it had none */
+    struct slice raw; /* size 0 if the field was absent */
 };
 
-/* Gathers the fields that go back, and tells of those that stay. */
+/* Collect the fields to revert, and report those that must stay. */
 static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
                           const struct history_entry *change, const struct slice now[TIERS_ALL],
                           struct field_back out[RECORD_FIELDS_MAX])
@@ -168,7 +169,7 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
     for (size_t i = 0; i < count; i++) {
         struct undo_left left = { .field = mp_read_key(&reader, &last),
                                   .name = history_field(now, slice_of_text("name")),
-                                  .reason = "was changed since" };
+                                  .reason = "was changed after the import" };
         const struct slice made = mp_read_raw(&reader, SIZE_MAX);
 
         memcpy(left.id, mark->id, ID_SIZE);
@@ -198,7 +199,7 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
     size_t count;
 
     if (!scratch->exists || scratch->removed) {
-        tell(undo, mark->id, change->before, "was removed since");
+        tell(undo, mark->id, change->before, "was removed after the import");
         return OK;
     }
     if ((count = sort_fields(undo, mark, change, scratch->old, fields)) == 0)
@@ -291,15 +292,16 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
         return STORE_DAMAGED;
     if (slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
         out_result->status = REFUSED;
-        out_result->error = "that member has moved to another chapter, and would be counted "
-                            "twice: ask it for a transfer back";
+        out_result->error = "that member was transferred to another chapter and would be "
+                            "counted twice; ask that chapter to transfer them back";
         return OK;
     }
     op.fields = mp_writer_bytes(&writer);
     return write_apply(node, &op, who, out_result);
 }
 
-/* Why the member cannot come back, if that is known before the history is searched. */
+/* Refuse early if it is clear, without searching the history, that the member cannot be
+ * restored. */
 static enum status object(struct node *node, const uint8_t id[ID_SIZE],
                           struct write_result *out_result)
 {
@@ -310,9 +312,9 @@ static enum status object(struct node *node, const uint8_t id[ID_SIZE],
         (status = erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased)) != OK)
         return status;
     if (erased != ERASED_NOT)
-        out_result->error = "that member was erased: nothing of them is kept";
+        out_result->error = "that member was erased permanently and cannot be restored";
     else if (node->batch->scratch.exists && !node->batch->scratch.removed)
-        out_result->error = "that member is not removed";
+        out_result->error = "that member has not been removed";
     if (out_result->error != NULL)
         out_result->status = REFUSED;
     return OK;
@@ -337,7 +339,8 @@ enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const cha
         status = put_member_back(node, removal, who, out_result);
     } else {
         out_result->status = NOT_FOUND;
-        out_result->error = "no member of this chapter with that id was removed within 30 days";
+        out_result->error =
+            "no member with that id was removed from this chapter in the last 30 days";
     }
     free(removal);
     return turn_check(node, status);

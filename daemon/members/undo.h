@@ -1,37 +1,41 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* undo.h - the way back: of an import, field by field, and of a member's removal. */
+/* undo.h - Undo an import, field by field, or bring back a removed member.
+ *
+ * The control commands call this module when the user asks for an undo.  It takes the previous
+ * values from the history, and leaves alone anything that has been changed since. */
 #ifndef CHAPTERD_MEMBERS_UNDO_H
 #define CHAPTERD_MEMBERS_UNDO_H
 
 #include "daemon/members/imports.h"
 
-/* What stays as it is.  The slices are raw values, size 0: none. */
+/* A change that is not reverted.  Values are raw MessagePack, with size 0 for none. */
 struct undo_left {
     uint8_t id[ID_SIZE];
-    struct slice name;   /* the member's */
-    struct slice field;  /* its name as text; size 0: the whole member */
-    struct slice now;    /* of the field */
-    struct slice before; /* what the way back would have made of it */
+    struct slice name;   /* the member's name */
+    struct slice field;  /* the field's name as text; size 0 for the whole member */
+    struct slice now;    /* the field's current value */
+    struct slice before; /* the value that the undo would have restored */
     const char *reason;
 };
 typedef void undo_visit(void *context, const struct undo_left *left);
 
 struct undo {
     struct import undone;
-    struct import by; /* the changes of the way back are marked with this one */
+    struct import by; /* the import under which the undo's changes are marked */
     const char *who;
-    uint64_t before; /* entries of the history below this one are still to be looked at */
+    uint64_t before; /* history entries below this number remain to be scanned */
     undo_visit *visit;
     void *context;
-    struct undo_buffers *buffers; /* undo_done frees them */
+    struct undo_buffers *buffers; /* freed by undo_done() */
 };
 
-/* One change is put back, as far as nobody has touched it since.  The newest comes first.
- * NOT_FOUND: there are no more.  AGAIN: none was met yet, go on later. */
+/* Revert one change, newest first, except for the parts that have been changed since.  Returns
+ * NOT_FOUND if none is left, or AGAIN if none was found yet and the caller should continue
+ * later. */
 enum status undo_next(struct node *node, struct undo *undo) MUST_CHECK;
 void undo_done(struct undo *undo);
 
-/* Puts a removed member back as the history has it. */
+/* Restore a removed member from the history. */
 enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result) MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* address.c - this node's own address, and how the others learn that it has changed. */
+/* address.c - Choose this node's address, and announce it when it has changed. */
 #include "daemon/own/address.h"
 #include "daemon/own/write.h"
 #include "daemon/trust/roster.h"
@@ -16,12 +16,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LOOK_MS 1000 /* until HQ can sign, or is there */
+#define LOOK_MS 1000 /* retry until the node can sign and HQ is online */
 #define ASK_MS 10000
 
 /* --- at the start ------------------------------------------------------------------------- */
 
-/* HOST, with the port of listen, or HOST:PORT where a router forwards another port. */
+/* The setting is HOST, which uses the port of `listen`, or HOST:PORT if a router forwards a
+ * different port. */
 static enum status from_setting(const char *setting, uint16_t port, char out[ADDRESS_SIZE])
 {
     const char *colon = strchr(setting, ':');
@@ -35,14 +36,16 @@ static enum status from_setting(const char *setting, uint16_t port, char out[ADD
     return length > 0 && length < ADDRESS_SIZE ? OK : TOO_LARGE;
 }
 
-/* A node may listen elsewhere, behind a router that forwards: that alone changes nothing. */
+/* Changing `listen` alone does not change the announced address, because a router may forward
+ * it. */
 static void say_unchanged(const struct self *self, const char *listen)
 {
     if (strcmp(listen, self->listen) != 0)
-        log_event(LOG_NOTICE,
-                  "event=not_announced listen=\"%s\" dialled_as=\"%s\" remedy=\"if the others"
-                  " reach this node elsewhere now, say where: advertise = HOST\"",
-                  listen, self->advertise);
+        log_event(
+            LOG_NOTICE,
+            "event=not_announced listen=\"%s\" dialled_as=\"%s\" remedy=\"if other nodes must "
+            "now connect to a different address, set advertise = HOST in chapterd.conf\"",
+            listen, self->advertise);
 }
 
 enum status address_choose(struct node *node)
@@ -57,7 +60,7 @@ enum status address_choose(struct node *node)
     if (strlen(listen) >= sizeof self->listen)
         return TOO_LARGE;
     if (listen[0] == '\0') {
-        if (!self->is_hq) /* an HQ that is closed for a while keeps its address */
+        if (!self->is_hq) /* HQ keeps its address even while it is not listening */
             self->advertise[0] = '\0';
     } else {
         if ((status = address_parse(listen, host, sizeof host, &port)) != OK)
@@ -73,7 +76,7 @@ enum status address_choose(struct node *node)
 
 /* --- the roster --------------------------------------------------------------------------- */
 
-/* What the roster should say and does not; NULL: all is well. */
+/* Return this node's roster entry if its address is out of date, or else NULL. */
 static const struct roster_entry *outdated(const struct node *node)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
@@ -108,8 +111,8 @@ static bool ask(struct node *node)
     return true;
 }
 
-/* A copy of this directory that HQ has locked out may run elsewhere: it would put its own
- * address in the place of the true one, again and again. */
+/* Only a node that may sign announces its address.  Otherwise a locked-out copy of this
+ * directory would keep replacing the real address with its own. */
 void address_turn(struct node *node)
 {
     const struct roster_entry *entry = outdated(node);

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* address.h - where the others dial this node: chosen at the start, announced in the roster. */
+/* address.h - Choose the address at which other nodes connect to this one, and announce it.
+ *
+ * node.c has the address chosen at startup.  node_turn() then calls this module to update the
+ * roster (HQ's list of chapters) if that shows a different address. */
 #ifndef CHAPTERD_OWN_ADDRESS_H
 #define CHAPTERD_OWN_ADDRESS_H
 
@@ -10,13 +13,14 @@
 struct node;
 
 struct announcement {
-    int64_t due_ms; /* not before, if the roster says something else */
+    int64_t due_ms; /* earliest next attempt to correct the roster */
 };
 
-/* From the configuration, else from what init or join stored: where this node listens, and what
- * it announces.  TOO_LARGE, INVALID. */
+/* Choose the addresses to listen on and to announce.  The configuration overrides the values
+ * that `init` or `join` stored.  Returns TOO_LARGE or INVALID for a bad address. */
 enum status address_choose(struct node *node) MUST_CHECK;
-/* HQ puts its address into the roster; a chapter asks HQ to, again and again. */
+/* Update the roster.  HQ writes its own entry, and a chapter keeps asking HQ until it is
+ * done. */
 void address_turn(struct node *node);
 int64_t address_next_ms(const struct node *node);
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* batch.c - the origin's changes of a turn are gathered in a batch, signed under one head, and
- * published.  The answers to the writers leave with the turn's commit; a turn that fails
- * forgets the batch. */
+/* batch.c - Collect this node's changes of a turn, sign them under one head and publish them.
+ *
+ * Replies to the clients that made the changes are sent after the commit.  A failed turn
+ * discards the batch. */
 #include "daemon/own/batch.h"
 #include "daemon/records/apply.h"
 #include "daemon/trust/roster.h"
@@ -26,8 +27,8 @@ void batch_forget(struct node *node)
     node->batch->open = false;
 }
 
-/* R21.17: an epoch begins above every seq that this feed had.  Rows of tier hq beyond the
- * closed head may be here, too. */
+/* R21.17: an epoch begins above every sequence number that this feed has used.  That includes
+ * rows of tier hq beyond the closed head. */
 static enum status begin_above(struct node *node, struct own_batch *batch)
 {
     const struct node_feed *own = feeds_own(node);
@@ -119,7 +120,7 @@ static void fill_head(struct node *node, const struct own_batch *batch, struct h
     out_head->roster_seq = roster->seq;
 }
 
-/* Writes an event of the rows after since, in the given tiers. */
+/* Write an event with the rows after `since`, in the given tiers. */
 static enum status write_event(struct node *node, struct mp_writer *writer, unsigned tiers,
                                uint64_t since, size_t count, struct slice envelope)
 {
@@ -137,7 +138,7 @@ static enum status write_event(struct node *node, struct mp_writer *writer, unsi
     return status == NOT_FOUND ? writer->status : status;
 }
 
-/* Publishes tier federation, and sends it up every link that I dialled; HQ gets both tiers. */
+/* Publish tier federation, and also send it over every outgoing link.  HQ gets both tiers. */
 static enum status send_events(struct node *node, uint64_t since, struct slice envelope)
 {
     uint64_t count = 0;
@@ -178,7 +179,7 @@ enum status batch_sign(struct node *node)
     struct head head;
     enum status status;
 
-    /* A batch begins with numbers for both tiers, unless a restored store is damaged. */
+    /* batch_open() gives both tiers a generation, unless a restored store is damaged. */
     if (own->stored.tier[TIER_FEDERATION].generation == 0 ||
         own->stored.tier[TIER_HQ].generation == 0)
         return STORE_DAMAGED;
@@ -212,7 +213,7 @@ enum status batch_seal(struct node *node)
 {
     if (node->batch == NULL || !node->batch->open)
         return OK;
-    if (node->batch->changes == 0) { /* all that was asked was refused */
+    if (node->batch->changes == 0) { /* every requested change was refused */
         node->batch->open = BUG(REFUSED_BATCH_OPEN);
         return OK;
     }
@@ -240,7 +241,7 @@ enum status batch_epoch_head(struct node *node)
     struct feed_term term;
     enum status status;
 
-    /* Records that were put once more may have filled a batch: then its head began the
+    /* Rewritten records may have filled a batch, whose head has then already begun the
      * epoch. */
     roster_term_of(node, node->self->code, &term);
     if (feeds_own_mark(node)->epoch == term.epoch)

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* batch.h - the origin's changes of a turn under one signed head. */
+/* batch.h - Sign and publish the changes that this node makes in one transaction.
+ *
+ * write.c adds each change to the current batch.  Before node_turn() commits, this module signs
+ * one summary (a head) that covers the whole batch, and queues the changes for the peers. */
 #ifndef CHAPTERD_OWN_BATCH_H
 #define CHAPTERD_OWN_BATCH_H
 
@@ -10,34 +13,34 @@ struct node;
 
 #define HISTORY_ENTRY_SIZE_MAX (TIERS_ALL * RECORD_SIZE_MAX + 1024)
 
-/* The turn's own changes that no head covers yet. */
+/* This turn's changes to this node's feed that no head covers yet. */
 struct own_batch {
     bool open;
     uint64_t prev_seq;
     uint64_t seq;
-    uint64_t horizon; /* of the head to be signed */
+    uint64_t horizon; /* for the head that will be signed */
     size_t changes;
     size_t bytes;
     struct digest_sum sum[TIERS_PUBLISHED];
-    struct leaves leaves; /* on their way into sum */
+    struct leaves leaves; /* hashes that have not been added to `sum` yet */
     struct write_scratch scratch;
-    uint8_t history[HISTORY_ENTRY_SIZE_MAX]; /* scratch: one entry, packed */
-    uint8_t random[4096]; /* for salts and ids: a system call each would be dear */
+    uint8_t history[HISTORY_ENTRY_SIZE_MAX]; /* scratch space for one packed history entry */
+    uint8_t random[4096]; /* for salts and ids, to avoid a system call for each */
     size_t random_left;
     struct uuid_maker ids;
 };
 
-/* Did the turn take changes that are not signed yet? */
+/* Return true if the turn has begun a batch that is not signed yet. */
 bool batch_is_open(const struct node *node);
-/* Signs what the batch holds, if anything, and makes its events; called before each commit. */
+/* Sign the batch and queue its events, unless it is empty.  Call this before each commit. */
 enum status batch_seal(struct node *node) MUST_CHECK;
-/* The first head of the epoch that the roster names, even if it holds no change. */
+/* Sign the first head of the epoch that the roster names, even if it contains no change. */
 enum status batch_epoch_head(struct node *node) MUST_CHECK;
-/* A feed begins with an empty head, so that a chapter without members is seen to be current. */
+/* Begin a new feed with an empty head, so that a chapter without members shows as current. */
 void batch_begin_feed(struct node *node);
-void batch_forget(struct node *node); /* after a failed turn */
+void batch_forget(struct node *node); /* call after a failed turn */
 enum status batch_open(struct node *node) MUST_CHECK;
-/* Signs even an empty batch whose seq was raised. */
+/* Sign the batch, even if it is empty and only its sequence number was raised. */
 enum status batch_sign(struct node *node) MUST_CHECK;
 
 #endif

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fields.c - a member's fields: the old, those laid over them, and each tier's value. */
+/* fields.c - Merge new fields into a member's existing ones, and pack the value of each
+ * tier. */
 #include "daemon/own/fields.h"
 #include "daemon/own/tiers.h"
 
@@ -45,8 +46,8 @@ static struct write_field *find_field(struct write_scratch *scratch, struct slic
     return NULL;
 }
 
-/* After a recovery the tiers of a record may be of different versions, and a field may be in
- * two of them.  Then that of the tier that goes further counts, as for whoever reads it. */
+/* After a recovery, a record's tiers may come from different versions, so a field may be in two
+ * of them.  The more widely shared tier wins, as it does for readers. */
 static void take_old(struct write_scratch *scratch, enum tier tier)
 {
     struct slice last = SLICE_NONE;
@@ -95,7 +96,7 @@ static bool text_of(struct slice raw, struct slice *out_text)
     return mp_reader_finish(&reader) == OK;
 }
 
-/* Lays one new field over the old one; nil drops the old one. */
+/* Apply one new field on top of the old one.  nil deletes the field. */
 static bool take_new(struct write_scratch *scratch, struct slice name, struct slice raw,
                      struct write_result *result)
 {
@@ -105,26 +106,28 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
     struct slice text;
 
     if (name.size == 0 || name.size > FIELD_NAME_MAX)
-        return fail(result, INVALID, name, "a field's name has 1 to 64 characters");
+        return fail(result, INVALID, name, "a field name must be 1 to 64 bytes long");
     if (rule != NULL && rule->form == FIELD_TIME)
-        return fail(result, INVALID, name, "is set by the daemon itself");
+        return fail(result, INVALID, name, "is set automatically and cannot be changed");
     if (slice_is_text(name, "id") || slice_is_text(name, "chapter") ||
         slice_is_text(name, "seq"))
-        return fail(result, INVALID, name, "is not a field that can be changed");
+        return fail(result, INVALID, name, "cannot be changed");
     if (raw.size == 1 && raw.data[0] == 0xc0) {
         if (field != NULL)
             field->dropped = true;
         return true;
     }
     if (!text_of(raw, &text))
-        return fail(result, INVALID, name, "must be a text or null");
+        return fail(result, INVALID, name, "must be text or null");
     if (rule != NULL && field_check(rule, text, &reason) != OK)
         return fail(result, INVALID, name, reason);
     if (rule == NULL && text.size > 4096)
         return fail(result, TOO_LARGE, name, "is longer than 4096 bytes");
     if (field == NULL) {
-        if (scratch->field_count >= RECORD_FIELDS_MAX - 3) /* room for kind, status, updated */
-            return fail(result, TOO_LARGE, name, "too many fields");
+        /* reserve kind, status and updated */
+        if (scratch->field_count >= RECORD_FIELDS_MAX - 3)
+            return fail(result, TOO_LARGE, name,
+                        "cannot be added because the member has too many fields");
         field = new_field(scratch, name);
     }
     field->name = name;
@@ -161,8 +164,8 @@ static void add_default(struct write_scratch *scratch, const char *name, struct 
     field->dropped = false;
 }
 
-/* Each field goes to the tier that the chapter chose, else to its rule's, which for a name
- * depends on the kind. */
+/* Assign each field the tier that the chapter chose, or else its default tier.  The default for
+ * `name` depends on the member's kind. */
 static void give_tiers(struct write_scratch *scratch)
 {
     struct slice kind = SLICE_NONE;
@@ -203,7 +206,7 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
             return false;
     }
     if (mp_reader_finish(&reader) != OK)
-        return fail(out_result, INVALID, SLICE_NONE, "the fields are not a map of texts");
+        return fail(out_result, INVALID, SLICE_NONE, "the fields must be a map of text values");
     add_default(scratch, "kind", slice_of(individual, sizeof individual));
     add_default(scratch, "status", slice_of(active, sizeof active));
     if (!field_is(scratch, "name", &name) || name.size == 0)
@@ -224,7 +227,8 @@ static int compare_fields(const void *a, const void *b)
     return left->name.size < right->name.size ? -1 : left->name.size > right->name.size;
 }
 
-/* The fields of a request come in order; with the old ones and the defaults they need not. */
+/* A request's fields are sorted, but adding the old fields and the defaults may break the
+ * order. */
 static void sort_fields(struct write_scratch *scratch)
 {
     for (size_t i = 1; i < scratch->field_count; i++)
@@ -261,7 +265,7 @@ static size_t pack_tier(const struct write_scratch *scratch, enum tier tier, uin
     return writer.status == OK ? writer.size : SIZE_MAX;
 }
 
-/* Does the tier differ from what it was?  (`updated` follows from that, and does not count.) */
+/* Return true if the tier has changed.  `updated` is set as a result, so it does not count. */
 static bool differs(const struct write_scratch *scratch, enum tier tier)
 {
     for (size_t i = 0; i < scratch->field_count; i++) {
@@ -278,7 +282,7 @@ static bool differs(const struct write_scratch *scratch, enum tier tier)
 bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_published,
                  bool *out_any, struct write_result *out_result)
 {
-    static const char *const too_large = "the record is larger than 16 KiB";
+    static const char *const too_large = "the member's record would be larger than 16 KiB";
     const bool present = scratch->exists && !scratch->removed;
     uint8_t updated[9];
     struct mp_writer writer;

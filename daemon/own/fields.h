@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fields.h - a member being changed: the old fields, the new ones, each tier's value. */
+/* fields.h - Validate an edit of a member and merge it with the member's existing fields.
+ *
+ * write.c calls this module for each member that is added or edited.  The result is one packed
+ * value for each visibility level (tier): all nodes, headquarters only, or this chapter
+ * only. */
 #ifndef CHAPTERD_OWN_FIELDS_H
 #define CHAPTERD_OWN_FIELDS_H
 
@@ -11,17 +15,17 @@ struct write_result {
     enum status status;
     uint8_t id[ID_SIZE];
     uint64_t seq;
-    const char *error;              /* static text for people when status is not OK */
-    char field[FIELD_NAME_MAX + 1]; /* that the error is about, "" if none */
+    const char *error;              /* static message for the user if `status` is not OK */
+    char field[FIELD_NAME_MAX + 1]; /* the field that the error is about, or "" */
 };
 
 struct write_field {
     struct slice name;
-    const struct field_rule *rule; /* NULL: not known to this version */
-    struct slice raw;              /* its MessagePack */
+    const struct field_rule *rule; /* NULL if this version does not know the field */
+    struct slice raw;              /* the value as MessagePack */
     enum tier tier;
     bool dropped;
-    struct slice old_raw; /* of the former version, size 0: it had none */
+    struct slice old_raw; /* the previous value; size 0 if there was none */
     enum tier old_tier;
 };
 
@@ -31,10 +35,10 @@ struct write_scratch {
     bool removed;
     enum record_type type;
     uint64_t old_seq;
-    uint64_t old_hq_seq; /* the same, unless a feed is being fetched back */
+    uint64_t old_hq_seq; /* equals `old_seq` unless the feed is being fetched back */
     unsigned old_tiers;
     uint8_t old_salt[SALT_SIZE];
-    struct slice old[TIERS_ALL]; /* in kept; size 0 if none */
+    struct slice old[TIERS_ALL]; /* points into `kept`; size 0 if none */
     uint8_t kept[TIERS_ALL][RECORD_SIZE_MAX];
     struct write_field fields[3 * RECORD_FIELDS_MAX];
     size_t field_count;
@@ -43,17 +47,19 @@ struct write_scratch {
 };
 
 void fields_clear(struct write_scratch *scratch);
-/* Copies a value of the former version out of the map. */
+/* Copy one tier's previous value out of the store's memory map. */
 void fields_keep(struct write_scratch *scratch, enum tier tier, struct slice value);
-/* Lays fields over the old ones; false with the error in out_result if one is wrong. */
+/* Apply `fields` on top of the old ones.  If one is invalid, returns false with the error in
+ * `out_result`. */
 bool fields_merge(struct write_scratch *scratch, struct slice fields,
                   struct write_result *out_result);
-/* Packs the three values.  *out_any: something differs; *out_published: in a published tier,
- * which then carries updated = now_s. */
+/* Pack the three tiers' values.  Sets `*out_any` if anything has changed.  Sets
+ * `*out_published` if a published tier has changed, in which case the field `updated` is set to
+ * `now_s`. */
 bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_published,
                  bool *out_any, struct write_result *out_result);
 struct slice fields_value(const struct write_scratch *scratch, enum tier tier);
-/* The new text of a field, if it has one that it did not have before. */
+/* Get a field's text if the edit has set it to a new, non-empty value. */
 bool fields_new_text(struct write_scratch *scratch, const char *name, struct slice *out_text);
 
 #endif

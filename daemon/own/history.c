@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* history.c - entries of the history, and the fields of a version that stands in one. */
+/* history.c - Decode history entries, and extract or hash the fields of a record's version. */
 #include "daemon/own/history.h"
 
 #include <sodium.h>
@@ -130,7 +130,7 @@ void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH
     hash_fields(version.fields, version.count, out);
 }
 
-/* Marks of older versions have the sum of a hash for each field. */
+/* Marks written by older builds hold the sum of one hash per field, so accept that too. */
 bool history_has_hash(const struct slice values[TIERS_ALL],
                       const uint8_t hash[VERSION_HASH_SIZE])
 {

@@ -1,31 +1,38 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* history.h - what the history keeps of a change: who, what, and how the record was before. */
+/* history.h - Read the local history, which records who changed a record and what it held
+ * before.
+ *
+ * write.c appends an entry for each edit.  Undo, erasure, transfers and the member counts use
+ * this module to decode entries and to work with the fields of one version of a record. */
 #ifndef CHAPTERD_OWN_HISTORY_H
 #define CHAPTERD_OWN_HISTORY_H
 
 #include "daemon/own/fields.h"
 
-#define HISTORY_BY_TRANSFER "transfer" /* in place of who wrote */
+#define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
 
-/* [who, op, id, seq, value of each tier before]; the slices are the entry's. */
+/* Stored as [who, op, id, seq, previous value of each tier].  The slices point into the
+ * entry. */
 struct history_entry {
     struct slice who;
     struct slice op;
     uint8_t id[ID_SIZE];
     uint64_t seq;
-    struct slice before[TIERS_ALL]; /* size 0: there was none */
+    struct slice before[TIERS_ALL]; /* size 0 if the tier had no value */
 };
 
-/* False if it is malformed. */
+/* Decode an entry.  Returns false if it is malformed. */
 bool history_read(struct slice bytes, struct history_entry *out);
 
-/* The raw value of a field in whichever tier has it, size 0 if none does.  If several do, the
- * one that goes furthest counts. */
+/* Return a field's raw value, or a slice of size 0 if no tier has the field.  If several tiers
+ * have it, the most widely shared one wins. */
 struct slice history_field(const struct slice values[TIERS_ALL], struct slice name);
-/* All fields but those that the daemon sets itself, as one map of a put. */
+/* Write all fields, except those that the daemon sets, as one map suitable for
+ * write_apply(). */
 enum status history_fields(const struct slice values[TIERS_ALL],
                            struct mp_writer *writer) MUST_CHECK;
-/* Tells whether two versions have the same fields, in whatever tiers: `updated` apart. */
+/* Hash a version's fields, ignoring their tiers and `updated`, so that versions can be
+ * compared. */
 #define VERSION_HASH_SIZE 16
 void history_hash(const struct slice values[TIERS_ALL], uint8_t out[VERSION_HASH_SIZE]);
 bool history_has_hash(const struct slice values[TIERS_ALL],

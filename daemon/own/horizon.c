@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* horizon.c - the origin's horizon: up to where removals are forgotten, by everybody.  When it
- * moves, and how far, is R13.15 to R13.17.  A node that was away for longer than removals are
- * kept needs a snapshot. */
+/* horizon.c - Advance this node's horizon, below which all nodes drop its tombstones.
+ *
+ * R13.15 to R13.17 say when and how far it moves.  A node that was offline for longer than
+ * tombstones are kept needs a snapshot. */
 #include "daemon/own/horizon.h"
 #include "daemon/own/batch.h"
 #include "daemon/sync/hello.h"
@@ -65,8 +66,8 @@ static enum status write_marks(struct store_txn *txn, const struct day_mark *mar
                : writer.status;
 }
 
-/* A clock that was set back keeps removals for longer, one that was set forward for less
- * long. */
+/* Setting the clock back keeps tombstones for longer, and setting it forward expires them
+ * sooner. */
 enum status horizon_mark_day(struct node *node, int32_t today)
 {
     struct day_mark marks[MARKS_MAX];
@@ -116,7 +117,7 @@ uint64_t horizon_hq_stated(const struct node *node)
     return stated;
 }
 
-/* Only a hello of HQ tells where it stands in both tiers. */
+/* Only a hello from HQ says how much of both tiers it holds. */
 static void ask_hq(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -167,7 +168,7 @@ static enum status sign_horizon(struct node *node, uint64_t horizon, uint8_t (*i
     return batch_sign(node);
 }
 
-/* R13.17: the removals that the next head forgets, and its horizon. */
+/* R13.17: choose the tombstones that the next head drops, and that head's horizon. */
 static enum status choose(struct node *node, uint64_t after, uint64_t allowed,
                           uint8_t (*out_ids)[ID_SIZE], size_t *out_count, uint64_t *out_horizon)
 {
@@ -189,7 +190,7 @@ static enum status choose(struct node *node, uint64_t after, uint64_t allowed,
     return status;
 }
 
-/* Signs one head with a higher horizon; false if there is none to sign at present. */
+/* Sign one head with a higher horizon.  Returns false if there is none to sign right now. */
 static bool move(struct node *node, uint64_t wish, uint64_t allowed)
 {
     static uint8_t ids[HORIZON_REMOVALS_MAX][ID_SIZE];

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* horizon.h - up to where removals of the own feed are forgotten, by everybody. */
+/* horizon.h - Expire the tombstones of records that this node has removed.
+ *
+ * The horizon is a position in this node's list of changes (its feed).  All nodes drop the
+ * feed's tombstones up to that position.  node_turn() calls this module to advance the horizon
+ * when tombstones are old enough, or at once after an erasure. */
 #ifndef CHAPTERD_OWN_HORIZON_H
 #define CHAPTERD_OWN_HORIZON_H
 
@@ -10,21 +14,22 @@
 struct node;
 
 struct horizon {
-    uint64_t wish;       /* the own horizon is to pass this seq */
-    uint64_t withdrawn;  /* and this one, even if that forgets no removal */
-    int64_t at_ms;       /* the next look */
-    int64_t greet_at_ms; /* the next hello that asks HQ where it stands */
+    uint64_t wish;       /* the horizon should reach this sequence number */
+    uint64_t withdrawn;  /* it must reach this one even if no tombstone is dropped */
+    int64_t at_ms;       /* time of the next check */
+    int64_t greet_at_ms; /* time of the next hello that asks for HQ's position */
 };
 
-/* Once a day: the horizon is to pass the removals that are old enough. */
+/* Let the horizon pass the tombstones that are old enough.  Call this once a day. */
 enum status horizon_mark_day(struct node *node, int32_t today) MUST_CHECK;
-/* The own horizon is to pass seq, so that every node copies its store without what the rows
- * held before. */
+/* Let the horizon pass `seq`, so that every node compacts its store and loses the rows'
+ * previous contents. */
 enum status horizon_withdraw(struct node *node, uint64_t seq) MUST_CHECK;
-/* One head that forgets removals, if there are any to forget now. */
+/* Sign one head that drops tombstones, if any can be dropped now. */
 void horizon_turn(struct node *node);
 int64_t horizon_next_ms(const struct node *node);
-/* The seq up to which HQ said that it holds the own feed, in this epoch. */
+/* Return the sequence number up to which HQ has confirmed this node's feed in the current
+ * epoch. */
 uint64_t horizon_hq_stated(const struct node *node);
 
 #endif

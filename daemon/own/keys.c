@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.c - changing the signing keys: R4.7 to R4.15. */
+/* keys.c - Rotate signing keys (R4.7 to R4.15).
+ *
+ * This is one of several modules that update `struct signing`.  It also replaces the signing
+ * key in `node->self->identity` when a new key takes effect. */
 #include "daemon/own/keys.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
@@ -23,7 +26,7 @@
 
 #define ASK_MS 2000
 
-/* --- keys that this chapter gave up ------------------------------------------------------- */
+/* --- retired keys ------------------------------------------------------------------------- */
 
 static enum status load_void_keys(struct node *node, struct store_txn *txn)
 {
@@ -67,8 +70,8 @@ static enum status store_void_keys(struct node *node)
     return store_put_meta(&node->turn->txn, META_VOID_KEYS, mp_writer_bytes(&writer));
 }
 
-/* R14.10: the present key is about to be given up.  note_where_void adds up to where it was
- * good. */
+/* R14.10: record that the current key is about to be retired.  note_where_void() later adds the
+ * position up to which it was valid. */
 static enum status give_up_key(struct node *node)
 {
     struct signing *signing = node->signing;
@@ -85,7 +88,8 @@ static enum status give_up_key(struct node *node)
     return store_void_keys(node);
 }
 
-/* A former key was good up to the head that I have now: what it signs beyond is not mine. */
+/* A retired key is valid up to this node's current head.  Anything that it signs beyond that
+ * head is not from this node. */
 static void note_where_void(struct node *node)
 {
     struct signing *signing = node->signing;
@@ -140,9 +144,10 @@ enum status keys_load(struct node *node, struct store_txn *txn)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* --- is it in force? ---------------------------------------------------------------------- */
+/* --- switching to the new key ------------------------------------------------------------- */
 
-/* Did a former key sign the newest own head, or is it still in HQ's own entry? */
+/* Return true if an old key signed this node's newest head, or is still in HQ's own roster
+ * entry. */
 static bool must_show(const struct node *node)
 {
     const struct roster_node *place = node->self->is_hq ? roster_find(node, "hq") : NULL;
@@ -156,7 +161,7 @@ static bool must_show(const struct node *node)
            head_verify(signed_head_bytes(head), node->self->identity.sign.public_key) != OK;
 }
 
-/* R4.8: the former key is good as long as HQ holds no head of the new one. */
+/* R4.8: the former key stays valid until HQ holds a head signed with the new one. */
 static bool is_open(const struct roster_entry *entry)
 {
     return entry->former_epoch != 0 && entry->former_seq == 0;
@@ -168,7 +173,7 @@ enum status keys_follow(struct node *node)
     struct rotation *rotation = node->rotation;
     enum status status;
 
-    /* Not while a backup is being written: it reads the present key. */
+    /* Wait while a backup is being written, because the backup reads the current key. */
     if (signing->has_next && !backup_runs(node) &&
         memcmp(signing->next.public_key, signing_key_in_force(node), KEY_SIZE) == 0) {
         if ((status = identity_promote_next(node->self->dir)) != OK)
@@ -213,17 +218,21 @@ static enum status rotate_hq(struct node *node, const struct sign_key *by,
 
     /* The old key still signs what this turn wrote. */
     if ((status = batch_seal(node)) != OK)
-        return objection(turn_check(node, status), "the store cannot be written", out_error);
+        return objection(turn_check(node, status), "cannot write to the database", out_error);
     memcpy(succession.federation, node->self->federation, HASH_SIZE);
     succession.until_epoch = feeds_own_mark(node)->epoch;
     succession.until_seq = feeds_own_mark(node)->seq;
     succession_sign(&succession, by, &node->signing->next, &envelope);
     if (!hq_keys_extend(node, hq_keys_bytes(&envelope), &succession))
-        return objection(REFUSED, "HQ's key was changed too often, or just now", out_error);
+        return objection(
+            REFUSED,
+            "HQ's key has been changed too many times, or was changed only a moment ago",
+            out_error);
     if ((status = hq_keys_store(node)) != OK)
-        return objection(turn_check(node, status), "the store cannot be written", out_error);
+        return objection(turn_check(node, status), "cannot write to the database", out_error);
     node->signing->changing = true;
-    node->pending_work->roster_changed = true; /* then it is put in force */
+    /* the key takes effect when the roster is reloaded */
+    node->pending_work->roster_changed = true;
     pass_on(node, hq_keys_bytes(&envelope));
     return OK;
 }
@@ -239,14 +248,14 @@ enum status keys_rotate(struct node *node, const struct sign_key *recovery,
         return objection(REFUSED, "only HQ has a recovery key", out_error);
     if (recovery != NULL &&
         memcmp(recovery->public_key, node->self->genesis.recovery_key, KEY_SIZE) != 0)
-        return objection(REFUSED, "that is not the recovery key of this federation", out_error);
+        return objection(REFUSED, "that is not this federation's recovery key", out_error);
     if (signing->changing || rotation->must_show)
-        return objection(AGAIN, "a key is just being changed", out_error);
+        return objection(AGAIN, "a key change is already in progress", out_error);
     if (!signing->has_next) {
         identity_make_sign_key(&signing->next);
         if ((status = identity_store_next(node->self->dir, &signing->next)) != OK)
-            return objection(status, "the new key cannot be written to the directory's keys",
-                             out_error);
+            return objection(
+                status, "cannot write the new key to keys/ in the node's directory", out_error);
         signing->has_next = true;
     }
     rotation->ask_at_ms = 0;
@@ -269,22 +278,22 @@ static void ask_hq(struct node *node)
         return;
     node->rotation->ask_at_ms = turn_now(node) + ASK_MS;
     if (link == NULL || turn_check(node, give_up_key(node)) != OK)
-        return; /* durable, before HQ hears of it */
+        return; /* the retirement must be durable before HQ hears of it */
     memcpy(succession.federation, node->self->federation, HASH_SIZE);
     memcpy(succession.code, node->self->code, CODE_SIZE);
     succession_sign(&succession, &node->self->identity.sign, &node->signing->next, &envelope);
     hq_keys_send(node, link, hq_keys_bytes(&envelope));
 }
 
-/* Signs a head with the new key at once (R4.10); at HQ it holds HQ's own entry, with that
- * key. */
+/* Sign a head with the new key at once (R4.10).  At HQ, that head also updates the key in HQ's
+ * own roster entry. */
 static void show(struct node *node)
 {
     const char *error;
     const char *remedy;
     enum status status;
 
-    /* A new epoch's first head may have shown it. */
+    /* The first head of a new epoch may already have used the new key. */
     node->rotation->must_show = must_show(node);
     if (!node->rotation->must_show || signing_ready(node, &error, &remedy) != OK ||
         (node->batch != NULL && node->batch->open && node->batch->changes != 0))
@@ -303,7 +312,7 @@ static void show(struct node *node)
         node->rotation->must_show = false;
 }
 
-/* R4.8: the former key is void from the new one's first head on. */
+/* R4.8: the former key becomes invalid at the first head that the new key signed. */
 static void close_formers(struct node *node)
 {
     for (size_t i = 0; i < node->roster->count; i++) {
@@ -335,8 +344,8 @@ void keys_turn(struct node *node)
 
     if (node->signing->has_next && !node->self->is_hq && signing_own_key_in_force(node))
         ask_hq(node);
-    /* While it is changing, only memory knows of the new key: the commit may still fail, or
-     * the daemon end. */
+    /* While `changing` is set, the key change exists only in memory.  The commit may still
+     * fail, or the daemon may stop. */
     if (node->signing->has_next && (!node->signing->changing || BUG(KEY_IN_FORCE_EARLY)) &&
         !node->turn->failed)
         (void)turn_check(node, keys_follow(node));
@@ -358,7 +367,7 @@ int64_t keys_next_ms(const struct node *node)
     return signing_own_key_in_force(node) ? node->rotation->ask_at_ms : INT64_MAX;
 }
 
-/* --- what others say ---------------------------------------------------------------------- */
+/* --- messages from peers ------------------------------------------------------------------ */
 
 /* R4.12, R4.15 */
 static void on_succession_of_hq(struct node *node, struct slice bytes,
@@ -397,7 +406,7 @@ static void on_succession_of_chapter(struct node *node, struct slice bytes,
     const char *remedy;
 
     if (memcmp(entry.sign_key, succession->sign_key, KEY_SIZE) == 0)
-        return; /* asked again: the roster says so already */
+        return; /* a repeated request; the roster already has the key */
     if (succession_verify(bytes, entry.sign_key) != OK ||
         !key_is_free(node, succession->sign_key)) {
         node->turn->counters.events_refused++;
@@ -406,7 +415,7 @@ static void on_succession_of_chapter(struct node *node, struct slice bytes,
     }
     if (signing_ready(node, &error, &remedy) != OK || is_open(&entry) ||
         !peer_limits_allow_entry(node, feeds_find_peer(node, entry.code)))
-        return; /* it asks again */
+        return; /* the chapter will ask again */
     memcpy(entry.former_key, entry.sign_key, KEY_SIZE);
     memcpy(entry.sign_key, succession->sign_key, KEY_SIZE);
     entry.former_epoch = entry.epoch;

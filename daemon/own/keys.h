@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.h - changing the signing keys, a chapter's and HQ's. */
+/* keys.h - Replace the signing key of a chapter or of headquarters.
+ *
+ * `chapterctl keys rotate` starts the change.  node_turn() then calls this module to announce
+ * the new key and to switch to it once it is accepted.  messages.c passes it the key changes of
+ * other nodes. */
 #ifndef CHAPTERD_OWN_KEYS_H
 #define CHAPTERD_OWN_KEYS_H
 
@@ -12,18 +16,18 @@ struct store_txn;
 #define VOID_KEYS_SIZE_MAX (1 + VOID_KEYS_MAX * (1 + 9 + 9 + 2 + KEY_SIZE))
 
 struct rotation {
-    int64_t ask_at_ms; /* a chapter asks HQ again then */
-    bool must_show;    /* the new key is in force, and signed no head yet */
-    bool open_formers; /* HQ: a former key of some chapter is still good */
+    int64_t ask_at_ms; /* when a chapter next asks HQ */
+    bool must_show;    /* the new key is in effect but has not signed a head yet */
+    bool open_formers; /* at HQ: some chapter's former key is still valid */
 };
 
 enum status keys_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* After the roster was loaded: takes the next key over if it is in force. */
+/* Switch to the next key if it has taken effect.  Call this after loading the roster. */
 enum status keys_follow(struct node *node) MUST_CHECK;
 void keys_turn(struct node *node);
 int64_t keys_next_ms(const struct node *node);
-/* Begins to change the key.  The present key signs that, or, at HQ, the recovery key if it is
- * given.  *out_error is for people. */
+/* Begin a key change.  The current key signs the change, unless HQ supplies the recovery key.
+ * On failure, `*out_error` is a message for the user. */
 enum status keys_rotate(struct node *node, const struct sign_key *recovery,
                         const char **out_error) MUST_CHECK;
 void keys_on_message(struct node *node, struct link *link, struct slice message);

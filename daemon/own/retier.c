@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retier.c - records are put anew by the tiers in force, in the background. */
+/* retier.c - Rewrite members in the background so that they follow the current tier
+ * settings. */
 #include "daemon/own/retier.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
@@ -32,7 +33,8 @@ static enum status keep_reached(struct node *node, uint64_t reached_plus_one)
     return status;
 }
 
-/* The members among the next rows, up to chosen->last.  *out_reached: seq of the last row. */
+/* Collect the members among the next rows, up to `tier_config->last`.  Sets `*out_reached` to
+ * the sequence number of the last row read. */
 static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
                                 size_t *out_count, uint64_t *out_reached, bool *out_more)
 {
@@ -65,7 +67,7 @@ static enum status next_members(struct node *node, uint8_t (*out_ids)[ID_SIZE],
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Puts a record with no new fields: only their tiers change. */
+/* Write a record again without new fields, so that only their tiers change. */
 static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
 {
     static const uint8_t no_fields[] = { 0x80 };
@@ -87,8 +89,8 @@ static enum status put_anew(struct node *node, const uint8_t id[ID_SIZE])
     return OK;
 }
 
-/* The free pages of all nodes that had the withdrawn fields still hold them: the horizon moves
- * (R13.15). */
+/* Advance the horizon, because the withdrawn fields remain in the free pages of every node that
+ * had them (R13.15). */
 static enum status end_narrowing(struct node *node)
 {
     const struct own_batch *batch = node->batch;
@@ -136,7 +138,7 @@ static bool reput_slice(struct node *node, struct job *job)
     return true;
 }
 
-/* load_node has read again how far it came. */
+/* There is nothing to undo, because load_node() has reloaded the job's progress. */
 static void reput_undo(struct node *node, struct job *job)
 {
     (void)node;
@@ -161,7 +163,7 @@ enum status retier_begin(struct node *node)
     tier_config->last = feeds_own_mark(node)->seq;
     if (node->batch != NULL && node->batch->open)
         tier_config->last =
-            node->batch->seq; /* what this turn wrote by the former tiers, too */
+            node->batch->seq; /* include what this turn wrote under the old settings */
     tier_config->begun_at = 0;
     tier_config->changed = 0;
     tier_config->refused = 0;

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retier.h - records are put anew by the tiers in force, in the background. */
+/* retier.h - Rewrite all members after the chapter has changed who may see a field.
+ *
+ * `chapterctl tiers set`, or a recovery, changes the visibility level (tier) of a field.  This
+ * module then moves the field in every existing member, as a background job that node_turn()
+ * starts with retier_plan(). */
 #ifndef CHAPTERD_OWN_RETIER_H
 #define CHAPTERD_OWN_RETIER_H
 
@@ -8,7 +12,7 @@
 struct node;
 
 void retier_plan(struct node *node);
-/* Puts all records anew from here on. */
+/* Start rewriting all records from the beginning. */
 enum status retier_begin(struct node *node) MUST_CHECK;
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - the tiers that the chapter chose for its fields. */
+/* tiers.c - Store the tiers that the chapter has chosen for its fields. */
 #include "daemon/own/tiers.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -40,7 +40,8 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
     return organization ? rule->organization_tier : rule->tier;
 }
 
-/* Anything else in a column of that name is the chapter's own matter. */
+/* Only the value "no" is shared.  Any other value of the field `mail` is the chapter's own
+ * business. */
 static bool says_no_mail(struct slice field, struct slice raw)
 {
     return slice_is_text(field, "mail") && raw.size == 3 && raw.data[0] == 0xa2 &&
@@ -127,17 +128,20 @@ static enum status choose(struct node *node, struct slice field, bool tier_given
     enum status status;
 
     if (tiers_is_fixed(field))
-        return objection(REFUSED, "id, kind, status and updated are known to every node",
+        return objection(REFUSED,
+                         "this field's tier cannot be changed, because every node needs id, "
+                         "kind, status and updated",
                          out_error);
     if (field.size == 0 || field.size > FIELD_NAME_MAX)
-        return objection(INVALID, "a field's name has 1 to 64 characters", out_error);
+        return objection(INVALID, "a field name must be 1 to 64 bytes long", out_error);
     if (!tier_given) {
         if (choice != NULL)
             *choice = tier_config->choices[--tier_config->count];
     } else {
         if (choice == NULL) {
             if (tier_config->count == TIER_CHOICES_MAX)
-                return objection(TOO_LARGE, "tiers can be chosen for 64 fields", out_error);
+                return objection(TOO_LARGE, "tiers can be set for at most 64 fields",
+                                 out_error);
             choice = &tier_config->choices[tier_config->count++];
             (void)slice_copy_text(field, choice->field, sizeof choice->field);
         }
@@ -150,7 +154,7 @@ static enum status choose(struct node *node, struct slice field, bool tier_given
         tiers_of_field(tier_config, field, true) > of_organizations)
         tier_config->narrows = true;
     if ((status = store_choices(node)) != OK)
-        return objection(turn_check(node, status), "the store cannot be written", out_error);
+        return objection(turn_check(node, status), "cannot write to the database", out_error);
     return OK;
 }
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.h - which tier each field of this chapter's members is in. */
+/* tiers.h - Decide who may see each field of this chapter's members.
+ *
+ * A field's tier is its visibility level: all nodes (federation), headquarters only (hq), or
+ * this chapter only (chapter).  `chapterctl tiers set` overrides the defaults through this
+ * module, and fields.c consults it whenever a member is written. */
 #ifndef CHAPTERD_OWN_TIERS_H
 #define CHAPTERD_OWN_TIERS_H
 
@@ -13,38 +17,40 @@ struct store_txn;
 struct tier_choice {
     char field[FIELD_NAME_MAX + 1];
     enum tier tier;
-    bool followed; /* a recovery chose; the chapter has not said yet whether that is right */
+    bool followed; /* chosen by a recovery, and not yet confirmed by the chapter */
 };
 
 struct tier_config {
-    struct tier_choice choices[TIER_CHOICES_MAX]; /* ascending by field */
+    struct tier_choice choices[TIER_CHOICES_MAX]; /* sorted by field */
     size_t count;
-    bool narrows; /* a field goes less far than it did, and records are put anew for that */
-    /* The own records that are put anew by these choices: */
-    uint64_t reached_plus_one; /* seq up to which that is done, plus 1; 0: none are */
-    uint64_t last;             /* seq up to which they are looked at */
-    uint64_t begun_at;         /* seq reached when this process began with it */
-    uint64_t changed;          /* since the start */
+    /* a field is shared less widely than before, and records are being rewritten */
+    bool narrows;
+    /* Progress of rewriting this node's records to follow the choices: */
+    uint64_t reached_plus_one; /* last rewritten sequence number plus 1; 0 if idle */
+    uint64_t last;             /* last sequence number to examine */
+    uint64_t begun_at;         /* sequence number at which this process took up the work */
+    uint64_t changed;          /* records changed since then */
     uint64_t refused;
 };
 
 enum status tiers_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* The tier that a field of a member goes to. */
+/* Return the tier of a member's field. */
 enum tier tiers_of_field(const struct tier_config *tier_config, struct slice field,
                          bool organization);
-/* The same where its value is known, as MessagePack.  Unless the chapter chose, mail=no goes as
- * far as the address: whoever could write to somebody must know that they want no mail. */
+/* Return the tier of a field whose MessagePack value is known.  Unless the chapter has chosen a
+ * tier for it, mail=no is shared as widely as the e-mail address.  Anyone who can write to a
+ * member must know that the member wants no mail. */
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization);
-/* May the chapter not choose?  All nodes must know these fields of every member. */
+/* Return true if the field's tier cannot be changed, because all nodes need the field. */
 bool tiers_is_fixed(struct slice field);
-/* Did a recovery choose, and not the chapter since? */
+/* Return true if a recovery chose the field's tier and the chapter has not set it since. */
 bool tiers_is_followed(const struct tier_config *tier_config, struct slice field);
-/* The field goes to that tier or, without tier_given, to its default.  *out_error is for
- * people. */
+/* Set a field's tier, or reset it to the default if `tier_given` is false.  On failure,
+ * `*out_error` is a message for the user. */
 enum status tiers_choose(struct node *node, struct slice field, bool tier_given, enum tier tier,
                          const char **out_error) MUST_CHECK;
-/* The same, but a recovery chooses: the operator is asked until they have chosen. */
+/* Set a field's tier on behalf of a recovery.  The operator is reminded until they set it. */
 enum status tiers_choose_followed(struct node *node, struct slice field, enum tier tier,
                                   const char **out_error) MUST_CHECK;
 

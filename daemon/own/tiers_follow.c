@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers_follow.c - records that were written by other choices of tiers than are in force.
- * Narrowing: a record of a closed epoch is written once more.
- * Following: the own feed was fetched back, and shows what was chosen. */
+/* tiers_follow.c - Handle records that were written under other tier settings.
+ *
+ * Narrowing applies the current settings to a record from a closed epoch that is being
+ * reissued.  Following infers the settings from this node's feed after it has been fetched
+ * back. */
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
@@ -43,8 +45,7 @@ static bool has(const struct field *fields, size_t count, struct slice name)
     return false;
 }
 
-/* Of a field in two tiers, that of the tier that goes further counts, as for whoever reads
- * it. */
+/* If a field is in two tiers, the more widely shared one wins, as it does for readers. */
 static void take(const struct tier_config *tier_config, enum tier tier, struct slice value,
                  bool organization, struct field *fields, size_t *count)
 {
@@ -111,7 +112,7 @@ enum status tiers_follow_narrow(const struct tier_config *tier_config,
         qsort(fields, count, sizeof *fields, compare_names);
     for (int tier = 0; tier < TIERS_ALL && status == OK; tier++) {
         status = pack(fields, count, (enum tier)tier, buffers[tier], &out_values[tier]);
-        if (status == TOO_LARGE) { /* the value stays; what would have come to it is lost */
+        if (status == TOO_LARGE) { /* keep the old value and lose the fields moving into it */
             out_values[tier] = values[tier];
             status = OK;
         }
@@ -122,7 +123,7 @@ enum status tiers_follow_narrow(const struct tier_config *tier_config,
 
 /* --- following ---------------------------------------------------------------------------- */
 
-/* A field that may go further than its chapter, and whether some member's does. */
+/* A field that may be shared outside the chapter, and whether any member actually shares it. */
 struct expected {
     char name[FIELD_NAME_MAX + 1];
     bool seen;
@@ -130,10 +131,10 @@ struct expected {
 
 struct follow {
     struct node *node;
-    struct expected *fields; /* as many as there are rules and choices */
+    struct expected *fields; /* one slot per field rule and per choice */
     size_t count;
     bool fresh;   /* some records are new to this directory */
-    bool witness; /* there is a member whose fields were fetched back */
+    bool witness; /* at least one member's fields were fetched back */
     bool changed;
 };
 
@@ -177,19 +178,21 @@ static void see(struct follow *follow, const struct change *row)
     }
 }
 
-/* TOO_LARGE: there are as many choices as there can be, so the field stays where it is. */
+/* TOO_LARGE means that the table of choices is full, so the field keeps its tier. */
 static enum status ended(enum status status, const char *name, enum tier tier)
 {
     if (status != OK)
         return status == TOO_LARGE ? OK : status;
-    log_event(LOG_WARNING,
-              "event=tier_followed field=\"%s\" tier=%s remedy=\"see chapterctl status: it goes"
-              " no further than in what was fetched back\"",
-              name, tier_name(tier));
+    log_event(
+        LOG_WARNING,
+        "event=tier_followed field=\"%s\" tier=%s remedy=\"run chapterctl status and confirm "
+        "this tier; the recovery restricted the field to match the data that it fetched back\"",
+        name, tier_name(tier));
     return OK;
 }
 
-/* Takes the field out of tier federation: by its default, if that does, else by a choice. */
+/* Take the field out of tier federation.  Use its default tier if that is enough, or else
+ * record a choice. */
 static enum status withdraw(struct node *node, const char *name, bool organization)
 {
     const struct tier_config none = { .count = 0 };
@@ -202,7 +205,8 @@ static enum status withdraw(struct node *node, const char *name, bool organizati
                  name, TIER_HQ);
 }
 
-/* A field that may go to all, and is in tier hq alone, was withdrawn. */
+/* A field that may be shared with all nodes but appears only in tier hq must have been
+ * withdrawn. */
 static enum status look_at(struct follow *follow, const struct change *row)
 {
     const struct tier_config *tier_config = follow->node->tier_config;
@@ -245,8 +249,8 @@ static enum status follow_row(struct follow *follow, const struct change *row,
     return row->seq > from_seq ? look_at(follow, row) : OK;
 }
 
-/* Fields that no member has in a published tier stay here.  Nothing must be put anew for
- * that. */
+/* Keep a field local if no member has it in a published tier.  No record needs rewriting for
+ * this. */
 static enum status keep_unseen(struct follow *follow)
 {
     struct tier_config *tier_config = follow->node->tier_config;

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers_follow.h - records that were written by other choices of tiers than are in force. */
+/* tiers_follow.h - Keep a recovery from sharing member fields more widely than the chapter
+ * chose.
+ *
+ * After a restore, the records and the visibility settings (tiers) may date from different
+ * times.  reissue.c calls this module to restrict old records to the current settings.
+ * rejoin.c calls it to restrict old settings to what the newer records show. */
 #ifndef CHAPTERD_OWN_TIERS_FOLLOW_H
 #define CHAPTERD_OWN_TIERS_FOLLOW_H
 
@@ -8,18 +13,19 @@
 struct tier_config;
 struct node;
 
-/* Moves fields of a member that go further than the chapter chose, and never one further than
- * it goes now.  A value of size 0: there is none.  out_values point into buffers or values. */
+/* Move each field that is shared more widely than the chapter chose into the chosen tier.  No
+ * field is ever shared more widely than before.  A value of size 0 is absent.  `out_values`
+ * point into `buffers` or `values`. */
 enum status tiers_follow_narrow(const struct tier_config *tier_config,
                                 const struct slice values[TIERS_ALL],
                                 uint8_t (*buffers)[RECORD_SIZE_MAX],
                                 struct slice out_values[TIERS_ALL]) MUST_CHECK;
-/* After the own feed was fetched back up to closed_seq: this directory may have older choices
- * than that feed was written by, or none.  If records after from_seq are new to it, a field
- * goes only as far as the feed shows:
- * 1. to tier hq alone, if one of those records has it there alone;
+/* Infer tier settings after this node's feed has been fetched back up to `closed_seq`.  The
+ * directory may have older settings than the feed was written with, or none.  If records after
+ * `from_seq` are new to the directory, a field is restricted to what the feed shows:
+ * 1. to tier hq, if one of those records has it only there;
  * 2. to tier chapter, if no member has it in a published tier.
- * The operator is told. */
+ * The operator is notified. */
 enum status tiers_follow(struct node *node, uint64_t from_seq, uint64_t closed_seq) MUST_CHECK;
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* typed_records.c - the records of one type in one feed. */
+/* typed_records.c - Read and write the records of one type in one feed. */
 #include "daemon/own/typed_records.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"

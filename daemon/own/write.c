@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* write.c - the origin's own changes, one by one: merged, sequenced, and put. */
+/* write.c - Validate, merge, number and store this node's own changes, one at a time.
+ *
+ * write_put() creates the rows of this node's feed.  Rows are also written by records/apply.c,
+ * sync/staging.c, recovery/offers.c and recovery/rejoin.c. */
 #include "daemon/own/write.h"
 #include "daemon/core/census.h"
 #include "daemon/io/clock.h"
@@ -135,7 +138,7 @@ bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
     return false;
 }
 
-/* R23.1: the rest is for tallies, offices and moves. */
+/* R23.1: part of the limit is reserved for tallies, offices and transfers. */
 static uint64_t less_reserve(uint64_t limit, uint64_t reserve)
 {
     return limit - (limit / 10 < reserve ? limit / 10 : reserve);
@@ -205,9 +208,9 @@ static enum status apply_removal(struct node *node, const struct write_op *op, c
     enum status status;
 
     if (!scratch->exists || scratch->removed)
-        return result_error(out_result, NOT_FOUND, "no member of this chapter has that id");
+        return result_error(out_result, NOT_FOUND, "this chapter has no member with that id");
     if (scratch->type != op->type)
-        return result_error(out_result, REFUSED, "that id is not a member's");
+        return result_error(out_result, REFUSED, "that id does not belong to a member");
     memcpy(change.id, op->id, ID_SIZE);
     change.value[TIER_FEDERATION] = slice_of(nil, sizeof nil);
     change.value[TIER_HQ] = slice_of(nil, sizeof nil);
@@ -219,8 +222,8 @@ static enum status apply_removal(struct node *node, const struct write_op *op, c
     return OK;
 }
 
-/* Finds a field that somebody had who was erased.  A name counts only for a new member without
- * an e-mail and an external id: then nothing else tells people apart. */
+/* Find a field whose value matches an erased person.  The name is compared only for a new
+ * member without an e-mail address or external id, where nothing else tells people apart. */
 static enum status find_erased(struct node *node, const char **out_field,
                                enum erased_how *out_erased)
 {
@@ -252,7 +255,7 @@ static enum status find_erased(struct node *node, const char **out_field,
     return status;
 }
 
-/* Somebody who was erased comes back only if that is meant. */
+/* Refuse to add an erased person again by accident. */
 static enum status check_erased(struct node *node, struct write_result *out_result)
 {
     enum erased_how erased;
@@ -265,11 +268,10 @@ static enum status check_erased(struct node *node, struct write_result *out_resu
     return result_error(
         out_result, REFUSED,
         erased == ERASED_HERE
-            ? "is that of a person who was erased here; if they joined again, or"
-              " it is somebody else: members add --again"
-            : "is that of a person who was erased, or removed, after the"
-              " restored copy was made; if they joined again, or it is somebody"
-              " else: members add --again");
+            ? "matches a person who was erased from this chapter; if they have rejoined or "
+              "this is someone else, use chapterctl members add --again"
+            : "matches a person who was erased or removed after the restored copy was made; if "
+              "they have rejoined or this is someone else, use chapterctl members add --again");
 }
 
 static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
@@ -278,7 +280,8 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
 {
     struct write_scratch *scratch = &node->batch->scratch;
     struct change change = { .type = op->type };
-    /* Who was let go must find a place: the reserve is for them, too. */
+    /* A member released for a transfer must always fit, so transfers may use the reserve
+     * too. */
     const bool may_use_reserve =
         (scratch->exists && !scratch->removed) || (op->transfers && !op->trial);
     bool published = false;
@@ -286,7 +289,7 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     enum status status;
 
     if (scratch->exists && scratch->type != op->type)
-        return result_error(out_result, REFUSED, "that id is not a member's");
+        return result_error(out_result, REFUSED, "that id does not belong to a member");
     if (!fields_merge(scratch, op->fields, out_result))
         return OK;
     if (!op->again &&
@@ -300,15 +303,15 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     if (published && is_over_quota(node, !may_use_reserve))
         return result_error(
             out_result, TOO_LARGE,
-            "the feed of this chapter is as large as HQ allows; let HQ raise it:"
-            " chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
+            "this chapter has reached the size limit that HQ set; ask HQ to raise it with "
+            "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
     if (op->trial)
         return OK;
     status = append_history(node, id, scratch->exists && !scratch->removed ? "edit" : "add",
                             who, published ? node->batch->seq + 1 : scratch->old_seq);
     if (status != OK)
         return status;
-    /* LMDB would write its page even for the same bytes. */
+    /* Skip an unchanged value, because LMDB would rewrite its page anyway. */
     status = BUG(PRIVATE_LOST) || slice_equal(fields_value(scratch, TIER_CHAPTER),
                                               scratch->old[TIER_CHAPTER])
                  ? OK
@@ -341,7 +344,7 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
         uint8_t random[10];
 
         if (op->remove)
-            return result_error(out_result, USAGE, "a removal needs an id");
+            return result_error(out_result, USAGE, "an id is needed to remove a member");
         draw_random(node->batch, random, sizeof random);
         uuid_make_next(&node->batch->ids, (uint64_t)clock_wall_ms(), random, out_result->id);
     }
@@ -352,13 +355,12 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
         (status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
         return turn_check(node, status);
     if (erased != ERASED_NOT && !BUG(ERASED_TAKEN_BACK))
-        return result_error(
-            out_result, op->remove ? NOT_FOUND : REFUSED,
-            "that id was erased and is not used again; a person who joined again"
-            " gets a new one");
+        return result_error(out_result, op->remove ? NOT_FOUND : REFUSED,
+                            "that id belonged to an erased member and cannot be reused; a "
+                            "person who rejoins gets a new id");
     if (op->has_id && !op->transfers && !node->batch->scratch.exists &&
         write_belongs_elsewhere(node, op->id))
-        return result_error(out_result, REFUSED, "that id belongs to another chapter's member");
+        return result_error(out_result, REFUSED, "that member belongs to another chapter");
     status = op->remove ? apply_removal(node, op, who, out_result)
                         : apply_put(node, out_result->id, op, who, out_result);
     return turn_check(node, status);

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* write.h - the origin's own changes: merged, sequenced, and put. */
+/* write.h - Add, edit and remove this node's own records.
+ *
+ * Every local change goes through this module, whether it comes from a control command, a
+ * background job or a recovery.  The module validates the change, gives it the next sequence
+ * number and stores it in the current transaction.  batch.h then signs and publishes it. */
 #ifndef CHAPTERD_OWN_WRITE_H
 #define CHAPTERD_OWN_WRITE_H
 
@@ -10,37 +14,37 @@ struct write_result;
 
 struct write_op {
     bool remove;
-    bool again;     /* a put is meant, even if it is of somebody who was erased */
-    bool trial;     /* a put is judged, and not made */
-    bool transfers; /* from or to another chapter: the id is not a matter of choice */
+    bool again;     /* allow a put even if it matches an erased person */
+    bool trial;     /* only validate the put, without making it */
+    bool transfers; /* part of a transfer, so the id is prescribed */
     bool has_id;
     uint8_t id[ID_SIZE];
     enum record_type type;
-    struct slice fields; /* MessagePack map of name -> text | uint | nil; of a put */
+    struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
 };
 
-/* Takes one change into the turn's batch; its result counts once the turn is committed.  who is
- * for the history: "uid 1000", say. */
+/* Add one change to the turn's batch.  Its result is final only once the turn is committed.
+ * `who` is the author for the history, such as "uid 1000". */
 enum status write_apply(struct node *node, const struct write_op *op, const char *who,
                         struct write_result *out_result);
-/* HQ: puts a roster entry as a change. */
+/* Write a roster entry as a change.  Only HQ may call this. */
 enum status write_roster(struct node *node, const struct roster_entry *entry) MUST_CHECK;
-/* The same, signed at once and in force for the rest of the turn. */
+/* Write a roster entry, sign it at once and put it into effect for the rest of the turn. */
 enum status write_entry(struct node *node, const struct roster_entry *entry) MUST_CHECK;
-/* Puts a record of the own feed once more after a recovery, at a new seq: just as change says,
- * nothing is merged.  Its values must not point into the store's map. */
+/* Write a record again after a recovery, with a new sequence number.  The record is exactly
+ * `change`, without merging.  Its values must not point into the store's map. */
 enum status write_again(struct node *node, const struct change *change,
                         uint64_t *out_seq) MUST_CHECK;
-/* Puts or removes a record that is no member, just as change says, and without history.  Its
- * values must not point into the store's map.  TOO_LARGE, and the turn goes on: the feed is as
- * large as HQ allows. */
+/* Write or remove a record that is not a member, exactly as given and without a history entry.
+ * Its values must not point into the store's map.  Returns TOO_LARGE, without failing the turn,
+ * if the feed has reached the limit that HQ set. */
 enum status write_whole(struct node *node, struct change *change) MUST_CHECK;
-/* Loads the former version of id into the scratch. */
+/* Load the current version of `id` into the batch's scratch area. */
 enum status write_load(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* Gives the change the next seq, and puts it.  Its former version must be in the scratch, and
- * its values must not point into the store's map. */
+/* Give the change the next sequence number and store it.  Its previous version must be in the
+ * scratch area (see write_load()), and its values must not point into the store's map. */
 enum status write_put(struct node *node, struct change *change) MUST_CHECK;
-/* Is it the id of another chapter's member? */
+/* Return true if `id` belongs to a member of another chapter. */
 bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE]);
 
 #endif

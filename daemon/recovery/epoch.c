@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* epoch.c - may this directory sign?  If not, it asks HQ to close the epoch and to open the
- * next, fetches its feed back, and begins the new epoch.  The states are those of core/epoch.h;
- * here they meet the store, the links and the clock. */
+/* epoch.c - Decide whether this directory may sign, and recover if it may not.
+ *
+ * To recover, the node asks HQ to close its epoch and open the next, fetches its feed back and
+ * begins the new epoch.  core/epoch.h defines the states.  This file connects them to the
+ * store, the links and the clock.  It is one of several modules that update `struct
+ * signing`. */
 #include "daemon/recovery/epoch.h"
 #include "daemon/own/batch.h"
 #include "daemon/recovery/rejoin.h"
@@ -20,9 +23,9 @@
 #include <sodium.h>
 #include <string.h>
 
-#define ASK_AFTER_MS 2000       /* HQ is asked again */
-#define ASK_LOCKED_OUT_MS 10000 /* the same, when another instance is alive */
-#define FETCH_FIRST_MS 10000    /* for so long newer heads of mine are fetched first */
+#define ASK_AFTER_MS 2000       /* interval between requests to HQ */
+#define ASK_LOCKED_OUT_MS 10000 /* the interval while another instance is running */
+#define FETCH_FIRST_MS 10000    /* time allowed for fetching this node's newer heads first */
 #define BEGIN_POLL_MS 500
 
 /* --- what is durable ---------------------------------------------------------------------- */
@@ -41,7 +44,7 @@ enum status epoch_load(struct node *node, struct store_txn *txn)
         (status = store_get_meta_uint(txn, META_EPOCH_FIRST, &first)) != OK)
         return status;
     status = store_get_meta_uint(txn, META_PROVEN_EPOCH, &node->signing->proven_kept);
-    if (status == OK && !BUG(BOOT_NOT_COUNTED)) /* a turn that failed may have counted on */
+    if (status == OK && !BUG(BOOT_NOT_COUNTED)) /* a failed turn may have advanced it */
         status = store_get_meta_uint(txn, META_BOOT, &node->self->boot);
     node->self->boot += !node->self->boot_counted;
     if (status != OK || reason >= EPOCH_REASON_COUNT)
@@ -77,16 +80,15 @@ static enum status recover(struct node *node, enum epoch_reason reason)
         return turn_check(node, status);
     node->recovery->ask_at_ms = turn_now(node);
     node->signing->locked_out = false;
-    log_event(LOG_ERROR,
-              "event=recovering reason=%s own_epoch=%llu own_seq=%llu proven_seq=%llu"
-              " remedy=\"%s\"",
-              epoch_reason_name(reason), (unsigned long long)mine->epoch,
-              (unsigned long long)mine->seq, (unsigned long long)node->signing->proven_seq,
-              node->self->is_hq
-                  ? "nothing is signed until the recovery key has opened a new epoch:"
-                    " see chapterctl status"
-                  : "nothing is signed until HQ has opened a new epoch: see that HQ can"
-                    " be reached; the rest happens by itself");
+    log_event(
+        LOG_ERROR,
+        "event=recovering reason=%s own_epoch=%llu own_seq=%llu proven_seq=%llu remedy=\"%s\"",
+        epoch_reason_name(reason), (unsigned long long)mine->epoch,
+        (unsigned long long)mine->seq, (unsigned long long)node->signing->proven_seq,
+        node->self->is_hq ? "run chapterctl status to see the next steps; HQ accepts no edits "
+                            "until you open a new epoch with the recovery key"
+                          : "make sure that HQ is reachable; this node accepts no edits until "
+                            "HQ opens a new epoch, which happens automatically");
     return OK;
 }
 
@@ -100,8 +102,8 @@ static struct link *link_to_hq(struct node *node)
     return link != NULL && link->greeted ? link : NULL;
 }
 
-/* R21.7: a newer head of mine that somebody claims is fetched before HQ is asked.  What HQ
- * closes without must be written once more. */
+/* R21.7: if a peer claims a newer head of this node's feed, fetch it before asking HQ.  Changes
+ * that are missing when HQ closes the epoch would have to be reissued. */
 static bool fetches_first(const struct node *node)
 {
     const struct replica_feed *own = &feeds_own(node)->replica;
@@ -157,16 +159,17 @@ void epoch_on_reply(struct node *node, struct link *link, struct slice message)
         surplus_offer(node, link);
         if (!was)
             log_event(LOG_ERROR,
-                      "event=locked_out remedy=\"HQ has named another daemon that runs with the"
-                      " keys of %s: stop one of the two; what was written here is offered to"
-                      " the other\"",
+                      "event=locked_out remedy=\"stop one of the two daemons that run with the "
+                      "keys of %s. HQ has chosen the other one, and changes made here are "
+                      "being offered to it.\"",
                       node->self->code);
     }
 }
 
 /* --- the turn ----------------------------------------------------------------------------- */
 
-/* What peers said of my feed counts only now that I fetch it back. */
+/* Replay the peers' claims about this node's feed.  They were ignored until the node began to
+ * fetch the feed back. */
 static void claim_again(struct node *node)
 {
     for (uint32_t peer = 0; peer < node->feeds->replica.peer_count; peer++) {
@@ -209,14 +212,14 @@ enum status epoch_check_marker(struct node *node)
     bool copied = false;
     enum status status = store_marker_check(node->turn->store, node->self->dir, &copied);
 
-    /* Also while it recovers already: the directory that it was copied from asks with the same
-     * instance. */
+    /* Do this even if the node is already recovering, because the directory that it was copied
+     * from asks for an epoch with the same instance. */
     if (status == OK && copied && !BUG(COPY_NOT_SEEN) &&
         (node->signing->own_epoch.wanted != 0 || feeds_own_mark(node)->seq != 0)) {
         if ((status = recover(node, EPOCH_COPIED)) == OK)
             status = store_commit_turn(&node->turn->txn);
     }
-    if (status == OK) { /* status is right before the first turn, too */
+    if (status == OK) { /* so that the status is right even before the first turn */
         const struct feed_term term = signing_term(node);
 
         node->signing->phase = signing_phase(node, &term);
@@ -225,23 +228,24 @@ enum status epoch_check_marker(struct node *node)
     if (status != OK)
         return status;
     store_abort(&node->turn->txn);
-    /* From here on the copy has a marker of its own. */
+    /* Give the copy a marker of its own. */
     status = store_marker_renew(node->turn->store, node->self->dir);
     if (status != NO_SPACE)
         return status;
-    /* The former marker still fits; members can be looked at without room. */
-    log_event(LOG_WARNING, "event=marker_not_renewed remedy=\"free space on the disk of %s\"",
+    /* The old marker is still valid, and members can be viewed even when the disk is full. */
+    log_event(LOG_WARNING,
+              "event=marker_not_renewed remedy=\"free some space on the disk that holds %s\"",
               node->self->dir);
     return OK;
 }
 
-/* R21.15: has all come that HQ holds of my tier hq? */
+/* R21.15: return true once everything that HQ holds of this node's tier hq has arrived. */
 static bool tier_hq_is_here(struct node *node)
 {
     const struct replica_feed *own = &feeds_own(node)->replica;
     const struct link *link = link_to_hq(node);
 
-    if (node->self->is_hq) /* nobody else has any of it; R21.33 */
+    if (node->self->is_hq) /* no other node holds any of it (R21.33) */
         return node->signing->hello_done ||
                turn_now(node) >= node->self->started_ms + SIGN_WAIT_MS;
     return link != NULL && !own->pull[TIER_FEDERATION].active && !own->pull[TIER_HQ].active &&
@@ -250,7 +254,7 @@ static bool tier_hq_is_here(struct node *node)
                &own->feed.tier[TIER_HQ]);
 }
 
-/* Does HQ have more of tier hq, while what it sends is refused here? */
+/* Return true if HQ has more of tier hq, but this node keeps rejecting what HQ sends. */
 static bool hq_sends_nonsense(struct node *node)
 {
     const struct node_feed *own = feeds_own(node);
@@ -269,17 +273,17 @@ bool epoch_waits(struct node *node, const char **out_text, const char **out_reme
     if (!signing_own_key_in_force(node)) {
         signing_explain_former(node, out_text, out_remedy);
     } else if (feeds_own(node)->over_quota) {
-        *out_text = "what is fetched back is larger than the roster allows this chapter";
-        *out_remedy =
-            "at HQ: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE";
+        *out_text =
+            "the data being fetched back exceeds the size limit that HQ set for this chapter";
+        *out_remedy = "ask HQ to raise the limit: chapterctl chapters edit CHAPTER "
+                      "--records-max N --bytes-max SIZE";
     } else if (node->signing->phase == EPOCH_BEGINNING && link_to_hq(node) == NULL) {
-        *out_text = "the fields of tier hq come from HQ alone, which is not reached";
-        *out_remedy = "chapterctl explain hq";
+        *out_text = "HQ is offline, and it has the only copy of the fields in tier hq";
+        *out_remedy = "run chapterctl explain hq to see why";
     } else if (node->signing->phase == EPOCH_BEGINNING && hq_sends_nonsense(node)) {
-        *out_text = "HQ's copy of the fields of tier hq does not add up: it is damaged";
-        *out_remedy =
-            "at HQ: chapterctl verify --deep   (HQ then sends it no more, and the last"
-            " values that are here are written)";
+        *out_text = "HQ's copy of the fields in tier hq is damaged";
+        *out_remedy = "ask HQ to run chapterctl verify --deep. HQ then stops sending the "
+                      "damaged copy, and this node uses its own last known values.";
     } else {
         return false;
     }
@@ -302,8 +306,8 @@ static void begin(struct node *node)
               (unsigned long long)feeds_own_mark(node)->seq);
 }
 
-/* R21.33: HQ's next epoch must be above any that somebody began with its keys.  chapterd
- * recover reads this. */
+/* R21.33: store the highest epoch known to have been begun with HQ's keys.  `chapterd recover`
+ * reads it, because HQ's next epoch must be higher. */
 static void keep_proven(struct node *node)
 {
     if (!node->self->is_hq || !node->signing->recovering ||
@@ -314,8 +318,8 @@ static void keep_proven(struct node *node)
     node->signing->proven_kept = node->signing->proven_epoch;
 }
 
-/* R21.3: a proof of an epoch that the roster does not know, by a key that was given up since,
- * does not count.  It may be a thief's. */
+/* R21.3: ignore evidence of an epoch that the roster does not know, if the key that signed it
+ * has since been retired.  The evidence may come from a thief. */
 static void forget_void_proof(struct node *node, const struct feed_term *term)
 {
     if (node->signing->proven_epoch <= term->epoch ||
@@ -331,7 +335,7 @@ static enum epoch_reason reason_to_recover(const struct node *node,
 {
     const enum epoch_reason reason = signing_shaken(node, term);
 
-    if (node->signing->own_epoch.wanted != 0) /* it recovers already */
+    if (node->signing->own_epoch.wanted != 0) /* already recovering */
         return reason;
     if (signing_roster_missing(node))
         return EPOCH_SOUND;
@@ -340,12 +344,12 @@ static enum epoch_reason reason_to_recover(const struct node *node,
     return reason;
 }
 
-/* R21.6, the same steps each time:
- * 1. Forget proofs that do not count any more.
- * 2. Must this node recover?  Then refuse what was just written, and make a fresh instance.
- * 3. Find the node's place: the phase.
- * 4. With a former signing key, stop here: nobody would take what it signs.
- * 5. Ask HQ for an epoch, or begin it. */
+/* R21.6.  Every turn takes the same steps:
+ * 1. Discard evidence that is no longer valid.
+ * 2. If this node must recover, reject what was just written and choose a new instance.
+ * 3. Determine the phase of the recovery.
+ * 4. Stop if the signing key is outdated, because no peer would accept what it signs.
+ * 5. Ask HQ for an epoch, or begin the epoch. */
 void epoch_turn(struct node *node)
 {
     const struct feed_term term = signing_term(node);
@@ -353,15 +357,15 @@ void epoch_turn(struct node *node)
 
     forget_void_proof(node, &term);
     reason = reason_to_recover(node, &term);
-    /* The turn is dropped with all that it has taken, and with the evidence that came in it.
-     * What follows from that evidence must not be forgotten. */
+    /* Dropping the turn also drops the evidence that arrived in it, so remember the
+     * conclusion. */
     if (reason != EPOCH_SOUND && batch_is_open(node)) {
         node->signing->fork_seen |= reason == EPOCH_FORKED || reason == EPOCH_DIVERGED;
         (void)turn_check(node, REFUSED);
         return;
     }
     node->signing->fork_seen = false;
-    node->hq_closure->opened_twice = false; /* it is shown with each hello */
+    node->hq_closure->opened_twice = false; /* every hello repeats it */
     if (reason != EPOCH_SOUND && recover(node, reason) != OK)
         return;
     node->signing->phase = signing_phase(node, &term);

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* epoch.h - a directory that may not sign, and its way to a new epoch. */
+/* epoch.h - Detect that this node is an old or duplicate copy, and bring it back into service.
+ *
+ * A restored or copied directory must not sign changes, because they could conflict with
+ * changes that peers already have.  This module asks headquarters for a new signing period
+ * (epoch), has the missing changes fetched back, and then lets the node write again.
+ * node_turn() calls it in every turn. */
 #ifndef CHAPTERD_RECOVERY_EPOCH_H
 #define CHAPTERD_RECOVERY_EPOCH_H
 
@@ -10,15 +15,16 @@ struct node;
 struct store_txn;
 
 struct recovery {
-    int64_t ask_at_ms; /* the next request to HQ */
+    int64_t ask_at_ms; /* when to ask HQ next */
 };
 
 enum status epoch_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* At the start: a copied or restored directory recovers (R21.2 a). */
+/* Start a recovery if the directory was copied or restored (R21.2 a).  Call this at startup. */
 enum status epoch_check_marker(struct node *node) MUST_CHECK;
 void epoch_turn(struct node *node);
 int64_t epoch_next_ms(const struct node *node);
-/* For people: what a recovery waits for, and what ends that; false if it goes on by itself. */
+/* Describe what is blocking the recovery and how to fix it.  Returns false if the recovery will
+ * continue without help. */
 bool epoch_waits(struct node *node, const char **out_text, const char **out_remedy);
 void epoch_on_reply(struct node *node, struct link *link, struct slice message);
 

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offers.c - fetching a state of a closed epoch that somebody offered.  Its origin writes once
- * more what its feed lacks of that; HQ fetches it from a node that was locked out, and keeps it
- * for the origin.  One state is fetched at a time, and its head's digest proves it before
- * anybody looks at it. */
+/* offers.c - Fetch the state of a closed epoch that a peer has offered.
+ *
+ * The feed's origin reissues whatever its feed lacks of that state.  HQ fetches such a state
+ * from a locked-out node and retains it for the origin.  One state is fetched at a time, and it
+ * is verified against the digest in its head before it is used.  This file writes the fetched
+ * rows directly, under their own generation, without going through records/apply.c. */
 #include "daemon/recovery/offers.h"
 #include "daemon/core/judge.h"
 #include "daemon/records/retained.h"
@@ -19,10 +21,10 @@
 
 #include <string.h>
 
-#define PAUSE_MS 60000       /* for so long no offer of a peer that failed is taken */
-#define PAUSE_MS_MAX 120000  /* the same, where it fails again and again */
-#define SLOW_AFTER_MS 60000  /* a fetch that is under way for longer ... */
-#define SLOW_BYTES_PER_MS 8u /* ... is given up if less comes */
+#define PAUSE_MS 60000       /* ignore a peer's offers for this long after a failure */
+#define PAUSE_MS_MAX 120000  /* the limit of that pause after repeated failures */
+#define SLOW_AFTER_MS 60000  /* a fetch that takes longer than this ... */
+#define SLOW_BYTES_PER_MS 8u /* ... is abandoned if it is slower than this */
 
 static bool was_settled(const struct offers *offers, unsigned tiers,
                         const uint8_t hash[HASH_SIZE])
@@ -78,8 +80,8 @@ static void offers_drop(struct node *node)
                                            fetch->tiers));
 }
 
-/* One state is fetched at a time: a peer that held that place in vain leaves it to others for a
- * while. */
+/* Only one state is fetched at a time, so a peer whose fetch failed must let others go first
+ * for a while. */
 static void fetch_failed(struct node *node, bool mismatch)
 {
     const struct offer_fetch *fetch = &node->offers->fetch;
@@ -102,7 +104,8 @@ static bool is_too_slow(const struct offer_fetch *fetch, int64_t now_ms)
     return late_ms > 0 && fetch->bytes < (uint64_t)late_ms * SLOW_BYTES_PER_MS;
 }
 
-/* The number stands in the store from the beginning, so that a crash leaves nothing behind. */
+/* The generation is recorded in the store from the start, so that a crash leaves no orphaned
+ * rows. */
 static enum status begin_fetch(struct node *node, const struct link *link, uint32_t index,
                                unsigned tiers, const struct head *head, struct slice envelope)
 {
@@ -151,8 +154,8 @@ static void send_want(struct node *node)
 
 /* --- an offer ----------------------------------------------------------------------------- */
 
-/* R21.23: may that state hold something new?  Not if this node remembers it from the way to the
- * closed head, or keeps it already. */
+/* R21.23: return true if the state may contain something new.  It cannot if its head is a known
+ * ancestor of the closed head, or if the state is already retained. */
 static bool is_worth_a_look(struct node *node, uint32_t index, unsigned tiers,
                             const struct head *head)
 {
@@ -233,7 +236,7 @@ static enum status take_rows(struct node *node, const struct wire_changes *chunk
             return REFUSED;
         status = store_get_row(&node->turn->txn, fetch->generation, change.id, &known);
         if (status == OK)
-            return REFUSED; /* a state that nobody changes has each id once */
+            return REFUSED; /* a frozen state contains each id only once */
         if (status != NOT_FOUND)
             return status;
         fetch->last_seq = change.seq;
@@ -255,8 +258,8 @@ static bool is_proven(const struct offer_fetch *fetch, const struct wire_changes
            judge_verdict(&judge, &fetch->head) == fetch->tiers;
 }
 
-/* The fetched state becomes a kept one: at HQ for its origin, at the origin for its
- * operator. */
+/* Retain the fetched state.  HQ retains it for the origin, and the origin retains it until the
+ * operator has decided. */
 static enum status keep_for_origin(struct node *node)
 {
     const struct offer_fetch *fetch = &node->offers->fetch;
@@ -272,7 +275,7 @@ static enum status keep_for_origin(struct node *node)
     memcpy(retained.hash, fetch->head.hash, HASH_SIZE);
     status =
         store_get_retained(&node->turn->txn, origin, retained.epoch, retained.hash, &former);
-    if (status == OK) /* in fewer tiers */
+    if (status == OK) /* already retained, but with fewer tiers */
         status = retained_drop(node, &former);
     if (status != OK && status != NOT_FOUND)
         return status;
@@ -361,8 +364,8 @@ bool offers_fetch_under(const struct node *node, uint32_t generation)
     return node->offers->fetch.active && node->offers->fetch.generation == generation;
 }
 
-/* Drops what is left of a fetch that a stop or a failed turn ended: the state is offered again.
- * The next fetch may have begun in this turn already. */
+/* Drop the remains of a fetch that a shutdown or a failed turn interrupted.  The peer will
+ * offer the state again.  A new fetch may already have begun in this turn. */
 static void sweep(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
@@ -394,7 +397,8 @@ static void fetch_turn(struct node *node)
     if (!fetch->active)
         return;
     link = links_find(node, fetch->link);
-    if (link == NULL || (link->dialled && !link->up)) /* it offers again when it is back */
+    /* the peer repeats its offer when it reconnects */
+    if (link == NULL || (link->dialled && !link->up))
         offers_drop(node);
     else if (turn_now(node) >= fetch->deadline_ms || is_too_slow(fetch, turn_now(node)))
         fetch_failed(node, false);

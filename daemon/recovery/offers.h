@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offers.h - fetching a state of a closed epoch that somebody offered. */
+/* offers.h - Fetch changes that a recovery left out, when a peer offers them.
+ *
+ * When a node recovers, headquarters cuts off its list of changes (its feed) at a certain
+ * point.  A peer that holds changes beyond that point offers its copy.  This module fetches and
+ * verifies the copy, then passes it to reissue.h or, at headquarters, keeps it for the chapter.
+ * messages.c passes it the offers and data, and node_turn() calls it in every turn. */
 #ifndef CHAPTERD_RECOVERY_OFFERS_H
 #define CHAPTERD_RECOVERY_OFFERS_H
 
@@ -12,11 +17,11 @@ struct link;
 struct node;
 struct wire_changes;
 
-#define SETTLED_KEPT 32 /* heads that were dealt with since the start */
+#define SETTLED_KEPT 32 /* number of recently settled heads to remember */
 
-#define STAGING_OF_OFFER 4u /* in store_staging.tiers */
+#define STAGING_OF_OFFER 4u /* a flag in store_staging.tiers */
 
-/* The state that is being fetched from somebody who offered it. */
+/* The offered state that is currently being fetched. */
 struct offer_fetch {
     bool active;
     transport_link link;
@@ -36,14 +41,14 @@ struct offer_fetch {
     struct digest_sum sum[TIERS_PUBLISHED];
 };
 
-/* A peer whose offers came to nothing: others go first. */
+/* The backoff for a peer whose offers have failed, which lets other peers go first. */
 struct offerer {
-    int64_t pause_ms;      /* the last pause; 0: none since an offer was good */
-    int64_t not_before_ms; /* then it may be asked again */
+    int64_t pause_ms;      /* the last pause; reset to 0 by a successful fetch */
+    int64_t not_before_ms; /* when the peer's offers are accepted again */
 };
 
 struct offers {
-    bool swept; /* what a crash left of a fetch is gone */
+    bool swept; /* the remains of an interrupted fetch have been removed */
     int64_t offer_at_ms;
     struct {
         uint8_t hash[HASH_SIZE];
@@ -51,18 +56,19 @@ struct offers {
     } settled[SETTLED_KEPT];
     size_t settled_count, settled_next;
     struct offer_fetch fetch;
-    struct offerer offerer[ORIGINS_MAX]; /* by peer */
+    struct offerer offerer[ORIGINS_MAX]; /* indexed by peer */
 };
 
 void offers_on_message(struct node *node, struct link *link, struct slice message);
-/* True if the chunk is of a state that was offered. */
+/* Handle a chunk and return true if it belongs to the offered state.  Otherwise return
+ * false. */
 bool offers_take(struct node *node, const struct link *link, const struct wire_changes *chunk);
-/* The peer does not serve what this want asked for. */
+/* Note that the peer has refused the given fetch request. */
 void offers_refused(struct node *node, uint64_t request);
-/* Is an offered state being fetched under that number?  Then its build must stay. */
+/* Return true if an offered state is being fetched into `generation`.  Its staging area must
+ * then be kept. */
 bool offers_fetch_under(const struct node *node, uint32_t generation);
-/* After a turn failed: forgets the fetch that was under way; what it left in the store is
- * swept. */
+/* Forget the running fetch after a failed turn.  offers_turn() later removes what it stored. */
 void offers_forget(struct node *node);
 void offers_turn(struct node *node);
 

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reissue.c - the origin looks at a state of a closed epoch: its own former one, or one that a
- * replica offered.  It writes once more what its feed lacks of that; where nobody can tell, the
- * operator decides. */
+/* reissue.c - Re-apply changes that exist only in a state from a closed epoch.
+ *
+ * The state is either this node's own from before a recovery, or one that a peer offered.
+ * Changes that this node's feed lacks are written again.  The operator decides the unclear
+ * cases. */
 #include "daemon/recovery/reissue.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
@@ -23,8 +25,8 @@
 
 /* --- values ------------------------------------------------------------------------------- */
 
-/* R21.25: the last value of tier hq is the offered one, else the one that is held, else the
- * empty map. */
+/* R21.25: choose the value for tier hq.  Prefer the offered value, then the held value, then
+ * the empty map. */
 static struct slice hq_value(const struct change *offered, unsigned tiers,
                              const struct store_row *held)
 {
@@ -39,8 +41,8 @@ static struct slice hq_value(const struct change *offered, unsigned tiers,
     return slice_of(empty_map, sizeof empty_map);
 }
 
-/* R21.25: the record was written by other choices of tiers, and no field goes further than it
- * may now. */
+/* R21.25: the record was written under other tier settings, so make sure that no field is
+ * shared more widely than the current settings allow. */
 static enum status reissue_narrowed(struct node *node, struct change *change, uint64_t *out_seq)
 {
     uint8_t values[TIERS_ALL][RECORD_SIZE_MAX];
@@ -91,7 +93,7 @@ static bool is_same(const struct change *offered, unsigned tiers, const struct s
             slice_equal(offered->value[TIER_HQ], held->value[TIER_HQ]));
 }
 
-/* Deletes the fields of tier chapter of a member that is removed or erased by now. */
+/* Delete the tier chapter fields of a member who has since been removed or erased. */
 static enum status drop_private(struct node *node, const struct change *row)
 {
     const struct node_feed *own = feeds_own(node);
@@ -105,7 +107,7 @@ static enum status drop_private(struct node *node, const struct change *row)
                            row->id, &held);
     if (status != OK && status != NOT_FOUND)
         return status;
-    /* A move that is over, and forgotten, had the member's fields there. */
+    /* A finished transfer whose tombstone has expired also kept the member's fields there. */
     if (erased != ERASED_HERE &&
         !(status == NOT_FOUND && row->type == RECORD_TRANSFER &&
           row->seq <= own->stored.tier[TIER_FEDERATION].horizon) &&
@@ -114,22 +116,22 @@ static enum status drop_private(struct node *node, const struct change *row)
     return store_put_private(&node->turn->txn, row->id, SLICE_NONE);
 }
 
-/* --- judging ------------------------------------------------------------------------------ */
+/* --- deciding ----------------------------------------------------------------------------- */
 
-/* What is to become of an offered row, by R21.24, and by R21.27 if it is of an own state.
- * Judging changes nothing. */
+/* The decision about an offered row, by R21.24, and by R21.27 for this node's own states.
+ * Computing it changes nothing. */
 struct outlook {
     enum epoch_verdict verdict;
-    bool gone;                   /* at or below the horizon, and not held: own states only */
-    bool erased;                 /* by members erase */
-    bool presumed;               /* taken for erased by a recovery */
-    bool held;                   /* the own feed has that id */
-    struct store_row row;        /* then: its row; until the next put */
-    struct store_offered former; /* what is remembered of that id's offers */
+    bool gone;                   /* not held, and at or below the horizon; own states only */
+    bool erased;                 /* erased by `members erase` */
+    bool presumed;               /* presumed erased by a recovery */
+    bool held;                   /* this node's feed has the id */
+    struct store_row row;        /* the held row; valid until the next write */
+    struct store_offered former; /* what is recorded about earlier offers of the id */
     bool with_hq;
 };
 
-/* Decided before, for this version or a later one. */
+/* Return true if this version, or a later one, has already been decided. */
 static bool was_decided(const struct store_offered *former, uint64_t epoch, uint64_t seq)
 {
     return former->epoch != 0 && feed_compare(former->epoch, former->seq, epoch, seq) >= 0;
@@ -142,7 +144,7 @@ static void judge_gone(const struct change *row, const struct store_retained *st
     out->gone = (state->flags & RETAINED_OWN) && !value_is_removal(row->value[TIER_FEDERATION]);
     if (out->gone && !(state->flags & RETAINED_COPY) && !out->presumed &&
         !was_decided(&out->former, state->epoch, row->seq))
-        out->verdict = SURPLUS_MANUAL; /* erased, or never told to anybody */
+        out->verdict = SURPLUS_MANUAL; /* either erased or never sent to a peer */
 }
 
 static void judge_held(struct node *node, const struct change *row,
@@ -166,7 +168,8 @@ static void judge_held(struct node *node, const struct change *row,
     out->verdict = epoch_surplus(&surplus);
 }
 
-/* R23.18: else a thief of a former key has a false day issued by its victim. */
+/* R23.18: detect a tally or result signed with another key.  Otherwise the thief of an old key
+ * could get the victim to reissue a forged one. */
 static bool is_by_another_key(const struct node *node, const struct change *row)
 {
     const uint8_t *key = node->self->identity.sign.public_key;
@@ -280,7 +283,8 @@ static enum status look_through(struct node *node, const struct store_retained *
     *out_manual = false;
     if (turn_write(node) == NULL)
         return node->turn->error;
-    /* The horizon of what is offered says nothing of what it has, but of what it has not. */
+    /* In an offered state, the horizon says nothing about the rows that are present, only about
+     * those that are missing. */
     rows =
         rows_open(node, state->generation, state->tiers,
                   state->flags & RETAINED_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon);
@@ -309,7 +313,8 @@ enum status reissue_state(struct node *node, uint32_t generation, unsigned tiers
     return look_through(node, &state, head, out_manual);
 }
 
-/* What this directory itself held beyond or beside the closed head. */
+/* Process one retained state of this directory that is ahead of, or forked from, the closed
+ * head. */
 void reissue_own(struct node *node)
 {
     struct store_txn *txn = turn_read(node);
@@ -348,7 +353,7 @@ typedef enum status manual_visit(void *context, const struct change *row,
                                  const struct store_retained *retained,
                                  const struct outlook *outlook);
 
-/* Visits the rows of one state that wait for the operator. */
+/* Visit the rows of one state that await the operator's decision. */
 static enum status visit_manual(struct node *node, const struct store_retained *retained,
                                 manual_visit *visit, void *context)
 {
@@ -455,7 +460,7 @@ static enum status decide_one(void *context, const struct change *row,
     return status == OK ? remember(decision->node, row, retained->epoch, outlook, 0) : status;
 }
 
-/* A state of which nothing waits any more can go. */
+/* Drop the state once none of its rows awaits a decision. */
 static enum status decide_in(struct decision *decision, struct store_retained *retained)
 {
     const uint64_t left = decision->left;

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reissue.h - what the own feed lacks of a kept state is written once more. */
+/* reissue.h - Re-apply changes that exist only in a retained state from before a recovery.
+ *
+ * A recovery can leave out changes that survive in an older copy of the data, here or at a
+ * peer.  offers.c calls this module to write those changes again.  Unclear cases (the surplus)
+ * wait for the operator, who decides them with `chapterctl surplus`. */
 #ifndef CHAPTERD_RECOVERY_REISSUE_H
 #define CHAPTERD_RECOVERY_REISSUE_H
 
@@ -12,30 +16,34 @@ struct change;
 struct head;
 struct node;
 
-enum surplus_here { SURPLUS_GONE, SURPLUS_REMOVED, SURPLUS_OTHER }; /* what the own feed has */
+/* what this node's feed has for the id */
+enum surplus_here { SURPLUS_GONE, SURPLUS_REMOVED, SURPLUS_OTHER };
 
 struct surplus_item {
-    const struct change *row; /* as the former state has it; tier federation at least */
+    const struct change *row; /* from the old state; has at least tier federation */
     uint64_t epoch;
     enum surplus_here here;
 };
 
 typedef enum status reissue_visit(void *context, const struct surplus_item *item);
 
-/* Does anything wait for the operator's decision? */
+/* Return true if any change awaits the operator's decision. */
 bool reissue_waits(struct node *node);
-/* Visits what waits for that.  Ends with what the visitor returns, unless that is OK. */
+/* Visit each change that awaits a decision.  Stops at the first status other than OK that
+ * `visit` returns, and returns that status. */
 enum status reissue_list(struct node *node, reissue_visit *visit, void *context) MUST_CHECK;
-/* Decides for one id, or with NULL for all.  adopt: the record is written again, as it was
- * then.  Else it stays as it is here, and what this node alone had of members that are gone is
- * deleted. */
+/* Decide for one id, or for all if `id` is NULL.  With `adopt`, the record is written again as
+ * it was in the old state.  Otherwise the current record stays, and the local-only data of
+ * members who are gone is deleted. */
 enum status reissue_decide(struct node *node, const uint8_t *id, bool adopt, uint64_t *out_done,
                            uint64_t *out_left) MUST_CHECK;
-/* Issues again what the rows of number, at that head of a closed epoch, have and the own feed
- * lacks.  It is what a replica offered.  *out_manual: the operator must decide. */
+/* Reissue the changes that this node's feed lacks from a state that a peer offered.  The
+ * state's rows are in `generation`, and `head` is its head in a closed epoch.  Sets
+ * `*out_manual` if the operator has to decide. */
 enum status reissue_state(struct node *node, uint32_t generation, unsigned tiers,
                           const struct head *head, bool *out_manual) MUST_CHECK;
-/* What this directory itself held beyond or beside the closed head, or before a recovery. */
+/* Do the same for a state that this directory itself held before a recovery, or that is ahead
+ * of or forked from the closed head. */
 void reissue_own(struct node *node);
 
 #endif

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rejoin.c - a new epoch begins at the closed head: the two tiers, which were fetched back from
- * different places, become one feed again (R21.14 to R21.18). */
+/* rejoin.c - Begin a new epoch at the closed head (R21.14 to R21.18).
+ *
+ * The two published tiers may have been fetched back from different peers.  This file merges
+ * them into one feed again.  It writes the merged rows directly, without going through
+ * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
 #include "daemon/io/clock.h"
@@ -28,27 +31,27 @@ static const uint8_t empty_map[] = { 0x80 };
 
 static const uint8_t nil[] = { 0xc0 };
 
-/* What the operator must know of a recovery; META_RECOVERED holds it. */
+/* What the operator needs to know about a recovery.  Stored under META_RECOVERED. */
 struct report {
-    uint64_t refilled; /* records whose tier hq nobody had as it was */
-    uint8_t refilled_ids[RECOVERED_IDS_MAX][ID_SIZE]; /* of the first of those */
-    uint64_t maybe_older; /* members changed since the copy: their tier chapter may be older */
-    uint8_t ids[RECOVERED_IDS_MAX][ID_SIZE]; /* of the first of those */
-    bool forgotten; /* somebody may have come and been erased meanwhile */
+    uint64_t refilled; /* records whose current tier hq value was lost */
+    uint8_t refilled_ids[RECOVERED_IDS_MAX][ID_SIZE]; /* the first few of those */
+    uint64_t maybe_older; /* members changed since the copy; tier chapter may be stale */
+    uint8_t ids[RECOVERED_IDS_MAX][ID_SIZE]; /* the first few of those */
+    bool forgotten; /* someone may have joined and been erased since the copy */
 };
 
 struct rejoin {
     struct node *node;
     struct node_feed *feed;
-    uint32_t federation; /* number of tier federation */
-    uint32_t hq;         /* that of tier hq; 0: there is none */
-    uint32_t fresh;      /* where they are united; 0: they are already */
-    bool same_history;   /* tier hq is of the history that was closed */
-    uint64_t known;      /* seq up to which this directory itself had the feed */
+    uint32_t federation; /* generation of tier federation */
+    uint32_t hq;         /* generation of tier hq, or 0 if there is none */
+    uint32_t fresh;      /* generation of the merged tiers, or 0 if already merged */
+    bool same_history;   /* tier hq belongs to the history that was closed */
+    uint64_t known;      /* last sequence number that this directory had itself */
     uint64_t closed_seq;
     struct digest_sum hq_sum;
     struct report report;
-    /* those to be put once more */
+    /* the records to write again */
     uint8_t (*ids)[ID_SIZE];
     size_t count, capacity;
 };
@@ -68,7 +71,7 @@ static enum status remember(struct rejoin *rejoin, const uint8_t id[ID_SIZE])
     return OK;
 }
 
-/* Tier hq of id, if it is held at the record's own seq, in the same history. */
+/* Find the record's tier hq row.  It fits if it has the same sequence number and history. */
 static enum status find_hq(struct rejoin *rejoin, const struct change *federation,
                            struct store_row *out_row, bool *out_fits)
 {
@@ -95,7 +98,8 @@ static void note_maybe_older(struct rejoin *rejoin, const struct change *change)
     report->maybe_older++;
 }
 
-/* Puts a record under the fresh number.  One without its tier hq is put once more later. */
+/* Copy a record into the new generation.  If its tier hq is missing, it is written again
+ * later. */
 static enum status take_over(struct rejoin *rejoin, const struct change *federation)
 {
     struct node *node = rejoin->node;
@@ -146,7 +150,7 @@ static enum status look_at_rows(struct rejoin *rejoin)
     return status;
 }
 
-/* The fresh number counts in place of the former one, whose rows go. */
+/* Move the census over to the new generation and discard the old rows. */
 static enum status leave_former(struct rejoin *rejoin)
 {
     struct node *node = rejoin->node;
@@ -166,8 +170,8 @@ static enum status leave_former(struct rejoin *rejoin)
     return status;
 }
 
-/* R21.15: did HQ hold tier hq further than tier federation, where it closed?  What did not
- * change in between belongs to the closed state. */
+/* R21.15: return true if HQ had more of tier hq than of tier federation when it closed the
+ * epoch.  Records that did not change in between belong to the closed state. */
 static bool is_ahead(const struct feed *feed)
 {
     const struct feed_mark *marks = feed->tier;
@@ -176,7 +180,7 @@ static bool is_ahead(const struct feed *feed)
            marks[TIER_HQ].seq > marks[TIER_FEDERATION].seq && feed->freeze == FREEZE_NONE;
 }
 
-/* R21.16: puts both tiers under one number, at the closed head. */
+/* R21.16: put both tiers under one generation, at the closed head. */
 static enum status unite(struct rejoin *rejoin)
 {
     struct node *node = rejoin->node;
@@ -190,7 +194,7 @@ static enum status unite(struct rejoin *rejoin)
     rejoin->same_history = feed_on_line(feed, &feed->tier[TIER_HQ], &term) || is_ahead(feed);
     if (rejoin->hq == rejoin->federation &&
         memcmp(feed->tier[TIER_HQ].hash, feed->tier[TIER_FEDERATION].hash, HASH_SIZE) == 0)
-        return look_at_rows(rejoin); /* it has both already */
+        return look_at_rows(rejoin); /* the generation already has both tiers */
     if ((status = store_new_generation(&node->turn->txn, &rejoin->fresh)) != OK ||
         (status = store_get_sum(&node->turn->txn, rejoin->federation, TIER_FEDERATION, &sum)) !=
             OK ||
@@ -204,7 +208,7 @@ static enum status unite(struct rejoin *rejoin)
     return store_put_sum(&node->turn->txn, rejoin->fresh, TIER_HQ, &rejoin->hq_sum);
 }
 
-/* Only members, offices and income have something in tier hq, and not once they are removed. */
+/* Only members, offices and income have a value in tier hq, and only until they are removed. */
 static void note_refilled(struct report *report, const struct change *change)
 {
     if (change->type >= RECORD_CHAPTER || value_is_removal(change->value[TIER_FEDERATION]))
@@ -214,7 +218,7 @@ static void note_refilled(struct report *report, const struct change *change)
     report->refilled++;
 }
 
-/* R21.16: with the last known value of tier hq, or the empty map. */
+/* R21.16: write a record again, with the last known value of tier hq or else the empty map. */
 static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE])
 {
     uint8_t values[TIERS_PUBLISHED][RECORD_SIZE_MAX];
@@ -243,7 +247,8 @@ static enum status put_once_more(struct rejoin *rejoin, const uint8_t id[ID_SIZE
     note_refilled(&rejoin->report, &change);
     if ((status = write_again(node, &change, &put.put_seq)) != OK)
         return status;
-    /* R21.24: nobody changed it by that, so a later version that is offered still counts. */
+    /* R21.24: this rewrite is not an edit, so a later version that a peer offers still
+     * applies. */
     return store_put_offered(&node->turn->txn, id, &put);
 }
 
@@ -258,7 +263,8 @@ static void write_ids(struct mp_writer *writer, const char *key, const uint8_t i
         mp_write_bin(writer, ids[i], ID_SIZE);
 }
 
-/* {forgotten, ids, refilled, refilled_ids, time, unsure}: shown as alarms for a week. */
+/* Store {forgotten, ids, refilled, refilled_ids, time, unsure}.  It is shown as alarms for a
+ * week. */
 static enum status store_report(struct rejoin *rejoin)
 {
     uint8_t bytes[128 + 2 * RECOVERED_IDS_MAX * (ID_SIZE + 2)];
@@ -298,7 +304,8 @@ static enum status rejoin_rows(struct rejoin *rejoin)
     return status;
 }
 
-/* The epoch was closed at nothing, so tier hq, which HQ alone held, is part of no state. */
+/* Discard tier hq if the epoch was closed empty.  Only HQ held it, and it belongs to no
+ * state. */
 static enum status leave_hq(struct rejoin *rejoin)
 {
     struct node *node = rejoin->node;
@@ -311,7 +318,7 @@ static enum status leave_hq(struct rejoin *rejoin)
     return store_discard(&node->turn->txn, stored->origin, rejoin->hq, TIERS_HQ);
 }
 
-/* R21.33: HQ's own entry says what the recovery key said. */
+/* R21.33: update HQ's roster entry to match the closure that the recovery key signed. */
 static enum status put_own_entry(struct node *node)
 {
     struct roster_entry entry = roster_find(node, "hq")->entry;
@@ -323,8 +330,8 @@ static enum status put_own_entry(struct node *node)
     return write_roster(node, &entry);
 }
 
-/* Did somebody perhaps join after the copy was made, and was erased since?  No state that is
- * here tells of them. */
+/* Check whether someone may have joined after the copy was made and been erased since.  No
+ * state on this node would have a trace of that person. */
 static enum status see_forgotten(struct rejoin *rejoin)
 {
     const struct epoch_own *own = &rejoin->node->signing->own_epoch;

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rejoin.h - a new epoch begins at the closed head. */
+/* rejoin.h - Finish a recovery so that the node can write again.
+ *
+ * epoch.c calls this module once the node has fetched its own changes back from its peers.  The
+ * module merges the data that all nodes hold with the data that only headquarters holds, and
+ * starts the new signing period (epoch). */
 #ifndef CHAPTERD_RECOVERY_REJOIN_H
 #define CHAPTERD_RECOVERY_REJOIN_H
 
@@ -7,8 +11,8 @@
 
 struct node;
 
-/* With the own feed at the closed head: puts both tiers under one number again, writes once
- * more what tier hq lost, and signs the epoch's first head. */
+/* Put both tiers under one generation, rewrite the records whose tier hq was lost, and sign the
+ * epoch's first head.  This node's feed must be at the closed head. */
 enum status rejoin_begin(struct node *node) MUST_CHECK;
 
 #endif

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* surplus.c - kept states of closed epochs are offered to their origin until it has looked at
- * them; there offers.c and issue.c go on.  R21.20 to R21.22. */
+/* surplus.c - Offer retained states of closed epochs to their origin (R21.20 to R21.22).
+ *
+ * An offer is repeated until the origin settles it.  offers.c and reissue.c are the origin's
+ * side. */
 #include "daemon/recovery/surplus.h"
 #include "daemon/records/retained.h"
 #include "daemon/trust/roster.h"
@@ -25,7 +27,8 @@ static void offer_one(struct node *node, const struct link *link,
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
-/* Its key has left the roster since it was kept, so the origin would never take it (R14.11). */
+/* Return true if the state's signing key has left the roster, so that the origin would never
+ * accept it (R14.11). */
 static bool is_void(struct node *node, const struct store_retained *retained)
 {
     const struct slice envelope = signed_head_bytes(&retained->head);
@@ -39,8 +42,9 @@ static void drop_void(struct node *node, const struct store_retained *retained)
 {
     if (turn_write(node) != NULL && turn_check(node, retained_drop(node, retained)) == OK)
         log_event(LOG_WARNING,
-                  "event=surplus_not_kept feed=%s epoch=%llu remedy=\"its key is void now: ask"
-                  " that chapter to check its last changes of that epoch\"",
+                  "event=surplus_not_kept feed=%s epoch=%llu remedy=\"ask that chapter to "
+                  "check its last changes from that epoch; the copy kept here was dropped "
+                  "because its signing key is no longer valid\"",
                   retained->origin, (unsigned long long)retained->epoch);
 }
 

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* surplus.h - kept states of closed epochs are offered to their origin. */
+/* surplus.h - Offer a recovered node the changes that its recovery left out.
+ *
+ * This node may hold a copy of a peer's data with changes that the peer lost when it was
+ * restored.  This module offers the copy to that peer until the peer has dealt with it.
+ * messages.c calls it when a peer greets or answers, and offers.c repeats the offers
+ * periodically. */
 #ifndef CHAPTERD_RECOVERY_SURPLUS_H
 #define CHAPTERD_RECOVERY_SURPLUS_H
 
@@ -11,10 +16,10 @@ struct node;
 
 #define OFFER_INTERVAL_MS 10000
 
-/* Offers the peer the states that are kept for it. */
+/* Offer the peer the states that are retained for it. */
 void surplus_offer(struct node *node, const struct link *link);
 void surplus_on_settled(struct node *node, struct link *link, struct slice message);
-/* Answers an offer: the peer can let that state go. */
+/* Tell the peer that its offer is settled, so that it can drop the state. */
 void surplus_settle(struct node *node, const struct link *link, const uint8_t hash[HASH_SIZE]);
 
 #endif

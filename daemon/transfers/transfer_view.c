@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfer_view.c - the moves that concern this chapter, as the feeds here have them. */
+/* transfer_view.c - Assemble the state of a transfer from the two chapters' feeds. */
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/history.h"
@@ -26,7 +26,8 @@ static bool has(struct node *node, const char *origin, enum record_type type,
     return status == OK;
 }
 
-/* Where there is none, the sight has its id and the two codes all the same. */
+/* Read one chapter's record of the transfer.  If it has none, the view still gets the
+ * transfer's id and both chapter codes. */
 static void get_record(struct node *node, const struct transfer *transfer, const char *origin,
                        struct transfer_view *view)
 {
@@ -59,7 +60,8 @@ static void look_at_other(struct node *node, const char *code, struct transfer_v
     view->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
 }
 
-/* R24.10: else one chapter might count the day before the move, and the other after it. */
+/* R24.10: check whether a count date is imminent.  One chapter might otherwise count before the
+ * transfer and the other after it. */
 static bool is_day_near(struct node *node, const char *to)
 {
     const uint64_t soon_s = clock_wall_s() + CLOCKS_APART_S;

@@ -1,30 +1,34 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfer_view.h - the moves that concern this chapter, as the feeds here have them.  The box of a
- * sight is valid until the turn writes. */
+/* transfer_view.h - Look up the state of member transfers to and from this chapter.
+ *
+ * The old and the new chapter each publish a record of a transfer.  This module combines both
+ * into a view, for transfers.c and for the control commands that show transfers.  The member's
+ * encrypted fields in a view (the sealed box) stay valid until the turn writes. */
 #ifndef CHAPTERD_TRANSFERS_TRANSFER_VIEW_H
 #define CHAPTERD_TRANSFERS_TRANSFER_VIEW_H
 
 #include "daemon/core/transfer.h"
 #include "daemon/own/typed_records.h"
 
-/* One move, by either of its records. */
+/* Build the view of one transfer, given either of its records. */
 void transfer_view_take(struct node *node, const struct transfer *transfer,
                         struct transfer_view *out_view);
 bool transfer_view_find(struct node *node, const uint8_t id[ID_SIZE],
                         struct transfer_view *out_view);
 bool transfer_view_is_incoming(const struct node *node, const struct transfer_view *view);
 
-/* The next move on a shelf of moves, if this chapter is one of its two. */
+/* Advance an iterator over transfer records to the next one that involves this chapter. */
 bool transfer_view_next(struct typed_records *records, struct transfer_view *out_view);
-/* Each move from or to this chapter of which the old chapter has a record. */
+/* Visit each transfer from or to this chapter for which the old chapter has a record. */
 typedef void transfer_view_visit(void *context, const struct transfer_view *view);
 void transfer_view_each(struct node *node, transfer_view_visit *visit, void *context);
-/* The move of a member of this chapter. */
+/* Find the outgoing transfer of one of this chapter's members. */
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view);
 
-/* The fields that travel, a map in buffer.  At the old chapter they are the member's, or were
- * when it let go; at the new one those of the box.  False: they are too large, or not known. */
+/* Get the transferred fields as a map in `buffer`.  At the old chapter, these are the member's
+ * current fields, or the fields at the time of release.  At the new chapter, they come from the
+ * sealed box.  Returns false if they are too large or unavailable. */
 bool transfer_view_fields(struct node *node, const struct transfer_view *view,
                           uint8_t buffer[TRANSFER_PLAIN_MAX], struct slice *out_fields);
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfers.c - members go to another chapter.
+/* transfers.c - Carry out the steps of transferring a member to another chapter.
  *
- * From the release to the arrival the member is in no feed.  For so long the old chapter keeps
- * their fields in its own tier, under the move's id: it cannot open its own box. */
+ * Between release and arrival, the member is in no feed.  The old chapter cannot open the box
+ * that it sealed, so during that time it keeps the fields in tier chapter, under the transfer's
+ * id. */
 #include "daemon/transfers/transfers.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
@@ -19,8 +20,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 
-#define LOOK_SPACING_MS 50    /* however fast feeds advance */
-#define LOOK_INTERVAL_MS 2000 /* clocks and beats matter, too */
+#define LOOK_SPACING_MS 50    /* minimum time between checks, however fast feeds advance */
+#define LOOK_INTERVAL_MS 2000 /* time and heartbeats can also trigger a step */
 #define STEPS_PER_TURN 64
 
 static enum status refuse(struct write_result *result, const char *error)
@@ -65,7 +66,7 @@ static enum status put(struct node *node, struct transfer transfer, enum transfe
 
 /* --- the old chapter ---------------------------------------------------------------------- */
 
-/* A number in this chapter's register would be somebody else's in the other's. */
+/* Leave out external_id, because the same number may mean someone else in the new chapter. */
 static void write_without_number(struct mp_writer *writer, struct slice fields)
 {
     static const char number[] = "external_id";
@@ -87,7 +88,7 @@ static void write_without_number(struct mp_writer *writer, struct slice fields)
     }
 }
 
-/* Puts the record with the fields as they are now, for the key as it is now. */
+/* Write the transfer record, with the member's current fields sealed for the current key. */
 static enum status put_sealed(struct node *node, const struct transfer_view *view,
                               enum transfer_state state, struct write_result *result)
 {
@@ -101,20 +102,22 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
     enum status status;
 
     if (!transfer_view_fields(node, view, all, &fields))
-        return refuse(result, "the member's fields take more than 15 KiB together");
+        return refuse(
+            result,
+            "the member's fields are too large to transfer (more than 15 KiB in total)");
     if (place == NULL)
-        return refuse(result, "that chapter is not in the roster");
+        return refuse(result, "that chapter is not in the federation's roster");
     memcpy(transfer.key, place->entry.curve_key, KEY_SIZE);
     mp_writer_init(&writer, sent, sizeof sent);
     write_without_number(&writer, fields);
     if (transfer_seal(&transfer, node->self->federation, mp_writer_bytes(&writer), box) != OK)
-        return refuse(result, "nothing can be sealed for that chapter's key");
+        return refuse(result, "the member's data cannot be encrypted with that chapter's key");
     if ((status = put(node, transfer, state)) != OK || state != TRANSFER_RELEASED)
         return status;
     return turn_check(node, store_put_private(&node->turn->txn, transfer.id, fields));
 }
 
-/* Puts the record without its box, or for TRANSFER_NONE removes it. */
+/* Write the transfer record without its sealed box, or remove it for TRANSFER_NONE. */
 static enum status put_unsealed(struct node *node, const struct transfer *transfer,
                                 enum transfer_state state)
 {
@@ -152,8 +155,8 @@ static enum status take_back(struct node *node, const struct transfer_view *view
         status =
             transfer_view_fields(node, view, buffer, &op.fields)
                 ? write_member(node, op, transfer.member, result)
-                : refuse(result, "this node was restored since, and has the member's fields no "
-                                 "more: the new chapter must take them in, or refuse");
+                : refuse(result, "this node lost the member's fields when it was restored, so "
+                                 "the new chapter must either complete or refuse the transfer");
     transfer.why = why;
     return status == OK ? put_unsealed(node, &transfer, state) : status;
 }
@@ -166,7 +169,7 @@ enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE], co
 
     if (transfer_view_of_member(node, member, &view)) {
         if (view.old.state != TRANSFER_REFUSED)
-            return refuse(result, "that member's last transfer is not over");
+            return refuse(result, "that member's previous transfer has not finished yet");
         if ((status = put_unsealed(node, &view.old, TRANSFER_NONE)) != OK)
             return status;
     }
@@ -224,7 +227,7 @@ static enum status answer(struct node *node, const struct transfer_view *view,
 static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
-    struct write_op op = { .again = true }; /* the operator was asked before accepting */
+    struct write_op op = { .again = true }; /* the operator confirmed this when accepting */
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     enum status status = OK;
@@ -244,7 +247,8 @@ static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
     return mp_map_get_text(fields, "email", &email) && persons_email_hash(email, out_hash);
 }
 
-/* EXISTS if a member has the e-mail of these fields, in any tier.  Only HQ has an index. */
+/* Return EXISTS if a member has the same e-mail address as `fields`, in any tier.  This scans
+ * all members, because only HQ has an index. */
 static enum status check_email(struct node *node, struct slice fields, uint8_t out_id[ID_SIZE])
 {
     const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
@@ -285,13 +289,14 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
     enum status status;
 
     if (!transfer_view_fields(node, view, buffer, &op.fields))
-        return refuse(result, view->key_fits
-                                  ? "what was sealed cannot be opened"
-                                  : "it is sealed for this chapter's former key, and is sealed "
-                                    "anew when the old chapter is heard");
+        return refuse(result,
+                      view->key_fits
+                          ? "the member's encrypted data cannot be decrypted"
+                          : "the member's data is encrypted with this chapter's previous key; "
+                            "try again when the old chapter is online and has resent it");
     if (view->new.state == TRANSFER_NONE &&
         (status = typed_records_new_id(node, RECORD_TRANSFER, member)) != OK)
-        return status; /* asked only to know that there is a place */
+        return status; /* called only to check that another record fits */
     transfer_new_member(&view->old, member);
     status = write_member(node, op, member, result);
     if (status == OK && !again && (status = check_email(node, op.fields, result->id)) != EXISTS)
@@ -304,7 +309,7 @@ enum status transfers_refuse(struct node *node, const struct transfer_view *view
     return answer(node, view, TRANSFER_REFUSED, WHY_DECLINED);
 }
 
-/* --- by itself ---------------------------------------------------------------------------- */
+/* --- automatic steps ---------------------------------------------------------------------- */
 
 static enum status take_step(struct node *node, struct transfer_view *view,
                              enum transfer_step step)
@@ -336,13 +341,14 @@ static enum status take_step(struct node *node, struct transfer_view *view,
         status = release(node, view, &result);
         break;
     }
-    /* The member has outgrown the box since the offer. */
+    /* The member's fields have grown too large for the box since the offer. */
     if (status != OK && !node->turn->failed && view->is_at_old)
         return take_back(node, view, TRANSFER_REFUSED, WHY_UNFIT, &result);
     return status;
 }
 
-/* A batch that is full is signed at once.  The two changes of a step belong under one head. */
+/* Sign a half-full batch early.  A full batch is signed at once, which could split the two
+ * changes of a step between two heads. */
 static enum status make_room(struct node *node)
 {
     const struct own_batch *batch = node->batch;

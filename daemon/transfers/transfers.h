@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfers.h - members go to another chapter: what operators say, and the steps that follow by
- * themselves (core/transfer.h). */
+/* transfers.h - Transfer members from one chapter to another.
+ *
+ * The control commands call this module when an operator offers, accepts, refuses or withdraws
+ * a transfer.  node_turn() calls transfers_turn() to carry out the remaining steps
+ * automatically.  core/transfer.h decides which step comes next. */
 #ifndef CHAPTERD_TRANSFERS_TRANSFERS_H
 #define CHAPTERD_TRANSFERS_TRANSFERS_H
 
@@ -10,30 +13,33 @@ struct node;
 struct write_result;
 
 struct transfers {
-    bool any; /* the own feed had a record of a move at the last look */
+    bool any; /* this node's feed had a transfer record at the last check */
     int64_t looked_ms;
 };
 
 void transfers_turn(struct node *node);
 int64_t transfers_next_ms(const struct node *node);
 
-/* For these the node must be ready to sign.  They return TOO_LARGE where the feed is full, and
- * REFUSED with the reason in *result; after any other failure the turn has failed. */
+/* The node must be ready to sign before the functions below are called.  They return TOO_LARGE
+ * if the feed is full, or REFUSED with the reason in `*result`.  Any other error fails the
+ * turn. */
 
-/* result->id becomes the move's. */
+/* Offer a member to the chapter `to`.  Sets `result->id` to the id of the transfer. */
 enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
                             struct write_result *result) MUST_CHECK;
-/* again: even if it is somebody who was erased here, or has the e-mail of a member (else
- * EXISTS, and result->id is that member's). */
+/* Accept an offered member.  Unless `again` is set, a person who was erased here is refused,
+ * and a member with the same e-mail address causes EXISTS, with that member's id in
+ * `result->id`. */
 enum status transfers_accept(struct node *node, const struct transfer_view *view, bool again,
                              struct write_result *result) MUST_CHECK;
 enum status transfers_refuse(struct node *node, const struct transfer_view *view) MUST_CHECK;
-/* The member was let go and will never arrive, and a restore has cost their fields here. */
+/* Return true if the member was released and will never arrive, and this node has lost the
+ * member's fields in a restore. */
 bool transfers_is_lost(struct node *node, const struct transfer_view *view);
-/* A member who was let go is put back, unless lost. */
+/* Withdraw a transfer.  A member who was already released is put back, unless they are lost. */
 enum status transfers_withdraw(struct node *node, const struct transfer_view *view,
                                struct write_result *result) MUST_CHECK;
-/* The member is being erased: their move ends, wherever it stands. */
+/* End a member's transfer, whatever its state, because the member is being erased. */
 enum status transfers_forget(struct node *node, const uint8_t member[ID_SIZE]) MUST_CHECK;
 
 #endif
