@@ -14,11 +14,12 @@ from figures import FIGURES  # noqa: E402
 from measures import SLOW, check  # noqa: E402
 from federation import main  # noqa: E402
 from postgres import TOOLS  # noqa: E402
+from skips import not_applicable, skip  # noqa: E402
 
 
 def test_a_small_run():
     if os.geteuid() != 0:
-        print("skipped test_a_small_run: only root is told what a daemon's connections received")
+        skip("only root can see how much a daemon's connections received")
         return
     with tempfile.TemporaryDirectory() as directory:
         results = os.path.join(directory, "RESULTS.md")
@@ -40,8 +41,11 @@ def test_a_small_run():
 
 
 def test_beside_postgresql():
-    if os.geteuid() != 0 or not TOOLS or SLOW != 1:
-        print("skipped test_beside_postgresql: it needs root, postgresql and a release build")
+    if SLOW != 1:
+        not_applicable("the comparison with PostgreSQL needs a release build")
+        return
+    if os.geteuid() != 0 or not TOOLS:
+        skip("the comparison with PostgreSQL needs root and the package postgresql")
         return
     run = subprocess.run(
         [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",

@@ -17,6 +17,7 @@ from federation import Federation, Node, check, wait_until  # noqa: E402
 from measures import LONG, quantile, task_seconds  # noqa: E402
 from postgres import TOOLS, Database, Server, available  # noqa: E402
 from rows import write_rows  # noqa: E402
+from skips import finish  # noqa: E402
 
 
 def load_seconds(db: Database) -> float:
@@ -117,5 +118,7 @@ def main() -> None:
         print("verify: %.1f s; load of the machine: %.1f" % (time.monotonic() - begun, os.getloadavg()[0]))
 
 
-if __name__ == "__main__" and available():
+if __name__ == "__main__":
+    if not available():
+        finish()
     main()

@@ -9,6 +9,7 @@ from browser import AXE, MISSING, Browser, start_driver
 from dated import Dated
 from federation import Federation, check, main, wait_until
 from page_server import page_of
+from skips import skip, skip_all
 
 shared = []  # the driver: a browser takes long to start
 NAME = "<script>alert(1)</script>"
@@ -317,11 +318,10 @@ def test_reading():
 
 if __name__ == "__main__":
     if MISSING:
-        print("skipped: needs the packages chromium-driver and python3-selenium")
-    else:
-        if not os.path.exists(AXE):
-            print("axe is skipped: npm install --prefix build/axe axe-core")
-        with start_driver() as started:
-            shared.append(started)
-            main(test_members, test_lists, test_lists_of_other_programs, test_federation,
-                 test_invitation, test_seats_health_and_moves, test_a_day, test_reading)
+        skip_all("the packages chromium-driver and python3-selenium are not installed")
+    if not os.path.exists(AXE):
+        skip("the accessibility checks need axe, which tests/run --full installs")
+    with start_driver() as started:
+        shared.append(started)
+        main(test_members, test_lists, test_lists_of_other_programs, test_federation,
+             test_invitation, test_seats_health_and_moves, test_a_day, test_reading)

@@ -21,6 +21,7 @@ from federation import SLOW, check, main, need_descriptors, wait_until
 from ledger import FEDERATION, HQ, Writer
 from proxy import ANY, WAYS, Proxied, who_dialled
 from size_test import chapter_codes
+from skips import skip
 
 SEED = int(os.environ.get("CHAPTERD_CHURN_SEED") or random.SystemRandom().randrange(1 << 32))
 SECONDS = float(os.environ.get("CHAPTERD_CHURN_SECONDS") or 40)
@@ -360,7 +361,7 @@ def churn_and_converge():
 
 def test_churn():
     if os.geteuid() != 0:
-        print("skipped test_churn: only root is told which daemon a connection is of")
+        skip("only root can see which daemon owns a connection")
         return
     need_descriptors(4096)
     print("CHAPTERD_CHURN_SEED=%d CHAPTERD_CHURN_SECONDS=%g CHAPTERD_CHURN_NODES=%d" % (

@@ -10,6 +10,7 @@ import shutil
 import subprocess
 
 from federation import BIN, Federation, check, main, wait_until
+from skips import skip
 
 # What was typed, what must be offered, and what must not.
 TYPED = [
@@ -98,7 +99,7 @@ def test_bash():
 
 def test_zsh():
     if shutil.which("zsh") is None:
-        print("skipped: there is no zsh")
+        skip("zsh is not installed")
         return
     with Completed() as f:
         offers_of_terminal(f, "zsh", ["zsh", "-f", "-i"],
@@ -108,7 +109,7 @@ def test_zsh():
 
 def test_fish():
     if shutil.which("fish") is None:
-        print("skipped: there is no fish")
+        skip("fish is not installed")
         return
     with Completed() as f:
         env = dict(os.environ, PATH=BIN + os.pathsep + os.environ["PATH"], HOME=f.dir,

@@ -13,6 +13,7 @@ import uuid
 
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, Node, check, fit_marker, main, wait_until
+from skips import not_applicable
 
 CHECKER = os.path.join(os.path.dirname(__file__), "..", "..", "proto", "check_certificate.py")
 JULY, AUGUST, SEPTEMBER = "2031-07-01", "2031-08-01", "2031-09-01"
@@ -328,7 +329,7 @@ def test_a_roll():
 def test_with_a_version_that_knows_no_days():
     former = os.environ.get("CHAPTERD_FORMER")
     if not former:
-        print("skipped: CHAPTERD_FORMER is not set")
+        not_applicable("CHAPTERD_FORMER does not name an older version to test against")
         return
     with Dated() as f:
         fr = f.join("fr")

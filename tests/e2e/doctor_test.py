@@ -9,6 +9,7 @@ import subprocess
 import time
 
 from federation import Federation, check, free_port_pair, main, wait_until
+from skips import skip
 
 
 def findings(node):
@@ -43,6 +44,8 @@ def test_rights_of_files():
             check("another user" in text, text)
             follow(remedy)
             check(findings(f.hq) == {}, findings(f.hq))
+        else:
+            skip("giving a file to another user needs root")
         f.hq.stop()
         f.hq.start()
 

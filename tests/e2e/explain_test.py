@@ -10,6 +10,7 @@ import time
 from federation import (HEARD, MENDED, SLOW, Failed, Federation, Node, Slowed, check, fit_marker,
                         main, wait_until)
 from proxy import Proxied
+from skips import not_applicable, skip
 
 LONG = os.environ.get("CHAPTERD_TEST_LONG")
 FIELDS = {"chapter", "name", "state", "head", "behind_changes", "behind_seconds", "heard_seconds",
@@ -348,10 +349,20 @@ def test_full_store():
             check("df -h " + lu.dir in result["remedy"], result)
 
 
-def test_wrong_clock():
+def find_faketime():
+    """The paths of libfaketime, or none if it cannot be used."""
+    if SLOW != 1:
+        not_applicable("libfaketime does not work with sanitizers")
+        return []
     library = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    if not library or SLOW != 1:
-        print("skipped test_wrong_clock: libfaketime is not installed, or sanitizers are on")
+    if not library:
+        skip("libfaketime is not installed")
+    return library
+
+
+def test_wrong_clock():
+    library = find_faketime()
+    if not library:
         return
     with Federation() as f:
         fr, lu = f.join("fr", start=False), f.join("lu", listen=False)
@@ -367,9 +378,8 @@ def test_wrong_clock():
 
 
 def test_the_majority_has_the_right_time():
-    library = glob.glob("/usr/lib/*/faketime/libfaketime.so.1")
-    if not library or SLOW != 1:
-        print("skipped test_the_majority_has_the_right_time: as above")
+    library = find_faketime()
+    if not library:
         return
     with Federation() as f:
         for code, fake in (("aa", None), ("bb", None), ("cc", None), ("ff", "+2h"), ("gg", "+3h"),

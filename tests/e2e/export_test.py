@@ -15,6 +15,7 @@ import zipfile
 from federation import BIN, Federation, check, main
 from import_test import FAILED, OK, REJECTS, members, read, sums, write, write_people
 from sheets import read_cells, read_formats
+from skips import skip
 
 DIFFERENCES = REJECTS
 SEED = int(os.environ.get("CHAPTERD_SEED", "7"))
@@ -94,7 +95,7 @@ def convert(path, form, directory):
 
 def test_opened_and_saved_in_a_spreadsheet():
     if shutil.which("soffice") is None:
-        print("        skipped: there is no LibreOffice")
+        skip("LibreOffice is not installed")
         return
     count = 100
     with Federation() as f:

@@ -21,6 +21,7 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import skips
 from control import Control, Refused, Silent, ask_all
 
 BIN = os.environ.get("CHAPTERD_BIN") or os.path.join(
@@ -482,17 +483,23 @@ class Federation:
 
 
 def main(*tests):
-    """Runs the tests named on the command line, else all; exit 1 if one failed."""
-    names = sys.argv[1:]
+    """Runs the cases named on the command line, or all others after --except, or else all."""
+    names = set(sys.argv[1:]) - {"--except"}
+    unknown = names - {test.__name__ for test in tests}
+    if unknown:
+        sys.exit("FAILED  no such case: " + " ".join(sorted(unknown)))
     bad = 0
     for test in tests:
-        if names and test.__name__ not in names:
+        if names and (test.__name__ in names) == ("--except" in sys.argv):
             continue
         begun = time.monotonic()
+        skipped, inapplicable = len(skips.skipped), len(skips.inapplicable)
         try:
             test()
-            print("ok      %s (%.1f s)" % (test.__name__, time.monotonic() - begun), flush=True)
+            result = ("SKIPPED" if skips.skipped[skipped:] else
+                      "n/a" if skips.inapplicable[inapplicable:] else "ok")
+            print("%-7s %s (%.1f s)" % (result, test.__name__, time.monotonic() - begun), flush=True)
         except (Failed, subprocess.TimeoutExpired) as failed:
             bad += 1
             print("FAILED  %s: %s" % (test.__name__, failed), flush=True)
-    sys.exit(1 if bad else 0)
+    skips.finish(bad)

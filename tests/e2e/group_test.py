@@ -9,6 +9,7 @@ import signal
 import subprocess
 
 from federation import BIN, Federation, check, die_with_parent, free_port_pair, main, wait_until
+from skips import skip
 
 OWNER, MEMBER, GROUP = 2001, 2002, 2001
 
@@ -32,7 +33,7 @@ def offer_programs(directory):
 
 def test_the_group_looks():
     if os.geteuid() != 0 or not shutil.which("setpriv"):
-        print("skipped: needs root and setpriv")
+        skip("acting as other users needs root and setpriv")
         return
     with Federation() as f:
         os.chmod(f.dir, 0o755)

@@ -11,6 +11,7 @@ import subprocess
 import time
 
 from federation import BIN, SLOW, Federation, check, free_port_pair, main, wait_until
+from skips import skip
 
 OK, FAILED, USAGE, UNREACHABLE, REJECTS = range(5)
 MIB = 1 << 20
@@ -417,7 +418,7 @@ def test_two_daemons_and_no_daemon():
 
 def test_a_directory_without_permission():
     if os.geteuid() != 0:
-        print("skipped test_a_directory_without_permission: not root")
+        skip("acting as another user needs root")
         return
     with Federation() as f:
         os.chmod(f.dir, 0o711)
@@ -512,7 +513,7 @@ def test_a_full_disk():
         mounted = subprocess.run(["mount", "-t", "tmpfs", "-o", "size=8m,mode=700", "none", place],
                                  capture_output=True, text=True)
         if mounted.returncode != 0:
-            print("skipped test_a_full_disk: " + mounted.stderr.strip())
+            skip("cannot mount a small file system: " + " ".join(mounted.stderr.split()))
             return
         try:
             full_disk(f, place)

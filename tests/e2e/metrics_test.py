@@ -11,6 +11,7 @@ import shutil
 import subprocess
 
 from federation import BIN, Federation, check, die_with_parent, free_port_pair, main, wait_until
+from skips import skip
 
 MONITORING = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client",
                           "monitoring")
@@ -19,7 +20,7 @@ PROMTOOL = shutil.which("promtool")
 
 def promtool(*words, stdin=None):
     if PROMTOOL is None:
-        print("skipped promtool %s: it is not installed" % " ".join(words[:2]))
+        skip("promtool (package prometheus) is not installed")
         return
     run = subprocess.run([PROMTOOL, *words], input=stdin, capture_output=True, text=True, timeout=60)
     check(run.returncode == 0, "promtool %s: %s%s" % (" ".join(words), run.stdout, run.stderr))

@@ -15,6 +15,7 @@ import postgres
 from control import Control
 from federation import HEARD, SLOW, Federation, check, main, wait_until
 from pg_test import equal_to_node, same, settle
+from skips import finish
 
 KILLS = int(os.environ.get("CHAPTERD_PG_KILLS", "20"))
 SEED = int(os.environ.get("CHAPTERD_TEST_SEED", "20260101"))
@@ -135,5 +136,7 @@ def test_feeds_are_replaced():
         check("anew" not in db.log(), db.log())
 
 
-if __name__ == "__main__" and postgres.available():
+if __name__ == "__main__":
+    if not postgres.available():
+        finish()
     main(test_kills_and_dumps, test_feeds_are_replaced)

@@ -12,6 +12,7 @@ import postgres
 from control import Refused, ordered, rows
 from dated import Dated
 from federation import CLEARED, MENDED, Failed, Federation, check, main, wait_until
+from skips import finish
 
 SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client", "pg", "schema")
 FIELDS = "id, chapter, kind, status, name, email, country, language, joined, expires, seq"
@@ -353,6 +354,8 @@ def test_migration():
         any_value_has_a_place(of_version_1(server, "odd", db))
 
 
-if __name__ == "__main__" and postgres.available():
+if __name__ == "__main__":
+    if not postgres.available():
+        finish()
     main(test_tables_and_proof, test_erasure, test_a_restored_node_brings_nobody_back, test_one_feed_fails,
          test_operator, test_migration)

@@ -15,6 +15,7 @@ import subprocess
 import tempfile
 
 from federation import BIN, SLOW, check, die_with_parent, wait_until
+from skips import skip
 
 PROGRAM = os.path.join(BIN, "chapterd-pg")
 PASSWORD = "not on the command line"
@@ -25,7 +26,7 @@ TOOLS = FOUND[-1] and os.path.dirname(os.path.realpath(FOUND[-1]))
 def available():
     if TOOLS and os.path.exists(PROGRAM):
         return True
-    print("skipped: chapterd-pg's tests need the packages libpq-dev and postgresql")
+    skip("chapterd-pg's tests need the packages libpq-dev and postgresql")
     return False
 
 

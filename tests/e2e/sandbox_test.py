@@ -7,6 +7,7 @@ import shutil
 import signal
 
 from federation import Federation, check, main, wait_until
+from skips import skip
 
 NOBODY = 65534
 
@@ -97,7 +98,7 @@ def test_memory_is_nobody_elses():
             core = next(line for line in limits if line.startswith("Max core file size"))
         check(core.split()[4:6] == ["0", "0"], "core dumps: " + core)
         if os.geteuid() != 0 or shutil.which("setpriv") is None:
-            print("        not root: what other users see was not tried", flush=True)
+            skip("acting as another user needs root and setpriv")
             return
         # a process that may not be looked into belongs to root in /proc, whoever runs it
         fr.stop()

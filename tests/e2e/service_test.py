@@ -10,6 +10,7 @@ import subprocess
 import tempfile
 
 from federation import BIN, SLOW, Failed, check, die_with_parent, free_port_pair, main
+from skips import skip_all
 
 USER = 4242
 SYSTEMCTL = """#!/bin/sh
@@ -219,7 +220,6 @@ def test_settings_in_etc():
 if __name__ == "__main__":
     if os.geteuid() != 0 or subprocess.run([*NAMESPACES, "setpriv", "--clear-groups", "true"],
                                            capture_output=True).returncode != 0:
-        print("skipped: needs root, namespaces and setpriv")
-    else:
-        main(test_one_command_each, test_approval_is_waited_for, test_root_leaves_no_files_of_its_own,
-             test_settings_in_etc, test_without_the_unit_all_is_as_ever)
+        skip_all("installing the service needs root, namespaces and setpriv")
+    main(test_one_command_each, test_approval_is_waited_for, test_root_leaves_no_files_of_its_own,
+         test_settings_in_etc, test_without_the_unit_all_is_as_ever)

@@ -7,6 +7,7 @@ import time
 
 from federation import HEARD, MENDED, check, main, wait_until
 from proxy import Proxied
+from skips import not_applicable
 
 SEED = int(os.environ.get("CHAPTERD_TEST_SEED", "20260101"))
 
@@ -104,7 +105,7 @@ def test_link_held_from_the_chapter():
 
 def test_link_held_until_stale():
     if not os.environ.get("CHAPTERD_TEST_LONG"):
-        print("skipped test_link_held_until_stale: CHAPTERD_TEST_LONG is not set (it takes 2 min)")
+        not_applicable("this case takes two minutes and runs with CHAPTERD_TEST_LONG=1")
         return
     links_held("up", "down", seconds=95, stale=True)
 

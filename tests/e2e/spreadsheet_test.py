@@ -11,6 +11,7 @@ from xml.sax.saxutils import escape, quoteattr
 
 from federation import Federation, check, main
 from import_test import FAILED, MIB, OK, REJECTS, measured, members, write
+from skips import skip
 
 MAIN = 'xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"'
 RELATIONS = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
@@ -159,7 +160,7 @@ def test_which_sheet():
 def test_saved_by_libreoffice():
     """The same list in each form that it saves."""
     if shutil.which("soffice") is None:
-        print("skipped test_saved_by_libreoffice: no LibreOffice")
+        skip("LibreOffice is not installed")
         return
     with Federation() as f:
         source = write(f, "list.csv", "Nom,Prénom,Courriel,Tél,Pays,Depuis\n"

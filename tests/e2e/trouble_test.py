@@ -8,6 +8,7 @@ import signal
 import subprocess
 
 from federation import BIN, MENDED, Failed, Federation, check, main, wait_until
+from skips import skip
 
 MEDDLE = os.path.join(BIN, "libmeddle.so")
 
@@ -123,7 +124,7 @@ def mounted(f, code, *how):
     os.mkdir(place)
     run = subprocess.run(["mount", *how, place], capture_output=True, text=True)
     if run.returncode != 0:
-        print("skipped: " + run.stderr.strip())
+        skip("cannot mount a file system: " + " ".join(run.stderr.split()))
         yield None
         return
     try:
@@ -161,7 +162,7 @@ def fill(place):
 def test_a_full_btrfs():
     """There even a page that was written before needs new room."""
     if shutil.which("mkfs.btrfs") is None:
-        print("skipped: there is no mkfs.btrfs")
+        skip("mkfs.btrfs (package btrfs-progs) is not installed")
         return
     with Federation() as f:
         image = os.path.join(f.dir, "image")

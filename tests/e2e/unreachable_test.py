@@ -10,6 +10,7 @@ import time
 
 from federation import (BIN, HEARD, MENDED, SLOW, Federation, check, free_port_pair, main,
                         wait_until)
+from skips import skip
 
 NAME = "hq.test"
 
@@ -167,7 +168,7 @@ def test_no_way_there():
     """A machine without a network: its remedy says so."""
     alone = ["unshare", "-n"] if os.geteuid() == 0 else ["unshare", "-rn"]
     if subprocess.run([*alone, "true"], capture_output=True).returncode != 0:
-        print("skipped: this system lets nobody make a network of their own")
+        skip("this system does not allow creating a network namespace")
         return
     with Federation() as f:
         fr = f.join("fr", listen=False)

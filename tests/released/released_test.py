@@ -20,6 +20,7 @@ sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 from control import rows  # noqa: E402
 from federation import (MENDED, Federation, Node, check, fit_marker, main,  # noqa: E402
                         wait_until)
+from skips import skip_all  # noqa: E402
 
 CLONE_NEWNET, CLONE_NEWUSER = 0x40000000, 0x10000000
 SIOCGIFFLAGS, SIOCSIFFLAGS, IFF_UP = 0x8913, 0x8914, 1
@@ -160,6 +161,5 @@ def test_each_format_is_here():
 
 if __name__ == "__main__":
     if not own_network():
-        print("skipped: this system lets nobody make a network of their own")
-        sys.exit(77)
+        skip_all("this system does not allow creating a network namespace")
     main(test_each_format_is_here, *([test_goes_on, test_backup] if WIDE else [test_on_a_smaller_machine]))
