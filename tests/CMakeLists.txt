@@ -1,41 +1,49 @@
 # SPDX-License-Identifier: MPL-2.0
+# README.md in this directory describes the kinds of tests, their labels and how they are scheduled.
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1.5)
 
-# chapterd_add_test(name label sources libs): one program, one ctest test of that label.
-# CHAPTERD_SOURCE_DIR tells the program where vectors and examples are.
-add_custom_target(units) # builds the unit tests alone
-function(chapterd_add_test name label sources libs)
-    add_executable(${name} ${sources})
-    if(label STREQUAL unit)
-        add_dependencies(units ${name})
-    endif()
-    target_link_libraries(${name} PRIVATE ${libs} PkgConfig::CMOCKA)
-    target_compile_definitions(${name} PRIVATE CHAPTERD_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
-    add_test(NAME ${name} COMMAND ${name})
-    set_tests_properties(${name} PROPERTIES LABELS ${label} ENVIRONMENT LC_ALL=C.UTF-8)
+# Instrumented programs are slower, so the Python tests multiply their timeouts by "slowness".
+set(instrumented FALSE)
+set(slowness 1)
+if(CMAKE_C_FLAGS MATCHES "sanitize|coverage")
+    set(instrumented TRUE)
+    set(slowness 4)
+endif()
+set(test_environment LC_ALL=C.UTF-8 PYTHONDONTWRITEBYTECODE=1
+    CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin CHAPTERD_TEST_SLOWNESS=${slowness})
+
+# chapterd_register_test(name labels command...): register a command with ctest.
+# A test takes two of ctest's job slots by default.  Tests that mostly wait take one, and tests
+# that keep several processes busy take four.
+function(chapterd_register_test name labels)
+    add_test(NAME ${name} COMMAND ${ARGN})
+    set_tests_properties(${name} PROPERTIES LABELS "${labels}" ENVIRONMENT "${test_environment}"
+        PROCESSORS 2 SKIP_RETURN_CODE 77)
 endfunction()
 
-# chapterd_add_tests(label libs): every *_test.c here as a test, feed_test.c as <label>_feed
-function(chapterd_add_tests label libs)
+# chapterd_add_tests(label libraries): build and register each *_test.c in the current directory.
+# For example, feed_test.c becomes the test <label>_feed.
+add_custom_target(units) # builds only the unit tests
+function(chapterd_add_tests label libraries)
     file(GLOB sources CONFIGURE_DEPENDS *_test.c)
-    foreach(lib IN LISTS libs)
-        if(sources AND NOT TARGET ${lib})
-            message(STATUS "${label} tests: no ${lib} yet")
-            return()
-        endif()
-    endforeach()
     foreach(source IN LISTS sources)
         get_filename_component(name ${source} NAME_WE)
-        string(REGEX REPLACE "_test$" "" name ${name})
-        chapterd_add_test(${label}_${name} ${label} ${source} "${libs}")
+        string(REGEX REPLACE "(.*)_test$" "${label}_\\1" name ${name})
+        add_executable(${name} ${source})
+        if(label STREQUAL unit)
+            add_dependencies(units ${name})
+        endif()
+        target_link_libraries(${name} PRIVATE ${libraries} PkgConfig::CMOCKA)
+        # The tests read protocol vectors and examples from the source tree.
+        target_compile_definitions(${name} PRIVATE CHAPTERD_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
+        chapterd_register_test(${name} ${label} ${name})
+        # cmocka exits with 0 after a skip.  That must not count as a pass (see skips.h).
+        set_tests_properties(${name} PROPERTIES FAIL_REGULAR_EXPRESSION " SKIPPED ")
     endforeach()
 endfunction()
 
-add_test(NAME style COMMAND ${PROJECT_SOURCE_DIR}/tests/style)
-set_tests_properties(style PROPERTIES LABELS unit)
+chapterd_register_test(style unit ${PROJECT_SOURCE_DIR}/tests/style --build ${PROJECT_BINARY_DIR})
 
 foreach(directory samples unit store sim golden e2e released fuzz bench)
-    if(EXISTS ${CMAKE_CURRENT_SOURCE_DIR}/${directory}/CMakeLists.txt)
-        add_subdirectory(${directory})
-    endif()
+    add_subdirectory(${directory})
 endforeach()

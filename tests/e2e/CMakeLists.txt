@@ -1,70 +1,103 @@
 # SPDX-License-Identifier: MPL-2.0
-# End to end: real daemons over real sockets.  One at a time, they use both cores, but for those
-# that mostly wait.
-set(slowness 1)
-if(CMAKE_C_FLAGS MATCHES "sanitize|coverage")
-    set(slowness 4)
+# End-to-end tests run real daemons over real sockets.  Each NAME_test.py is the test e2e_NAME_test.
+# A file runs in full by default unless it is listed in slow_files or has a quick_NAME list.
+
+# These files run only with tests/run --full.
+set(slow_files churn claims crash hostile_peer idle outside parents pg_once silence size trouble
+    unreachable upgrade)
+
+# Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
+set(quick_browser test_members)
+set(quick_days test_a_day_with_dues test_a_roll)
+set(quick_demo test_short_form test_a_daemon_is_killed)
+set(quick_doctor test_rights_of_files test_a_port_that_is_closed test_from_outside)
+set(quick_epoch test_a_lost_disk test_backup_and_restore test_an_old_copy_is_healed)
+set(quick_erase test_canary_erased test_compact)
+set(quick_explain test_all_well_everywhere test_unknown_and_not_yet_here test_behind)
+set(quick_faults test_absent_chapter_catches_up_cheaply test_hq_away test_clone_is_seen_and_frozen)
+set(quick_hostile test_a_tap_reads_nothing test_nonsense_at_the_control_socket)
+set(quick_import test_separators_and_marks test_encodings test_modes test_an_export_comes_back
+    test_rejected_rows_can_be_mended)
+set(quick_input test_rows_that_cannot_be_taken test_values_and_words test_tokens)
+set(quick_keys test_of_a_chapter test_of_hq test_by_the_recovery_key)
+set(quick_moves test_hq_moves test_a_chapter_moves)
+set(quick_operator test_for_good_is_asked_for test_own_members_lead)
+set(quick_pg test_tables_and_proof)
+set(quick_strangers test_more_strangers_than_descriptors)
+set(quick_terminal test_tables_align_and_fit test_colours test_watch)
+set(quick_tiers test_narrowed_and_widened test_who_sees)
+set(quick_transfers test_there_and_back_through_former_nodes test_refused_withdrawn_erased)
+
+function(add_e2e_test name labels file)
+    chapterd_register_test(e2e_${name} "${labels}" /usr/bin/python3 ${file} ${ARGN})
+    set_tests_properties(e2e_${name} PROPERTIES TIMEOUT 600)
+endfunction()
+
+file(GLOB files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py)
+foreach(file IN LISTS files)
+    string(REGEX REPLACE ".*/(.*)_test\\.py$" "\\1" name ${file})
+    if(name IN_LIST slow_files)
+        add_e2e_test(${name}_test "e2e;slow" ${file})
+    else()
+        add_e2e_test(${name}_test e2e ${file} ${quick_${name}})
+        if(DEFINED quick_${name})
+            add_e2e_test(${name}_test_slow "e2e;slow" ${file} --except ${quick_${name}})
+        endif()
+    endif()
+endforeach()
+
+# e2e_set(property value test...): set a property of several tests.
+function(e2e_set property value)
+    list(TRANSFORM ARGN PREPEND e2e_)
+    set_tests_properties(${ARGN} PROPERTIES ${property} ${value})
+endfunction()
+
+# These tests mostly wait for the daemons' timers, so more of them can run at once.
+e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test doctor_test_slow
+    epoch_test epoch_test_slow erase_test erase_test_slow explain_test explain_test_slow feeds_test
+    idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
+    silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
+    unreachable_test watchdog_test)
+# These keep several processes busy.
+e2e_set(PROCESSORS 4 crash_test faults_test_slow hostile_test_slow import_test_slow upgrade_test)
+# These measure speed or overload the machine, so they run alone.
+e2e_set(RUN_SERIAL TRUE churn_test hostile_peer_test parents_test size_test strangers_test
+    strangers_test_slow)
+# The longest tests start first, so that none of them is left to run alone at the end.
+e2e_set(COST 300 explain_test_slow silence_test)
+e2e_set(COST 100 browser_test_slow epoch_test_slow guides_test idle_test unreachable_test)
+
+# These have 86 daemons, and their own timeouts add up to more than the usual limit.
+e2e_set(TIMEOUT 900 churn_test size_test)
+if(CMAKE_C_FLAGS MATCHES "sanitize")
+    # Sanitizers make each crash several times slower, so run a tenth of the crashes.
+    set_property(TEST e2e_crash_test APPEND PROPERTY ENVIRONMENT CHAPTERD_CRASH=0.1)
+    # Importing long lists with sanitizers takes minutes on a busy machine.
+    e2e_set(TIMEOUT 1200 import_test_slow)
 endif()
-file(GLOB e2e_tests CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*_test.py)
-foreach(test IN LISTS e2e_tests)
-    get_filename_component(name ${test} NAME_WE)
-    add_test(NAME e2e_${name} COMMAND /usr/bin/python3 ${test})
-    set_tests_properties(e2e_${name} PROPERTIES
-        LABELS e2e
-        RUN_SERIAL TRUE
-        TIMEOUT 600
-        ENVIRONMENT "CHAPTERD_BIN=${PROJECT_BINARY_DIR}/bin;PYTHONDONTWRITEBYTECODE=1;CHAPTERD_TEST_SLOWNESS=${slowness}")
-endforeach()
 
-add_executable(fit_marker fit_marker.c)
-target_link_libraries(fit_marker PRIVATE io proto)
-set_target_properties(fit_marker PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
+# This test links against the library built here, so it needs the same compiler and sanitizers.
+set_property(TEST e2e_outside_test APPEND PROPERTY ENVIRONMENT
+    "CHAPTERD_BUILD=${PROJECT_BINARY_DIR}" "CFLAGS=${CMAKE_C_FLAGS}" "CC=${CMAKE_C_COMPILER}")
 
-add_executable(import_page import_page.c)
-target_link_libraries(import_page PRIVATE client)
-set_target_properties(import_page PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-
-foreach(name keep_copy use_library)
+# The tests run these programs from the same directory as chapterd.
+function(add_e2e_program name)
     add_executable(${name} ${name}.c)
-    target_link_libraries(${name} PRIVATE chapterd::client)
+    target_link_libraries(${name} PRIVATE ${ARGN})
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-endforeach()
+endfunction()
+add_e2e_program(fit_marker io proto)
+add_e2e_program(import_page client)
+add_e2e_program(keep_copy chapterd::client)
+add_e2e_program(use_library chapterd::client)
+add_e2e_program(skip_example PkgConfig::CMOCKA)
 
-foreach(name strike meddle clocks)
+# The tests load these libraries with LD_PRELOAD.  They are built without sanitizers, because they
+# are called before the sanitizers' runtime has started.
+foreach(name clocks meddle names strike)
     add_library(${name} MODULE ${name}.c)
     set_target_properties(${name} PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-    # It is called before the sanitizers' library has begun.
     target_compile_options(${name} PRIVATE -fno-sanitize=all)
     target_link_options(${name} PRIVATE -fno-sanitize=all)
 endforeach()
 target_link_libraries(meddle PRIVATE ${CMAKE_DL_LIBS})
-
-add_library(names MODULE names.c)
-set_target_properties(names PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
-target_compile_options(names PRIVATE -fno-sanitize=all)
-target_link_options(names PRIVATE -fno-sanitize=all)
-
-# A tenth of its cycles where each costs some times more; all of them run without sanitizers.
-if(CMAKE_C_FLAGS MATCHES "sanitize")
-    set_property(TEST e2e_crash_test APPEND PROPERTY ENVIRONMENT CHAPTERD_CRASH=0.1)
-    # It reads and writes long lists, which takes minutes there on a busy machine.
-    set_tests_properties(e2e_import_test PROPERTIES TIMEOUT 1200)
-endif()
-
-# The real size, and waits of their own for what heals: longer than the others at the worst.
-set_tests_properties(e2e_size_test e2e_churn_test PROPERTIES TIMEOUT 900)
-foreach(name browser check claims commands completion config days demo doctor epoch erase explain
-        export feeds group idle input keys lists metrics moves operator packed pg pg_once readme redo
-        rejects removals report review seats silence spreadsheet terminal tiers transfers trouble
-        trust undo unreachable watchdog web)
-    set_tests_properties(e2e_${name}_test PROPERTIES RUN_SERIAL FALSE)
-endforeach()
-
-# It links what was built here, with the sanitizers that are in it.
-set_property(TEST e2e_outside_test APPEND PROPERTY ENVIRONMENT
-    "CHAPTERD_BUILD=${PROJECT_BINARY_DIR}" "CFLAGS=${CMAKE_C_FLAGS}" "CC=${CMAKE_C_COMPILER}")
-
-# Those that wait longest begin first, so that none is left to wait alone at the end.
-foreach(name explain idle silence terminal tiers unreachable)
-    set_tests_properties(e2e_${name}_test PROPERTIES COST 100)
-endforeach()

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
-# One fuzzer each *_fuzz.c.  Preset fuzz links libFuzzer; every other one replays the corpus and
-# changes it at random from a fixed seed.  corpus/NAME/ is made from proto/vectors:
-# CHAPTERD_UPDATE_VECTORS=1 build/.../unit_vectors
+# Each *_fuzz.c is one fuzzer.  The preset "fuzz" links it with libFuzzer.  Every other preset links
+# it with replay.c, which replays the corpus and mutates it with a fixed seed.
+# To regenerate corpus/NAME/ from proto/vectors, run unit_vectors with CHAPTERD_UPDATE_VECTORS=1.
 add_custom_target(fuzzers)
 file(GLOB sources CONFIGURE_DEPENDS *_fuzz.c)
 foreach(source IN LISTS sources)
@@ -9,35 +9,35 @@ foreach(source IN LISTS sources)
     string(REGEX REPLACE "_fuzz$" "" name ${name})
     set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/corpus/${name})
     if(CHAPTERD_FUZZ)
-        # New finds go to the build directory, which libFuzzer takes first.
+        # libFuzzer saves new inputs in the first directory, which is outside the source tree.
         set(finds ${CMAKE_CURRENT_BINARY_DIR}/finds/${name})
         file(MAKE_DIRECTORY ${finds})
         add_executable(fuzz_${name} ${source})
         target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
-        add_test(NAME fuzz_${name} COMMAND fuzz_${name} -max_total_time=20 -max_len=4096
+        chapterd_register_test(fuzz_${name} fuzz fuzz_${name} -max_total_time=20 -max_len=4096
             -timeout=5 ${finds} ${corpus})
     else()
         add_executable(fuzz_${name} ${source} replay.c)
         set(effort --rounds=2000)
-        if(name MATCHES "^(node|settings)$") # a whole node; files
+        if(name MATCHES "^(node|settings)$") # each input runs a node or writes files
             set(effort --rounds=30)
-        elseif(name MATCHES "^(list|sheet)$") # each input goes through all code pages, or zip
+        elseif(name MATCHES "^(list|sheet)$") # each input is unzipped or decoded many times
             set(effort --rounds=100)
-        elseif(name MATCHES "^(backup|store)$") # stores
+        elseif(name MATCHES "^(backup|store)$") # each input creates a store
             set(effort --rounds=30 --step=16)
-        elseif(name STREQUAL reply) # a whole chapterctl
+        elseif(name STREQUAL reply) # each input runs a chapterctl command
             set(effort --rounds=4 --step=64)
         endif()
-        add_test(NAME fuzz_${name} COMMAND fuzz_${name} ${effort} ${corpus})
+        chapterd_register_test(fuzz_${name} fuzz fuzz_${name} ${effort} ${corpus})
     endif()
     target_link_libraries(fuzz_${name} PRIVATE proto)
     add_dependencies(fuzzers fuzz_${name})
-    # What is beyond the protocol's own forms.
+    # Some fuzzers need more than the protocol library.
     if(name STREQUAL backup)
         target_link_libraries(fuzz_${name} PRIVATE io PkgConfig::SODIUM)
     elseif(name MATCHES "^(csv|json|list|sheet)$")
         target_link_libraries(fuzz_${name} PRIVATE client)
-    elseif(name STREQUAL reply) # all of chapterctl but its sockets
+    elseif(name STREQUAL reply) # chapterctl with fake sockets
         target_link_libraries(fuzz_${name} PRIVATE client)
         foreach(function connect nanosleep zmq_close zmq_connect zmq_ctx_new zmq_ctx_term
                 zmq_getsockopt zmq_msg_recv zmq_poll zmq_send zmq_setsockopt zmq_socket
@@ -61,5 +61,4 @@ foreach(source IN LISTS sources)
         target_link_options(fuzz_${name} PRIVATE
             -Wl,--wrap=crypto_sign_verify_detached,--wrap=malloc,--wrap=calloc,--wrap=realloc)
     endif()
-    set_tests_properties(fuzz_${name} PROPERTIES LABELS fuzz)
 endforeach()

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: MPL-2.0
-# Whoever built without the tests, as the README says, gets them with the next `cmake --preset
-# release`, which tests/run gives.  A project of two lines stands for the real one.
+# The README shows how to build without the tests.  Check that the next `cmake --preset release`,
+# as run by tests/run, turns them back on.  A two-line project stands in for the real one.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 copy=$(mktemp -d)
@@ -10,7 +10,7 @@ cp "$here/../../CMakePresets.json" "$copy"
 printf 'cmake_minimum_required(VERSION 3.22)\nproject(presets LANGUAGES NONE)\n' >"$copy/CMakeLists.txt"
 cd "$copy"
 
-# configure expected [options]: what the cache says of the tests then
+# configure EXPECTED [OPTION...]: configure, then check the value of BUILD_TESTING in the cache.
 configure() {
     expected=$1
     shift
