@@ -7,17 +7,20 @@
 
 /* X(cause, what is so, remedy) */
 #define FULL_TABLE(X)                                                                          \
-    X(FULL_STORE, "the store is full: it has grown to store_size",                             \
-      "raise store_size and restart the daemon, or free room in it: remove members")           \
-    X(FULL_DISK, "the store is full: there is no space on its disk", "free space on the disk") \
-    X(FULL_QUOTA, "the store is full: the quota of the daemon's user is used up",              \
-      "raise the quota, or free space of that user's")                                         \
-    X(FULL_FILE, "the store is full: the daemon may not write larger files",                   \
-      "raise that limit (ulimit -f, or LimitFSIZE= of the service) and restart the daemon")    \
-    X(FULL_READ_ONLY, "the store's file system has become read-only, as after an error",       \
-      "see why: dmesg; back up to another disk, repair this one, and mount it for writing")    \
-    X(FULL_DAMAGED, "a part of the store is damaged",                                          \
-      "restart the daemon: it looks at all of the store, and says how to go on if it must")
+    X(FULL_STORE, "the store is full (it has reached store_size)",                         \
+      "raise store_size and restart the daemon, or remove members to free space")              \
+    X(FULL_DISK, "the store's disk is full", "free space on the disk")                         \
+    X(FULL_QUOTA, "the daemon's user has used up its disk quota",                              \
+      "raise the quota, or delete other files of that user")                                   \
+    X(FULL_FILE, "the store has reached the daemon's file size limit",                         \
+      "raise the limit (ulimit -f, or LimitFSIZE= in the service) and restart the daemon")     \
+    X(FULL_READ_ONLY,                                                                          \
+      "the store's file system has become read-only, possibly after a disk error",             \
+      "run dmesg to see why, back up to another disk, then repair the file system and mount "  \
+      "it read-write")                                                                         \
+    X(FULL_DAMAGED, "part of the store is damaged",                                            \
+      "restart the daemon, which checks the whole store and tells you if it needs to be "      \
+      "restored")
 
 #define FULL_ENUM(cause, what, remedy) cause,
 enum full_cause { FULL_TABLE(FULL_ENUM) };

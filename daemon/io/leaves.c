@@ -8,7 +8,7 @@
 
 #define LEAVES_FEW 256 /* are summed at once, and no pile's memory is touched */
 
-_Static_assert(RECORD_SIZE_MAX <= LEAVES_VALUES_SIZE, "a pile takes any value");
+_Static_assert(RECORD_SIZE_MAX <= LEAVES_VALUES_SIZE, "a pile must fit the largest value");
 
 static void *work_off(void *context)
 {

@@ -269,11 +269,11 @@ const char *day_start_doubt(struct node *node)
     const int32_t base = base_of(node);
 
     if (today == 0 || today < base)
-        return "its clock shows a date of the past";
+        return "its clock shows a date in the past";
     if (has_jumped(node))
         return "its clock has jumped by more than an hour since the daemon started";
     if (base != 0 && today > base + TRUSTED_DAYS)
-        return "its clock is more than 40 days ahead of the last day that it knows";
+        return "its clock is more than 40 days past the last count date";
     return NULL;
 }
 

@@ -294,10 +294,10 @@ static enum status judge_tier(struct recount *recount, int tier,
         memcmp(verdict->actual[tier], head.digest[tier], HASH_SIZE) != 0)
         is_wrong(verdict, tier,
                  recount->depth == RECOUNT_STORED
-                     ? "the stored sums are not the signed head's"
-                     : "the rows are not those of the signed head");
+                     ? "the stored checksums do not match what the chapter signed"
+                     : "the stored records do not match what the chapter signed");
     else if (!sums_equal(counted, &stored))
-        is_wrong(verdict, tier, "the stored sums are not those of the rows");
+        is_wrong(verdict, tier, "the stored checksums do not match the stored records");
     return OK;
 }
 
@@ -324,12 +324,13 @@ enum status recount_judge(struct recount *recount, struct recount_verdict *out)
     if (status != OK || !(recount->tiers & TIERS_FEDERATION))
         return status;
     if (recount->index_wrong)
-        is_wrong(out, TIER_FEDERATION, "the index of ids does not lead to the rows");
+        is_wrong(out, TIER_FEDERATION,
+                 "the index of record IDs does not match the stored records");
     if (recount->depth == RECOUNT_ALL &&
         (status = census_differs(recount, generation, &differs)) != OK)
         return status;
     if (differs)
-        is_wrong(out, TIER_FEDERATION, "the counters are not those of the rows");
+        is_wrong(out, TIER_FEDERATION, "the member counts do not match the stored records");
     return store_census_scan(&recount->txn, generation, by_country, sizeof by_country,
                              add_members, &out->members);
 }

@@ -75,8 +75,9 @@ static void tell(const char *origin, struct removal_window *window, uint64_t now
     }
     if (!told)
         log_event(LOG_WARNING,
-                  "event=many_removals feed=%s removed=%llu of=%llu remedy=\"ask that chapter"
-                  " whether it meant them: chapterctl log --chapter %s shows which\"",
+                  "event=many_removals feed=%s removed=%llu of=%llu remedy=\"Ask that chapter "
+                  "whether it meant to remove these members. Run chapterctl log --chapter %s "
+                  "to list them.\"",
                   origin, (unsigned long long)window->removed,
                   (unsigned long long)window->records, origin);
     window->told_s = now_s;

@@ -165,12 +165,13 @@ enum status retained_add(struct node *node, uint32_t index, int tier, const stru
     if (status != OK)
         return status;
     if (rule == GOES_TOO_MANY)
-        log_event(LOG_WARNING,
-                  "event=surplus_not_kept feed=%s epoch=%llu seq=%llu remedy=\"%d states of"
-                  " closed epochs wait for that chapter already: see that it can be"
-                  " reached\"",
-                  feed->stored.origin, (unsigned long long)mark->epoch,
-                  (unsigned long long)mark->seq, KEPT_STATES_MAX);
+        log_event(
+            LOG_WARNING,
+            "event=surplus_not_kept feed=%s epoch=%llu seq=%llu remedy=\"Make sure that the "
+            "chapter is reachable. This node discarded a copy of the chapter's data from "
+            "before a recovery, because %d such copies are already waiting to be sent to it.\"",
+            feed->stored.origin, (unsigned long long)mark->epoch, (unsigned long long)mark->seq,
+            KEPT_STATES_MAX);
     if (rule == KEPT_AS_NEW)
         kept_entry(node, feed, tier, &retained);
     else if (rule != KEPT_WITH_OTHER_TIER)
@@ -262,8 +263,9 @@ enum status retained_review(struct node *node, uint32_t index, uint32_t generati
         return status;
     if (status != OK || lacking) {
         log_event(LOG_WARNING,
-                  "event=surplus_kept feed=%s epoch=%llu seq=%llu remedy=\"nothing to do: it is"
-                  " offered to that chapter, which writes again what it lacks\"",
+                  "event=surplus_kept feed=%s epoch=%llu seq=%llu remedy=\"No action is "
+                  "needed. This node holds changes that the chapter's recovery left out. It "
+                  "offers them to the chapter, which re-applies the missing ones.\"",
                   feed->stored.origin, (unsigned long long)was->epoch,
                   (unsigned long long)was->seq);
         return status;

@@ -45,8 +45,8 @@ static void tell_replica(struct node *node, const struct recount_job *job, unsig
         return;
     if (!clean)
         log_event(LOG_ERROR,
-                  "event=copy_damaged feed=%s remedy=\"it is fetched again; check the disk of"
-                  " %s\"",
+                  "event=copy_damaged feed=%s remedy=\"This node's copy of the chapter's data "
+                  "is damaged and will be fetched again. Check the disk that holds %s\"",
                   origin, node->self->dir);
     feeds_tell(
         node, &(struct replica_input){
@@ -206,8 +206,10 @@ static void mend(struct node *node, const struct verify_job *job, unsigned wrong
 
     if (job->depth == RECOUNT_ALL && feed != NO_PEER && !node->feeds->list[feed]->replica.own &&
         verify_recount(node, feed, wrong) != OK)
-        log_event(LOG_WARNING, "event=recount_not_begun feed=%s remedy=\"verify --deep again\"",
-                  job->origin);
+        log_event(
+            LOG_WARNING,
+            "event=recount_not_begun feed=%s remedy=\"run chapterctl verify --deep again\"",
+            job->origin);
 }
 
 static void feed_done(struct node *node, struct verify_job *job, enum status status)

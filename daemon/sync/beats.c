@@ -105,8 +105,9 @@ static void outnumber_other_copy(struct node *node, const struct beat *beat)
         return;
     node->self->boot = starts + 1;
     log_event(LOG_WARNING,
-              "event=beats_set_back boot=%llu remedy=\"nothing to do if this machine was set"
-              " back to an earlier state; else see that no other daemon runs with these keys\"",
+              "event=beats_set_back boot=%llu remedy=\"No action is needed if this machine was "
+              "rolled back to an earlier state. Otherwise, make sure that no other daemon is "
+              "running with the same keys.\"",
               (unsigned long long)node->self->boot);
     pending_work_beat(node, OWN_BEAT_SPACING_MS);
 }

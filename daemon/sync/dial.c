@@ -124,8 +124,8 @@ void dial_cut(struct node *node)
     links_drop_incoming(node, NO_PEER);
     if (status != OK)
         log_event(LOG_WARNING,
-                  "event=rebind_failed status=%s remedy=\"it is tried again each second; see"
-                  " which program took the ports of %s\"",
+                  "event=rebind_failed status=%s remedy=\"The daemon retries every second. "
+                  "Check whether another program has taken the ports of %s\"",
                   status_name(status), node->self->listen);
 }
 

@@ -74,10 +74,11 @@ static void freeze(struct node *node, uint32_t index, struct slice a, struct sli
             LOG_ERROR, "event=fork feed=%s epoch=%llu remedy=\"%s\"", feed->stored.origin,
             (unsigned long long)epoch,
             strcmp(feed->stored.origin, "hq") == 0
-                ? "two daemons sign with HQ's keys: stop one; the last good roster stays"
-                  " in force until HQ's next epoch is begun with the recovery key"
-                : "two daemons run with this chapter's keys: stop one, keep the other off;"
-                  " HQ opens a new epoch");
+                ? "Two daemons are signing with HQ's keys. Stop one of them, then recover HQ "
+                  "with the recovery key. Until then, the last valid list of chapters stays in "
+                  "force."
+                : "Two daemons are running with this chapter's keys. Stop one of them and do "
+                  "not start it again. HQ then lets the other one resume automatically.");
         flood_evidence(node, feed->stored.origin, a, b);
     }
     (void)turn_check(node, status);

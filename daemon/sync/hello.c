@@ -387,11 +387,11 @@ static void note_ports(const struct node *node, struct link *link, bool one_port
         return;
     }
     if (address_parse(node->self->listen, host, sizeof host, &port) == OK)
-        log_event(
-            LOG_WARNING,
-            "event=one_port_reached peer=%s port=%u missing=%u remedy=\"let port %u in like"
-            " port %u, in this machine's firewall and in the router that forwards them\"",
-            code, port, port + 1u, port + 1u, port);
+        log_event(LOG_WARNING,
+                  "event=one_port_reached peer=%s port=%u missing=%u remedy=\"open port %u in "
+                  "the same way as port %u, both in this machine's firewall and in the "
+                  "router's port forwarding\"",
+                  code, port, port + 1u, port + 1u, port);
 }
 
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first)

@@ -250,8 +250,9 @@ static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
     feed->stored.hold_epoch = head->epoch;
     (void)turn_check(node, store_put_feed(&node->turn->txn, &feed->stored));
     log_event(LOG_ERROR,
-              "event=diverged feed=%s seq=%llu remedy=\"the origin signed a state that does not"
-              " follow from its former one: ask the chapter and HQ; its feed is frozen here\"",
+              "event=diverged feed=%s seq=%llu remedy=\"Contact that chapter and HQ. The "
+              "chapter signed data that does not follow from its earlier data, so this node "
+              "has stopped accepting its changes.\"",
               feed->stored.origin, (unsigned long long)head->seq);
 }
 

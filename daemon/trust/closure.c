@@ -87,8 +87,8 @@ void closure_on_message(struct node *node, struct link *link, struct slice messa
     node->hq_closure->bytes.size = (uint16_t)wire.closure.size;
     node->pending_work->tick_due = true;
     log_event(LOG_WARNING,
-              "event=hq_epoch epoch=%llu closed_seq=%llu remedy=\"HQ was restored, and its"
-              " recovery key opened a new epoch: if you did not hear of it, ask HQ\"",
+              "event=hq_epoch epoch=%llu closed_seq=%llu remedy=\"HQ was restored and has "
+              "resumed with its recovery key. If you did not expect this, contact HQ.\"",
               (unsigned long long)closure.epoch, (unsigned long long)closure.closed_seq);
     links_flood(node, "hq", message_of(node), LINKS_ALL);
 }

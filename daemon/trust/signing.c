@@ -31,8 +31,9 @@ enum status signing_ready(struct node *node, const char **out_error, const char 
     const struct roster_node *place = roster_find(node, node->self->code);
 
     if (signing_waits(node)) {
-        *out_error = "the signing key is just being changed";
-        *out_remedy = "try again in a second; while a backup is being written, when it is";
+        *out_error = "the signing key is being changed";
+        *out_remedy =
+            "try again in a second, or after the backup has finished if one is running";
         return AGAIN;
     }
     if (!signing_own_key_in_force(node)) {
@@ -45,17 +46,19 @@ enum status signing_ready(struct node *node, const char **out_error, const char 
     }
     if (place != NULL && place->entry.state != CHAPTER_ENROLLED) {
         *out_error = "HQ has suspended or revoked this chapter";
-        *out_remedy = "ask HQ; the members of this chapter stay readable here";
+        *out_remedy = "contact HQ (you can still read this chapter's members here)";
         return REFUSED;
     }
     if (signing_roster_missing(node)) {
-        *out_error = "waiting for HQ's roster, which this chapter's token promised";
-        *out_remedy = "check that HQ can be reached, then try again";
+        *out_error =
+            "this node is still waiting to receive the list of chapters (roster) from HQ";
+        *out_remedy = "check that HQ is reachable, then try again";
         return AGAIN;
     }
     if (!node->signing->hello_done && has_others(node) && !BUG(SIGNS_AT_ONCE) &&
         turn_now(node) < node->self->started_ms + SIGN_WAIT_MS) {
-        *out_error = "waiting for the first peer to say what it knows of this chapter";
+        *out_error = "the daemon has just started and is checking with its peers that its data "
+                     "is up to date";
         *out_remedy = "try again in three seconds";
         return AGAIN;
     }
@@ -108,14 +111,14 @@ bool signing_waits(const struct node *node)
 void signing_explain_former(const struct node *node, const char **out_error,
                             const char **out_remedy)
 {
-    *out_error = node->self->is_hq ? "this directory has a former signing key of HQ"
-                                   : "this directory has a former signing key of this chapter";
-    *out_remedy = node->self->is_hq
-                      ? "bring the newest keys back; or stop the daemon, move"
-                        " DIR/keys/sign away, and: chapterd recover --dir DIR, with the"
-                        " recovery key"
-                      : "bring the newest keys back, or ask HQ: chapterctl chapters"
-                        " rekey";
+    *out_error = node->self->is_hq
+                     ? "this data directory has an outdated signing key for HQ"
+                     : "this data directory has an outdated signing key for this chapter";
+    *out_remedy =
+        node->self->is_hq
+            ? "restore the newest keys, or stop the daemon, move DIR/keys/sign out of the "
+              "directory and run chapterd recover --dir DIR with the recovery key"
+            : "restore the newest keys, or ask HQ to run chapterctl chapters rekey";
 }
 
 struct feed_term signing_term(const struct node *node)
@@ -190,36 +193,38 @@ bool signing_roster_missing(const struct node *node)
 void signing_explain(const struct node *node, const char **out_error, const char **out_remedy)
 {
     static const char *const errors[EPOCH_REASON_COUNT] = {
-        [EPOCH_SOUND] = "this chapter's feed is being fetched back; until then nothing is"
-                        " written",
-        [EPOCH_COPIED] = "this directory is a copy or was restored: it writes again when HQ has"
-                         " opened a new epoch",
-        [EPOCH_BEHIND] = "this directory is an older copy: other nodes hold newer changes of"
-                         " ours, which are being fetched back",
-        [EPOCH_FORKED] = "this chapter's feed is forked: two daemons signed with its keys; it"
-                         " writes again when HQ has opened a new epoch",
-        [EPOCH_DIVERGED] = "this chapter's own feed contradicts itself: it writes again when HQ"
-                           " has opened a new epoch",
-        [EPOCH_FORGOTTEN] =
-            "HQ was restored and does not know this chapter's epoch any more: it"
-            " writes again when HQ has opened the next",
-        [EPOCH_SUPERSEDED] = "another directory of this chapter took over: this one writes"
-                             " nothing",
+        [EPOCH_SOUND] =
+            "this chapter is read-only until it has fetched its data back from other nodes",
+        [EPOCH_COPIED] = "this data directory was copied or restored, so the chapter is "
+                         "read-only until HQ lets it resume",
+        [EPOCH_BEHIND] = "this data directory is an old copy, so the chapter is fetching its "
+                         "newer changes back from other nodes",
+        [EPOCH_FORKED] = "two daemons signed changes with this chapter's keys (a fork), so the "
+                         "chapter is read-only until HQ lets it resume",
+        [EPOCH_DIVERGED] = "this chapter's signed changes contradict each other, so the "
+                           "chapter is read-only until HQ lets it resume",
+        [EPOCH_FORGOTTEN] = "HQ was restored to a state from before this chapter's last "
+                            "recovery, so the chapter is read-only until HQ lets it resume",
+        [EPOCH_SUPERSEDED] =
+            "another data directory of this chapter has taken over, so this one is read-only",
     };
 
     if (node->self->is_hq) {
-        *out_error = "this directory of HQ was copied or restored: nothing is signed";
-        *out_remedy = "let it fetch back what the chapters hold, stop the daemon, then:"
-                      " chapterd recover --dir DIR, with the recovery key";
+        *out_error = "HQ's data directory was copied or restored, so HQ is read-only until you "
+                     "recover it";
+        *out_remedy = "wait until HQ has fetched its data back from the chapters, then stop "
+                      "the daemon and run chapterd recover --dir DIR with the recovery key";
         return;
     }
     *out_error = errors[node->signing->own_epoch.reason];
-    *out_remedy = "see that HQ can be reached; the rest happens by itself (chapterctl status)";
+    *out_remedy = "make sure that HQ is reachable, then follow the automatic recovery with "
+                  "chapterctl status";
     if (!node->signing->locked_out)
         return;
-    *out_error = "another daemon runs with the keys of this chapter, and HQ has named that one";
-    *out_remedy = "stop this daemon, or the other one: this one takes over when that one is"
-                  " gone; if nobody of yours runs it, ask HQ: chapterctl chapters rekey";
+    *out_error = "another daemon is running with this chapter's keys, and HQ accepts changes "
+                 "only from that daemon";
+    *out_remedy = "stop one of the two daemons (this one takes over if you stop the other); if "
+                  "the other daemon is not yours, ask HQ to run chapterctl chapters rekey";
 }
 
 /* Is it a head of mine, of the epoch in force, that a present key or one given up signed? */

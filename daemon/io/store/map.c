@@ -138,9 +138,9 @@ static void on_fault(int signal_number, siginfo_t *info, void *context)
     (void)signal(SIGBUS, SIG_DFL);
     (void)signal(SIGSEGV, SIG_DFL);
     if (signal_number == SIGBUS && is_data(info->si_addr))
-        tell("a page of it cannot be read");
+        tell("a page of the data file cannot be read");
     if (signal_number == SIGSEGV && is_damaged())
-        tell("a page of it has changed");
+        tell("a page of the data file is corrupt");
     /* On return the same happens again, and is what it always was. */
 }
 
