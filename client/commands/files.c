@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/base/interrupt.h"
+#include "client/base/language.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/diff_print.h"
@@ -36,8 +37,9 @@ static int choose(const struct options *options, const json_t *args, const char 
 static bool read_map(const struct options *options, const char *path,
                      struct column_map *out_map)
 {
-    static const char remedy[] = "give --map a text file with one line for each column that is "
-                                 "not recognized: field = column";
+    static const char remedy[] =
+        N_("give --map a text file with one line for each column that is "
+           "not recognized: field = column");
     char text[MAP_SIZE_MAX];
     char reason[MAP_REASON_SIZE];
     FILE *file = fopen(path, "re");
