@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* field.c - the fields of a member: their tiers, and what a text of each may be. */
+/* field.c - Define the standard member fields, with their default tiers and valid values.
+ *
+ * A validation message follows the field's name in a sentence.  client/po/update finds these
+ * messages by their first word, which must be "is", "must" or "contains". */
 #include <string.h>
 
 #include "proto/country.h"
@@ -9,7 +12,7 @@
     {                                                                                          \
         name, sizeof(name) - 1, tier, organization_tier, form, size_max                        \
     }
-/* name, default tier, the same for organizations, form, bytes at most */
+/* name, default tier, default tier for organizations, format, maximum size in bytes */
 static const struct field_rule rules[] = {
     RULE("city", TIER_CHAPTER, TIER_CHAPTER, FIELD_TEXT, 128),
     RULE("country", TIER_FEDERATION, TIER_FEDERATION, FIELD_COUNTRY, 2),
@@ -27,7 +30,8 @@ static const struct field_rule rules[] = {
 };
 #undef RULE
 
-/* Of fields that this version does not know: they stay on the node. */
+/* The rule for fields that this version does not know.  They are not shared with other
+ * nodes. */
 static const struct field_rule unknown_rule = { "",           0,          TIER_CHAPTER,
                                                 TIER_CHAPTER, FIELD_TEXT, 4096 };
 
@@ -67,8 +71,8 @@ static bool email_plausible(struct slice text)
            memchr(text.data, 0x7f, text.size) == NULL;
 }
 
-/* The form of BCP 47: subtags of 1 to 8 letters and digits; the first of letters only, and of
- * one letter ("i", "x") just as a prefix. */
+/* Check the syntax of BCP 47: subtags of 1 to 8 letters and digits.  The first subtag has only
+ * letters.  It may be a single letter ("i", "x") only if another subtag follows. */
 static bool language_plausible(struct slice text)
 {
     size_t subtag = 0;

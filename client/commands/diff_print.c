@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* diff_print.c - for programs each difference is printed as it comes; people see the first ones
- * as a table. */
+/* diff_print.c - Print each difference as it arrives in JSON or CSV, or the first ones as a
+ * table. */
 #include "client/commands/diff_print.h"
 
 #include <inttypes.h>
@@ -13,7 +13,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 
-#define SHOWN_MAX 100 /* to people */
+#define SHOWN_MAX 100 /* rows in the table */
 
 static const struct table_column columns[] = {
     { N_("DIFFERENCE"), "difference", NULL, 0, 0 },
@@ -36,7 +36,7 @@ static json_t *text_of(struct slice text)
     return string;
 }
 
-/* NULL without memory. */
+/* Return NULL if memory runs out. */
 static json_t *object_of(const struct difference *difference)
 {
     static const char *const words[DIFFERENCE_KINDS] = {

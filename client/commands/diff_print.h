@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* diff_print.h - what differs between a file and the members, on standard output. */
+/* diff_print.h - Print the differences between a file and the members on standard output.
+ *
+ * files.c passes this module to the import as its view for `export --diff`. */
 #ifndef CHAPTERCTL_DIFF_PRINT_H
 #define CHAPTERCTL_DIFF_PRINT_H
 
@@ -8,11 +10,11 @@
 
 struct diff_print {
     struct import_print notices;
-    struct table *table; /* NULL: for programs */
+    struct table *table; /* NULL with --json or --csv */
     uint64_t total;
 };
 
-/* print must live as long as the comparison; diff_print_done frees what it holds. */
+/* Create the view.  print must outlive the comparison.  Free it with diff_print_done(). */
 struct import_view diff_print_view(struct diff_print *print, const struct options *options);
 void diff_print_done(struct diff_print *print);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* files.c - import and export: members from a CSV file, and into one. */
+/* files.c - Implement the import and export commands. */
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -16,8 +16,8 @@
 
 /* --- import ------------------------------------------------------------------------------- */
 
-/* The place of the option's value among words; 0 if it is not given, -1 if it is none of
- * them. */
+/* Return the index of the option's value in words.  Return 0 if the option is not given, and -1
+ * if its value is invalid. */
 static int choose(const struct options *options, const json_t *args, const char *option,
                   const char *const *words, const char *list)
 {
@@ -33,7 +33,7 @@ static int choose(const struct options *options, const json_t *args, const char 
     return -1;
 }
 
-/* False if it cannot be used, which has been reported. */
+/* Read a --map file.  If it is unusable, report that and return false. */
 static bool read_map(const struct options *options, const char *path,
                      struct column_map *out_map)
 {
@@ -67,7 +67,7 @@ static bool has(const json_t *args, const char *option)
     return json_object_get(args, option) != NULL;
 }
 
-/* False if a value is none of the option's, which has been reported. */
+/* Read the options.  If a value is invalid, report that and return false. */
 static bool read_settings(const struct options *options, const json_t *args,
                           struct import_settings *settings)
 {
@@ -142,7 +142,8 @@ static enum exit_code compare(struct session *session, const char *path)
     return exit_code;
 }
 
-/* NULL if there is none, or if it cannot be had as JSON; that has been reported. */
+/* Find the export format.  If it is unknown or conflicts with --json, report that and return
+ * NULL. */
 static const struct form *choose_form(const struct options *options, const char *name)
 {
     const struct form *form = form_of(name == NULL ? "plain" : name);

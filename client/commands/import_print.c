@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_print.c - for people, rows field by field and the sums; under --json and --csv the
- * sums alone. */
+/* import_print.c - Print an import's rows and totals as text.  With --json or --csv, omit the
+ * rows. */
 #include "client/commands/import_print.h"
 
 #include <inttypes.h>
@@ -16,8 +16,8 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 
-#define SHOWN_MAX 20  /* of each sort, unless -v */
-#define NOTICES_MAX 5 /* of each sort, unless -v */
+#define SHOWN_MAX 20  /* per action, unless -v */
+#define NOTICES_MAX 5 /* per notice code, unless -v */
 #define VALUE_SHOWN 60
 
 static bool for_people(const struct import_print *print)
@@ -27,7 +27,7 @@ static bool for_people(const struct import_print *print)
 
 /* --- notices ------------------------------------------------------------------------------ */
 
-/* How many notices of this sort there have been, this one included. */
+/* Count a notice.  Return how many with this code there have been, including this one. */
 static uint64_t count_notice(struct import_print *print, const char *code)
 {
     for (size_t i = 0; i < PRINT_CODES_MAX; i++) {
@@ -75,8 +75,8 @@ static void print_hidden_notices(const struct import_print *print)
                 print->codes[i].count - NOTICES_MAX, print->codes[i].code);
 }
 
-/* The object with one member more: the notices.  There may be one for each row, so they are
- * never in memory together. */
+/* Print the object with an added "notices" key.  Every row may have a notice, so the notices
+ * are streamed. */
 static void print_with_notices(struct import *import, const json_t *object)
 {
     char *text = json_dumps(object, JSON_COMPACT);
@@ -213,7 +213,8 @@ static void print_absent(const struct import *import)
             absent);
 }
 
-/* In few rows an encoding is harder to find, so it is named. */
+/* Say where the rejected rows are.  Name their encoding, which is hard to detect in a short
+ * file. */
 static void print_rejects(const struct import *import)
 {
     const char *encoding = import->input.encoding.name;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_print.h - what an import would do, or did, on standard output; notices on standard
- * error. */
+/* import_print.h - Print what an import would do or has done.
+ *
+ * files.c passes this module to the import as its view for `chapterctl import`. Rows and totals
+ * go to standard output, and notices go to standard error. */
 #ifndef CHAPTERCTL_IMPORT_PRINT_H
 #define CHAPTERCTL_IMPORT_PRINT_H
 
@@ -10,10 +12,10 @@
 
 #define PRINT_CODES_MAX 32
 
-/* Zeroed but for options and verbose. */
+/* Initialize options and verbose, and zero the rest. */
 struct import_print {
     const struct options *options;
-    bool verbose; /* shows all rows and notices */
+    bool verbose; /* show all rows and notices */
     uint64_t shown[PLAN_REJECT + 1];
     uint64_t refusals_shown;
     uint64_t noticed; /* the offset of the next notice */
@@ -23,9 +25,9 @@ struct import_print {
     } codes[PRINT_CODES_MAX];
 };
 
-/* print must live as long as the import. */
+/* Create the view.  print must outlive the import. */
 struct import_view import_print_view(struct import_print *print);
-/* Prints those that came since the last call. */
+/* Print the notices that were added since the last call. */
 void import_print_notices(struct import_print *print, struct import *import);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* imports.c - import list and import undo; members restore. */
+/* imports.c - Implement the commands import list, import undo and members restore. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -83,7 +83,8 @@ struct undoing {
     json_int_t left;
 };
 
-/* Shows a page; under --json the fields that stay are a list, printed as they come. */
+/* Print one page of results.  With --json, stream the changes that were not undone as a
+ * list. */
 static void take_page(const struct options *options, const json_t *page,
                       struct undoing *undoing)
 {

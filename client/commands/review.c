@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* review.c - import review: rows beside the members whom they may mean, and the answers. */
+/* review.c - Implement import review, which shows ambiguous rows and records the user's
+ * decisions. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -12,7 +13,8 @@
 #include "client/output/report.h"
 #include "client/output/table.h"
 
-/* What waits, page by page.  Anything but EXIT_OK ends the walk. */
+/* Called for each row that waits for review.  Any result other than EXIT_OK stops the
+ * listing. */
 typedef enum exit_code review_visit(struct session *session, const json_t *review,
                                     void *context);
 
@@ -129,7 +131,7 @@ static enum exit_code show_all(struct session *session)
 /* --- answers ------------------------------------------------------------------------------ */
 
 struct answers {
-    json_t *taken; /* members that a row was: a second one is somebody else, and asked about */
+    json_t *taken; /* members already matched; a second row for one stays in review */
     const char *answer;
     json_int_t given;
     json_int_t refused;
@@ -145,7 +147,8 @@ static enum exit_code give(struct session *session, const char *id, const char *
     return code;
 }
 
-/* What is refused has been reported, and stays in the list. */
+/* Answer one row.  If the daemon refuses, the error is reported and the row stays in the
+ * list. */
 static enum exit_code give_each(struct session *session, const json_t *review, void *context)
 {
     const char *member = json_text(json_object_get(review, "member"), "id");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* blocks.c - blocks of a source, and the quick way over ASCII. */
+/* blocks.c - Fill blocks from a source, and skip ASCII eight bytes at a time. */
 #include "client/csv/blocks.h"
 
 #include <string.h>

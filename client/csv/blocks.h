@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* blocks.h - a source read from its beginning to its end, block by block. */
+/* blocks.h - Read a file from start to end in fixed-size blocks.
+ *
+ * encoding.c and guess.c use this module to detect and convert encodings.  It also has a fast
+ * scan for non-ASCII bytes, which the CSV reader and the import use. */
 #ifndef CHAPTERCTL_BLOCKS_H
 #define CHAPTERCTL_BLOCKS_H
 
@@ -7,19 +10,19 @@
 
 #define BLOCK_SIZE ((size_t)16 * 1024)
 
-/* Bytes that were not taken of one block come again before the next. */
+/* Bytes that were not consumed are kept at the start of the next block. */
 struct blocks {
     const struct csv_source *source;
-    uint64_t offset; /* of what follows data */
+    uint64_t offset; /* source offset of the byte after data */
     size_t size;
     uint8_t data[BLOCK_SIZE];
 };
 
-/* Fills the block after the bytes that were kept.  *out_end: the source has no more.  IO with
+/* Fill the rest of the block.  Set *out_end at the end of the source.  May return IO with
  * errno. */
 enum status blocks_fill(struct blocks *blocks, bool *out_end) MUST_CHECK;
 void blocks_keep_from(struct blocks *blocks, size_t at);
-/* The place of the next byte beyond ASCII; size if there is none. */
+/* Return the index of the next non-ASCII byte, or size if there is none. */
 size_t blocks_skip_ascii(const uint8_t *data, size_t at, size_t size);
 
 #endif

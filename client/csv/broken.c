@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* broken.c - rows that cannot be read.  Their first line is kept for the operator to mend. */
+/* broken.c - Salvage the first line of a malformed row, so that the user can fix it. */
 #include "client/csv/broken.h"
 
 #include "client/base/language.h"
 
-/* The operator gets the row back to mend it.  With this mark it cannot be imported as it is. */
+/* Append a marker cell, so that the salvaged row cannot be imported until it is fixed. */
 static void mark_loss(struct csv_reader *reader)
 {
     csv_cells_take(reader, CSV_LOST, sizeof CSV_LOST - 1);
 }
 
-/* The place of the closing quote of a cell that begins with a quote.  0 if there is none, or if
+/* Return the index of the closing quote of a quoted cell.  Return 0 if there is none, or if
  * anything but a separator follows it. */
 static size_t closing_quote(const uint8_t *cell, size_t size, char separator)
 {
@@ -37,7 +37,7 @@ static void undouble_quotes(struct slice *cell, uint8_t *bytes)
     cell->size = size;
 }
 
-/* Here a quote that is out of place is a character like any other. */
+/* Split a line into cells, treating a misplaced quote as an ordinary character. */
 static void salvage_cells(struct csv_reader *reader, const uint8_t *text, size_t size)
 {
     for (size_t at = 0; at <= size;) {
@@ -121,7 +121,7 @@ static enum skip skip_byte(enum skip state, uint8_t byte, char separator)
     return SKIP_STRAY;
 }
 
-/* Inside a cell one byte alone means something, and the cell may be of any size. */
+/* Inside a cell only one byte value matters, so skip to it.  The cell may be of any size. */
 static enum skip skip_piece(enum skip state, const struct csv_piece *piece, char separator)
 {
     const uint8_t *const end = piece->data + piece->text_size;

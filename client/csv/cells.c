@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cells.c - libcsv's parser, and the cells that it has given of the row under way. */
+/* cells.c - Set up the libcsv parser and store the cells that it produces. */
 #include "client/csv/cells.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* encoding.c - which Unicode encoding a file has, and conversion in blocks. */
+/* encoding.c - Detect Unicode encodings, and convert text block by block with iconv. */
 #include "client/csv/encoding.h"
 
 #include <errno.h>
@@ -12,18 +12,18 @@
 #include "client/csv/blocks.h"
 
 #define CHARACTER_MAX 4
-#define SUBSTITUTE 0x1a /* ASCII's own mark of a lost character; no field may hold it */
+#define SUBSTITUTE 0x1a /* ASCII's marker for a lost character; invalid in every field */
 #define TEXT_SIZE (4 * BLOCK_SIZE)
 
 /* --- finding ------------------------------------------------------------------------------ */
 
 struct tally {
-    uint64_t characters; /* of several bytes, well formed */
-    uint64_t faults;     /* runs of bytes that are no character */
+    uint64_t characters; /* valid multibyte characters */
+    uint64_t faults;     /* runs of invalid bytes */
     bool in_fault;
 };
 
-/* Counts the characters that are whole in this block.  Returns where they end. */
+/* Count the complete characters in this block.  Return the offset where they end. */
 static size_t count(struct tally *tally, const uint8_t *data, size_t size, bool end)
 {
     size_t at = 0;
@@ -45,7 +45,7 @@ static size_t count(struct tally *tally, const uint8_t *data, size_t size, bool 
     }
 }
 
-/* Names of columns begin in ASCII, so every other byte of UTF-16 is 0 there. */
+/* Detect UTF-16.  Column names start in ASCII, so every second byte is 0 there. */
 static const char *utf16_of(const uint8_t *data, size_t size, bool *out_marked)
 {
     const unsigned mark = size < 2 ? 0 : (unsigned)(data[0] << 8 | data[1]);
@@ -81,8 +81,8 @@ enum status csv_encoding_find(const struct csv_source *source, const char **out_
         first = false;
         blocks_keep_from(&blocks, count(&tally, blocks.data, blocks.size, end));
     }
-    /* If there are more faults than characters, it is another encoding.  Else the faults are
-     * mistakes in their rows. */
+    /* More faults than characters mean another encoding.  Otherwise the faults are errors in
+     * single rows. */
     *out_name = *out_marked || tally.faults <= tally.characters ? "UTF-8" : NULL;
     return OK;
 }
@@ -102,7 +102,7 @@ static size_t convert_byte(iconv_t converter, uint8_t byte, char out[8])
     return (size_t)(at - out);
 }
 
-/* A byte that is no character, so that it is read as a lost one again. */
+/* Find a byte that is invalid in this encoding, so that it is read back as a lost character. */
 static uint8_t lost_byte(iconv_t decoder)
 {
     char text[8];
@@ -164,8 +164,8 @@ void csv_encoding_close(struct csv_encoding *encoding)
 
 /* --- reading ------------------------------------------------------------------------------ */
 
-/* Decodes the characters that are whole, and at the end what is left, too.  Returns how many
- * bytes were taken. */
+/* Decode the complete characters.  At the end of the source, also decode the remainder.  Return
+ * the number of bytes consumed. */
 static size_t decode(const struct csv_encoding *encoding, uint8_t *data, size_t size, bool end,
                      char out[TEXT_SIZE], size_t *out_size)
 {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* file.c - a file that is read with pread, and one that is written under a temporary name.
- * Only regular files can be read: an import reads its file several times. */
+/* file.c - Read input files with pread, and write output files under a temporary name.
+ *
+ * The input must be a regular file, because an import reads it several times. */
 #include "client/csv/file.h"
 
 #include <errno.h>
@@ -26,7 +27,7 @@ static ssize_t read_file(void *context, void *buffer, size_t size, uint64_t offs
 
 enum status csv_input_open(const char *path, struct csv_input *out_input)
 {
-    /* Without O_NONBLOCK, opening a pipe that nobody writes to would wait for ever. */
+    /* Without O_NONBLOCK, opening a pipe that has no writer would block forever. */
     return csv_input_take(open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK), out_input);
 }
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* file.h - files of members: read as a csv_source, and written whole or not at all.
- * They hold personal data, so only the user can read what is written (0600). */
+/* file.h - Open the files that an import reads and that an import or export writes.
+ *
+ * An input file is presented as a UTF-8 csv_source.  An output file appears either complete or
+ * not at all.  It contains personal data, so only its owner can read it (mode 0600). */
 #ifndef CHAPTERCTL_FILE_H
 #define CHAPTERCTL_FILE_H
 
@@ -20,36 +22,37 @@ struct csv_input {
 };
 #define CSV_INPUT_NONE ((struct csv_input){ .fd = -1, .decoded = -1 })
 
-/* INVALID if it is no regular file; out_input->state tells what it is.  IO with errno.
- * out_input must stay where it is. */
+/* Open a file.  out_input must not move afterward.  Return INVALID if the file is not a regular
+ * file, with its type in out_input->state.  May return IO with errno. */
 enum status csv_input_open(const char *path, struct csv_input *out_input) MUST_CHECK;
-/* The same of an open file, which the input closes in any case. */
+/* Like csv_input_open(), for an open file.  The input closes fd, even after a failure. */
 enum status csv_input_take(int fd, struct csv_input *out_input) MUST_CHECK;
-/* Finds the encoding, unless its name is given.  If it is not UTF-8, source becomes a copy that
- * is.  NOT_FOUND if several encodings are nearly as likely: guess has them; UNSUPPORTED if this
- * system cannot read it; IO or NO_SPACE with errno: *out_reading says whether it was the file
- * that failed; NO_MEMORY. */
+/* Detect the encoding, unless it is given.  If it is not UTF-8, switch source to a UTF-8 copy.
+ * Return NOT_FOUND if several encodings are about equally likely, with the candidates in guess.
+ * Return UNSUPPORTED if this system cannot read the encoding, or NO_MEMORY.  After IO or
+ * NO_SPACE, errno is set and *out_reading says whether reading the file failed. */
 enum status csv_input_decode(struct csv_input *input, const char *given,
                              bool *out_reading) MUST_CHECK;
-/* From now on the source is what was written to fd, which the input closes. */
+/* Make fd the source.  The input closes fd. */
 void csv_input_replace(struct csv_input *input, int fd, uint64_t size);
-/* Has somebody written to the file since it was opened? */
+/* Check whether the file was modified after it was opened. */
 bool csv_input_changed(const struct csv_input *input);
-/* Takes CSV_INPUT_NONE. */
+/* Close the input.  CSV_INPUT_NONE is accepted. */
 void csv_input_close(struct csv_input *input);
 
-/* A new file beside path under a temporary name, until it is committed. */
+/* A new file, which has a temporary name next to path until it is committed. */
 struct csv_output {
     FILE *stream; /* NULL: none is open */
     char *path;
     char *temporary;
 };
 
-/* INVALID with errno if path exists and is no regular file; IO with errno. */
+/* Create the file.  Return INVALID with errno if path exists and is not a regular file, or IO
+ * with errno. */
 enum status csv_output_open(const char *path, struct csv_output *out_output) MUST_CHECK;
-/* Syncs the file and renames it to path.  IO with errno; path is then as before. */
+/* Sync the file and rename it to path.  After IO (with errno), path is unchanged. */
 enum status csv_output_commit(struct csv_output *output) MUST_CHECK;
-/* Takes a zeroed or a committed one. */
+/* Delete the temporary file.  A zeroed or committed output is accepted. */
 void csv_output_abort(struct csv_output *output);
 
 #endif

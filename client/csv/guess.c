@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guess.c - each code page is judged by a few cells for every byte beyond ASCII.
- * A reading is likely if it gives letters that one language has, if capitals stand where
- * capitals may, and if vowels and consonants take turns.  The weights are natural logarithms of
- * rough odds; tests measure them on lists of names in many languages. */
+/* guess.c - Score each code page on a few sample cells for every non-ASCII byte.
+ *
+ * A code page scores well if its letters belong to one language, if capitals appear in
+ * plausible positions, and if vowels and consonants alternate.  The weights are natural
+ * logarithms of rough odds.  Tests measure them on lists of names in many languages. */
 #include "client/csv/guess.h"
 
 #include <math.h>
@@ -15,7 +16,7 @@
 #include "client/csv/page.h"
 
 #define SAMPLE_SIZE 48
-#define SAMPLE_BEFORE 24   /* of the cell, before the byte that it is kept for */
+#define SAMPLE_BEFORE 24   /* bytes of the cell kept before the sampled byte */
 #define SAMPLES_PER_BYTE 8 /* more add little */
 #define HIGH PAGE_HIGH
 
@@ -23,7 +24,7 @@
 #define LONE_LETTER (-5.0)    /* a cell that has nothing else */
 #define OTHER_LANGUAGE (-3.0) /* a cell in another language than most */
 
-/* In the order in which people meet them.  The weight is for that, too. */
+/* The code pages, most common first.  The weight reflects how common each one is. */
 static const struct {
     const char *name;
     double weight;
@@ -52,12 +53,12 @@ struct page {
 };
 
 struct guesser {
-    uint32_t seen[HIGH]; /* samples that each byte has */
+    uint32_t seen[HIGH]; /* number of samples for each byte */
     size_t sample_count;
     struct sample samples[HIGH * SAMPLES_PER_BYTE];
     size_t page_count;
     struct page pages[PAGE_COUNT];
-    double weights[LETTERS_LANGUAGES_MAX][HIGH]; /* of the page that is judged */
+    double weights[LETTERS_LANGUAGES_MAX][HIGH]; /* for the page being scored */
 };
 
 /* --- samples ------------------------------------------------------------------------------ */
@@ -129,7 +130,7 @@ static bool load_page(const char *name, struct page *page)
     return true;
 }
 
-/* Is the whole file the same in both? */
+/* Check whether both code pages decode the whole file identically. */
 static bool reads_alike(const struct guesser *guesser, const struct page *a,
                         const struct page *b)
 {
@@ -139,20 +140,20 @@ static bool reads_alike(const struct guesser *guesser, const struct page *a,
     return true;
 }
 
-/* --- judging ------------------------------------------------------------------------------ */
+/* --- scoring ------------------------------------------------------------------------------ */
 
 static struct glyph glyph_at(const struct page *page, const struct sample *sample, size_t at)
 {
     static const struct glyph nothing = { .kind = GLYPH_MARK };
 
-    if (at >= sample->size) /* before the first, too */
+    if (at >= sample->size) /* also true for the position before the first */
         return nothing;
     if (sample->bytes[at] >= HIGH)
         return page->glyphs[sample->bytes[at] - HIGH];
     return glyph_of(sample->bytes[at]);
 }
 
-/* Capitals stand at the beginning of a word, or in words of capitals alone. */
+/* Capitals belong at the start of a word, or in words that are all capitals. */
 static double judge_case(struct glyph before, struct glyph letter, struct glyph after)
 {
     if (letter.lower == 0 || letter.script == 'H' || letter.script == 'A')
@@ -189,7 +190,7 @@ static double judge_letter(struct glyph before, struct glyph letter, struct glyp
            judge_turns(before, letter, after);
 }
 
-/* What holds in every language. */
+/* Score a character by the rules that hold in every language. */
 static double judge_glyph(struct glyph before, struct glyph glyph, struct glyph after)
 {
     const bool within = before.kind == GLYPH_LETTER && after.kind == GLYPH_LETTER;
@@ -207,8 +208,8 @@ static double judge_glyph(struct glyph before, struct glyph glyph, struct glyph 
     return -12;
 }
 
-/* In a file of rejects it stands for what is lost of a broken row.  A cell of one letter beyond
- * ASCII is so rare that it speaks for a page in which it is this mark. */
+/* Recognize the marker for lost text in a rejects file.  A cell with a single non-ASCII letter
+ * is so rare that it favors a code page in which that byte is the marker. */
 static bool is_lost_mark(const struct page *page, const struct sample *sample)
 {
     return sample->size == 1 && page->glyphs[sample->bytes[0] - HIGH].kind == GLYPH_NONE;
@@ -270,7 +271,7 @@ static void read_sample(const struct page *page, const struct sample *sample, ch
     out[size] = '\0';
 }
 
-/* The first cell that the two read differently. */
+/* Find the first sample that the two code pages decode differently. */
 static size_t telling_sample(const struct guesser *guesser, const struct page *a,
                              const struct page *b)
 {

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guess.h - the code page of a text that is not Unicode, by the letters that it would have.
- * Code pages that read the text alike are one. */
+/* guess.h - Guess the code page of a file that is not in Unicode.
+ *
+ * file.c calls this module when the user gives no --encoding.  It picks the code page that
+ * produces the most plausible names.  Code pages that decode the file identically count as one
+ * candidate. */
 #ifndef CHAPTERCTL_GUESS_H
 #define CHAPTERCTL_GUESS_H
 
@@ -15,13 +18,13 @@ struct csv_reading {
 };
 
 struct csv_guess {
-    bool certain; /* else another reading is nearly as likely as the first */
+    bool certain; /* false if another candidate is almost as likely as the first */
     size_t count;
     struct csv_reading readings[CSV_READINGS_MAX]; /* the likeliest first */
 };
 
-/* Reads all of the source.  IO with errno; UNSUPPORTED if iconv knows no code page;
- * NO_MEMORY. */
+/* Read the whole source and rank the code pages.  Return UNSUPPORTED if iconv knows none of
+ * them, NO_MEMORY, or IO with errno. */
 enum status csv_guess(const struct csv_source *source, struct csv_guess *out_guess) MUST_CHECK;
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* letters.c - letters by language, the most frequent first.
- * The n-th letter is taken to be 1/n as frequent as the first (Zipf's law): lists of names hold
- * too little text for finer figures. */
+/* letters.c - List the non-ASCII letters of each language, most frequent first.
+ *
+ * The nth letter is assumed to be 1/n as frequent as the first (Zipf's law).  Lists of names
+ * have too little text for more precise figures. */
 #include "client/csv/letters.h"
 
 #include <math.h>
@@ -14,7 +15,7 @@
 #define FOREIGN 0.003       /* a letter of the same script that the language does not have */
 #define OTHER_SCRIPT 0.0001 /* a letter of another script */
 
-/* Languages that share the letters of one row of the table are one row. */
+/* Languages that use the same letters share a row. */
 static const struct {
     char script;
     const char *letters;
@@ -68,7 +69,7 @@ static char script_of(ucs4_t character)
     return character >= 0x600 && character < 0x700 ? 'A' : '?';
 }
 
-/* The vowels that are no a, e, i, o, u or y with an accent. */
+/* Check for a vowel.  The five listed first are not a, e, i, o, u or y with an accent. */
 static bool is_vowel(ucs4_t lower)
 {
     ucs4_t parts[UC_DECOMPOSITION_MAX_LENGTH];

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* letters.h - which letters beyond ASCII stand in names, by language.
- * From this it shows whether bytes were read in the right encoding. */
+/* letters.h - Classify characters, and estimate how common a letter is in each language.
+ *
+ * guess.c and import/values/garbled.c use this module to check whether bytes were decoded with
+ * the right encoding. */
 #ifndef CHAPTERCTL_LETTERS_H
 #define CHAPTERCTL_LETTERS_H
 
@@ -9,26 +11,26 @@
 #include <unitypes.h>
 
 enum glyph_kind {
-    GLYPH_NONE,  /* no character, or one that no text has */
+    GLYPH_NONE,  /* invalid, or never used in text */
     GLYPH_MARK,  /* quotes, dashes and signs that people do type */
-    GLYPH_OTHER, /* frames and other signs */
+    GLYPH_OTHER, /* box drawing and other symbols */
     GLYPH_LETTER
 };
 
 struct glyph {
     enum glyph_kind kind;
     ucs4_t lower;
-    char script; /* L for Latin, C, G, H, A; 0: no letter */
+    char script; /* Latin, Cyrillic, Greek, Hebrew or Arabic, as its initial; 0: not a letter */
     bool is_upper;
-    bool is_vowel; /* of Latin letters alone */
+    bool is_vowel; /* for Latin letters only */
 };
 
 struct glyph glyph_of(ucs4_t character);
 
 #define LETTERS_LANGUAGES_MAX 40
 extern const size_t letters_language_count;
-/* How likely the letter is among those beyond ASCII that the language's names have: the
- * logarithm.  lower is in lower case. */
+/* Return the logarithm of a letter's share of the non-ASCII letters in a language's names.
+ * lower must be in lower case. */
 double letters_weight(size_t language, ucs4_t lower, char script);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lines.c - lines out of a fixed buffer that slides over the source.
- * A line comes whole if the buffer can hold it. */
+/* lines.c - Read lines through a fixed buffer that slides over the source.
+ *
+ * A line is returned in one piece if it fits in the buffer. */
 #include "client/csv/lines.h"
 
 #include <string.h>
@@ -42,7 +43,8 @@ enum status csv_lines_fill(struct csv_lines *lines)
     return OK;
 }
 
-/* Bytes before the next line's end; all of them if there is no end. */
+/* Return the number of bytes before the next line ending, or all remaining bytes if there is
+ * none. */
 static size_t text_size(const struct csv_lines *lines)
 {
     const uint8_t *const data = lines->buffer + lines->at;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lines.h - a source as numbered lines, through one fixed buffer.
- * Lines end with LF, CRLF or CR.  A line that is longer than the buffer comes in pieces. */
+/* lines.h - Split a file into numbered lines, using one fixed buffer.
+ *
+ * The CSV reader takes its input from this module.  Lines end with LF, CRLF or CR.  A line that
+ * is longer than the buffer is returned in pieces. */
 #ifndef CHAPTERCTL_LINES_H
 #define CHAPTERCTL_LINES_H
 
@@ -15,7 +17,7 @@ struct csv_lines {
     uint64_t piece_line; /* of the piece taken last */
     size_t at;
     size_t filled;
-    bool end; /* nothing follows what is filled */
+    bool end; /* the buffer reaches the end of the source */
     uint8_t buffer[CSV_BUFFER_SIZE];
 };
 
@@ -26,13 +28,14 @@ struct csv_piece {
     bool ends_line;
 };
 
-/* Reads as much as the buffer holds.  IO with errno. */
+/* Fill the buffer.  May return IO with errno. */
 enum status csv_lines_fill(struct csv_lines *lines) MUST_CHECK;
-/* The next line, or piece of it; valid until the next call.  NOT_FOUND at the end, IO. */
+/* Take the next line or piece of a line, which is valid until the next call.  Return NOT_FOUND
+ * at the end, or IO. */
 enum status csv_lines_take(struct csv_lines *lines, struct csv_piece *out_piece) MUST_CHECK;
-/* Goes to line, which begins at offset. */
+/* Seek to the given line, which starts at offset. */
 void csv_lines_seek(struct csv_lines *lines, uint64_t offset, uint64_t line);
-/* Offset of the next byte in the source. */
+/* Return the source offset of the next byte. */
 uint64_t csv_lines_offset(const struct csv_lines *lines);
 
 #endif

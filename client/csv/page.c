@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* page.c - iconv is asked for each byte. */
+/* page.c - Build a code page's table by converting each byte with iconv. */
 #include "client/csv/page.h"
 
 #include <iconv.h>

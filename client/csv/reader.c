@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reader.c - the header and the rows of a source.
- * libcsv gets one line at a time.  So every row has its line's number, a row's size is bounded,
- * and reading can go on after a broken row. */
+/* reader.c - Find the header row and parse the rows after it.
+ *
+ * libcsv gets one line at a time.  That gives every row a line number, bounds the size of a
+ * row, and lets reading continue after a broken row. */
 #include "client/csv/reader.h"
 
 #include <stdlib.h>
@@ -90,7 +91,8 @@ static bool is_text(const uint8_t *data, size_t size)
     return memchr(data, '\0', size) == NULL;
 }
 
-/* A line is checked and copied at once; only a faulty one cell by cell, to say where. */
+/* Validate and copy the whole line at once.  Only an invalid line is handled cell by cell, so
+ * that the error can name the column. */
 static void take_plain(struct csv_reader *reader, const struct csv_piece *piece)
 {
     const bool whole = is_text(piece->data, piece->text_size);
@@ -118,7 +120,7 @@ static void take_plain(struct csv_reader *reader, const struct csv_piece *piece)
     }
 }
 
-/* One row, blank or not; NOT_FOUND at the end. */
+/* Read one row, which may be blank.  Return NOT_FOUND at the end. */
 static enum status read_line_by_line(struct csv_reader *reader)
 {
     bool begun = false;
@@ -212,9 +214,9 @@ enum status csv_reader_rewind(struct csv_reader *reader)
 
 /* --- the header --------------------------------------------------------------------------- */
 
-#define SCANNED_MAX 30 /* rows in which the header is looked for */
+#define SCANNED_MAX 30 /* rows to search for the header */
 
-/* What the caller knows of names. */
+/* The caller's function for recognizing column names. */
 struct naming {
     csv_is_name *is_name;
     const void *context;
@@ -227,16 +229,16 @@ struct candidate {
     size_t cells;
     size_t filled;
     size_t names; /* cells that are the name of a known column */
-    bool certain; /* one of them is of the sort that every list has */
+    bool certain; /* one of them is a column that every list has */
 };
 
-/* The first rows, as one separator gives them. */
+/* The first rows, as parsed with one separator. */
 struct scan {
     size_t count;
     struct candidate rows[SCANNED_MAX];
 };
 
-/* A title may be the name of a column, too, but it stands alone. */
+/* A title may also match a column name, but it is alone in its row. */
 static bool is_header(const struct candidate *row)
 {
     return row->names > 1 || (row->certain && row->filled > 1);
@@ -273,8 +275,9 @@ static enum status scan_rows(struct csv_reader *reader, struct naming naming, st
     return status == NOT_FOUND ? OK : status;
 }
 
-/* The header has names of columns.  Without any that is known, it is the first row that is
- * filled as other rows are: above it there are titles, and they are short. */
+/* Choose the header row, which normally has known column names.  If no row does, choose the
+ * first row that has about as many filled cells as the others.  Titles above the header have
+ * fewer. */
 static const struct candidate *choose_header(const struct scan *scan)
 {
     const struct candidate *last = &scan->rows[scan->count - 1];
@@ -291,7 +294,8 @@ static const struct candidate *choose_header(const struct scan *scan)
     return &scan->rows[0];
 }
 
-/* The right separator gives known names; then, many columns, and as many in other rows. */
+/* Score a separator, first by known column names, then by the number of columns and of rows
+ * that agree on it. */
 static long points_of(const struct scan *scan, const struct candidate *header)
 {
     long alike = 0;
@@ -344,7 +348,8 @@ static void take_separator_line(struct csv_reader *reader)
         memchr(",;\t|:^~", text[quote + 4], 7) == NULL)
         return;
     at += quote != 0 && at < size && text[at] == '"';
-    while (at < size && text[at] == text[quote + 4]) /* cells that were added on saving again */
+    /* empty cells added by saving the file again */
+    while (at < size && text[at] == text[quote + 4])
         at++;
     if (at < size && text[at] == '\r')
         at++;

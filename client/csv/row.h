@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* row.h - a row of CSV, where it is read from, and how large it can be. */
+/* row.h - Define a CSV row, the source that it is read from, and the size limits.
+ *
+ * The CSV reader, the spreadsheet readers and the import share these types. */
 #ifndef CHAPTERCTL_ROW_H
 #define CHAPTERCTL_ROW_H
 
@@ -10,15 +12,15 @@
 #include "proto/mp.h"
 
 #define CSV_COLUMNS_MAX 512
-#define CSV_CELL_SIZE_MAX (RECORD_SIZE_MAX + 1024) /* quotes and the mark of a defused cell */
+#define CSV_CELL_SIZE_MAX (RECORD_SIZE_MAX + 1024) /* allows for quotes and a formula guard */
 #define CSV_ROW_SIZE_MAX (64 * 1024)
 #define CSV_REASON_SIZE 96
 #define CSV_MEMORY (256 * 1024)
 
-/* The reason of a row that seems to be the end of a broken one. */
+/* The reason given for a row that seems to be the rest of a broken row. */
 #define CSV_REMNANT N_("seems to belong to the broken row in line %llu")
 
-/* U+FFFD stands for what is lost of a broken row.  A cell that holds it is not imported. */
+/* U+FFFD marks the lost part of a broken row.  A cell that contains it is not imported. */
 #define CSV_LOST "\xef\xbf\xbd"
 
 /* Reads up to size bytes at offset, as pread does: 0 at the end, -1 with errno. */
@@ -27,11 +29,11 @@ struct csv_source {
     void *context;
 };
 
-/* The cells belong to the reader and are valid until it reads on. */
+/* The cells belong to the reader and are valid until it reads the next row. */
 struct csv_row {
-    uint64_t line; /* where it begins, from 1 */
-    char broken
-        [CSV_REASON_SIZE]; /* why it cannot be read, or ""; cells are what could be read */
+    uint64_t line; /* the row's first line, counted from 1 */
+    /* Why the row is malformed, or "".  A malformed row has the cells that could be read. */
+    char broken[CSV_REASON_SIZE];
     size_t count;
     struct slice cells[CSV_COLUMNS_MAX];
 };

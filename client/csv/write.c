@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* write.c - cells as CSV.  reader.c and csv_restore give them back byte for byte. */
+/* write.c - Quote and guard cells so that reader.c and csv_restore() return them unchanged. */
 #include "client/csv/write.h"
 
 #include <stdio.h>
 #include <string.h>
 
-/* Leading ' are skipped: a text that really begins with '= needs a mark, too.  Without it,
- * csv_restore would give back = alone. */
+/* Check whether a text needs a leading '. Existing leading ' are skipped, because a text that
+ * starts with '= needs one too.  Otherwise csv_restore() would return only the =. */
 static bool needs_mark(struct slice text)
 {
     static const char begins[] = { '=', '+', '-', '@', '\t', '\r' };
@@ -29,7 +29,8 @@ static bool is_blank(uint8_t byte)
     return byte == ' ' || byte == '\t';
 }
 
-/* At the beginning of a file it would be taken for the file's own mark. */
+/* Detect a byte order mark.  Unquoted at the start of a file, it would be read as the file's
+ * own mark. */
 static bool has_byte_order_mark(struct slice text)
 {
     return text.size >= 3 && memcmp(text.data, "\xef\xbb\xbf", 3) == 0;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* export.c - the chapter's members as a file that import takes back unchanged, or for others.
- * The members are read twice: only after the last one is it known which columns there are. */
+/* export.c - Write the chapter's members in a format for the import or for another program.
+ *
+ * The members are read twice, because the set of columns is known only after the last
+ * member. */
 #include "client/export/export.h"
 
 #include <errno.h>
@@ -27,19 +29,19 @@ struct export
     struct session *session;
     const struct options *options;
     const struct form *form;
-    const char *path; /* NULL: the stream was given */
+    const char *path; /* NULL: write to the given stream */
     struct csv_output output;
     FILE *stream;
     bool terminal;
     struct workbook *workbook; /* NULL: the rows are CSV */
-    int working;               /* its file, if it goes to standard output; else -1 */
-    json_t *extra;             /* a set of names: fields that are not canonical */
-    const char **columns;      /* all of them, in order; the extra ones belong to extra */
+    int working;               /* the workbook's temporary file if it goes to a stream, or -1 */
+    json_t *extra;             /* the set of field names that are not canonical */
+    const char **columns;      /* all columns in order; extra owns the extra names */
     size_t column_count;
-    size_t *by_name;      /* places of columns, in the order of their names */
+    size_t *by_name;      /* column indexes, sorted by name */
     struct slice *values; /* of one member, by column */
     uint64_t count;
-    uint64_t left_out; /* members whom the form does not take */
+    uint64_t left_out; /* members that the format excludes */
 };
 
 static enum exit_code no_memory(const struct export *export)
@@ -56,13 +58,13 @@ static bool is_canonical(const char *name)
     return false;
 }
 
-/* Does the field get a column after those that every member has? */
+/* Check whether a field gets an extra column after the standard ones. */
 static bool is_further(const struct export *export, const char *name)
 {
     return !is_canonical(name) && !column_is_daemons(name) && form_adds(export->form, name);
 }
 
-/* The next field of a member's map whose value is a text; false after the last. */
+/* Read the next text field of a member's map.  Return false if there is none. */
 static bool next_text(struct mp_reader *reader, size_t *left, struct slice *last,
                       struct slice *out_name, struct slice *out_text)
 {
@@ -154,8 +156,8 @@ static int compare_text(struct slice name, const char *other)
     return order != 0 ? order : (name.size > size) - (name.size < size);
 }
 
-/* The member's fields and by_name are both in the order of names.  False if the member has a
- * field that is no column. */
+/* Merge the member's fields with by_name, which are both sorted by name.  Return false if the
+ * member has a field without a column. */
 static bool take_values(struct export *export, struct slice member)
 {
     char name[FIELD_NAME_MAX + 1];
@@ -292,7 +294,7 @@ static enum exit_code write_member(void *context, struct slice member)
 
 /* --- all of it ---------------------------------------------------------------------------- */
 
-/* A workbook is written as a file in any case: standard output gets a copy of it. */
+/* A workbook is always written to a file.  Standard output gets a copy of that file. */
 static enum status open_workbook(struct export *export)
 {
     enum status status = OK;

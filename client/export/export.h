@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* export.h - the chapter's members as a file, or as JSON under --json. */
+/* export.h - Export the chapter's members as CSV, as a spreadsheet or, with --json, as JSON.
+ *
+ * `chapterctl export` and the web UI's download button call this module. */
 #ifndef CHAPTERCTL_EXPORT_H
 #define CHAPTERCTL_EXPORT_H
 
@@ -9,10 +11,10 @@
 #include "client/export/forms.h"
 #include "client/session/session.h"
 
-/* path is NULL for standard output.  Failures have been reported. */
+/* Export to path, or to standard output if path is NULL.  Report any failure. */
 enum exit_code export_run(struct session *session, const struct form *form, const char *path);
-/* The same, to a stream that stays open, as fast as the daemon gives them: for whoever handles
- * signals by itself. */
+/* Export to a stream, which stays open.  This function installs no signal handlers, so it suits
+ * a caller that has its own. */
 enum exit_code export_write(struct session *session, const struct form *form, FILE *stream);
 
 #endif

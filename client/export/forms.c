@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* forms.c - the forms in which members go out.
+/* forms.c - Define the columns and values of each export format.
  *
- * CiviCRM matches columns by the titles of its fields, and refuses a row with a value that it
- * does not know.  So languages stay at home: it has a list of its own.  It works out who is
- * current from dates, and refuses a row that says otherwise, unless "Status Override" is 1.
+ * CiviCRM matches columns by the titles of its fields and refuses rows with unknown values.  It
+ * has its own list of languages, so the language is not exported.  It derives the status from
+ * the dates and refuses a row that disagrees, unless "Status Override" is 1.
  *
- * Mailchimp is somebody else's computer: it gets what a letter needs, and only of those who may
- * be written to. */
+ * Mailchimp is a third-party service.  It gets only the fields that a mailing needs, and only
+ * for members who may receive mail. */
 #include "client/export/forms.h"
 
 #include <string.h>
@@ -43,8 +43,8 @@ static bool wants_no_mail(struct slice member)
 
 /* --- names -------------------------------------------------------------------------------- */
 
-/* Up to the first space: "Dear María" is right then, and both family names of "María García
- * López" stay together. */
+/* Split a name at the first space.  This makes "Dear María" right, and keeps both family names
+ * of "María García López" together. */
 static size_t first_size(struct slice name)
 {
     const uint8_t *space = name.size == 0 ? NULL : memchr(name.data, ' ', name.size);
@@ -160,7 +160,7 @@ const struct form *form_of(const char *name)
     return NULL;
 }
 
-/* A member's own field "First Name" goes into the column of that title. */
+/* An extra field named like a column, such as "First Name", goes into that column. */
 bool form_adds(const struct form *form, const char *field)
 {
     if (form->columns == NULL)

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* forms.h - what each program reads of a member: its names of columns, and its own words.
- * Pure. */
+/* forms.h - Describe the export formats: plain, excel, civicrm and mailchimp.
+ *
+ * A format (struct form) has the column names and values that the target program expects.
+ * `export --for` and the web UI choose one, and export.c applies it to each member.  The module
+ * does no I/O. */
 #ifndef CHAPTERCTL_FORMS_H
 #define CHAPTERCTL_FORMS_H
 
@@ -11,27 +14,27 @@
 
 struct form_column {
     const char *title;
-    const char *field;                          /* that goes out as it is; NULL: */
-    struct slice (*value)(struct slice member); /* made of several, or translated */
+    const char *field;                          /* exported unchanged; if NULL, use value */
+    struct slice (*value)(struct slice member); /* computes or converts the value */
 };
 
 struct form {
-    const char *name; /* after --for */
+    const char *name; /* the value of --for */
     bool workbook;    /* .xlsx, else CSV */
-    bool others;      /* fields that no column stands for get one of their own */
+    bool others;      /* other fields get their own columns */
     size_t column_count;
     const struct form_column *columns;  /* NULL: the canonical ones */
-    bool (*takes)(struct slice member); /* NULL: everybody */
+    bool (*takes)(struct slice member); /* NULL: all members */
 };
 
-/* NULL if there is none. */
+/* Find a format by name.  Return NULL if there is none. */
 const struct form *form_of(const char *name);
-/* Does a field beyond the canonical ones get a column of its own? */
+/* Check whether a non-canonical field gets its own column. */
 bool form_adds(const struct form *form, const char *field);
-/* Of a column of form->columns. */
+/* Return the member's value for one of form->columns. */
 struct slice form_value(const struct form *form, size_t column, struct slice member);
-/* A phone number such as +33 6 39 98 12 34: no spreadsheet can run it, so other programs get it
- * without a mark. */
+/* Check for a phone number such as +33 6 39 98 12 34.  It is harmless as a formula, so other
+ * programs get it without the leading ' that guards formulas. */
 bool form_is_phone(struct slice text);
 
 #endif

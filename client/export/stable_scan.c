@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* stable_scan.c - members that are changed while they are listed wait until all others were visited.
- * Then it is known which of their versions is the last. */
+/* stable_scan.c - Defer members that change during the listing until the listing ends.
+ *
+ * Only then is their latest version known. */
 #include "client/export/stable_scan.h"
 
 #include <errno.h>
@@ -16,10 +17,9 @@ struct walk {
     struct session *session;
     own_visit *visit;
     void *context;
-    uint64_t seq; /* of the chapter when the first member was read */
-    struct sorter
-        *ids; /* of all members that came; the value is 0, or the place in later from 1 */
-    struct spool later; /* members that were changed since, and may have been visited before */
+    uint64_t seq;       /* the chapter's sequence number when the listing began */
+    struct sorter *ids; /* all members received; the value is 0, or 1 + the offset in later */
+    struct spool later; /* members that changed since then and may have been visited already */
 };
 
 static enum exit_code report_spool(const struct walk *walk, enum status status)
@@ -35,7 +35,7 @@ static enum exit_code report_spool(const struct walk *walk, enum status status)
     return EXIT_FAILED;
 }
 
-/* Keeps a member until all that were there before have been visited. */
+/* Set a member aside until all unchanged members have been visited. */
 static enum status keep_for_later(struct walk *walk, struct slice member, uint64_t *out_place)
 {
     const uint64_t size = member.size;
@@ -49,8 +49,8 @@ static enum status keep_for_later(struct walk *walk, struct slice member, uint64
     return spool_add(&walk->later, member.data, member.size);
 }
 
-/* Members come by ascending seq.  If the seq is not beyond the one that the chapter had at the
- * beginning, the member comes for the first time. */
+/* Members arrive in order of their sequence numbers.  A member whose number is at most the
+ * chapter's number at the start is arriving for the first time. */
 static enum exit_code take_member(void *context, struct slice member)
 {
     struct walk *walk = context;

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* workbook.c - one sheet through libxlsxwriter, which keeps its rows in a temporary file.
- * The library does not notice when the disk of that file is full.  So what was written is read
- * once more. */
+/* workbook.c - Write one sheet with libxlsxwriter, which buffers the rows in a temporary file.
+ *
+ * The library does not notice when that file's disk is full, so this module reads the result
+ * back to verify it. */
 #include "client/export/workbook.h"
 
 #include <errno.h>
@@ -25,8 +26,8 @@ struct workbook {
     lxw_format *text;
     size_t column_count;
     lxw_row_t row_count;
-    char path[32]; /* of the open file: the library wants a name */
-    char *cell;    /* the text under way */
+    char path[32]; /* path of the open file, because the library needs a name */
+    char *cell;    /* the current text */
     size_t cell_size;
 };
 
@@ -47,14 +48,14 @@ static bool looks_escaped(struct slice text, size_t at)
            is_hex(bytes[3]) && is_hex(bytes[4]) && is_hex(bytes[5]) && bytes[6] == '_';
 }
 
-/* U+FFFE or U+FFFF; other characters that XML cannot hold are escaped by the library. */
+/* Detect U+FFFE and U+FFFF.  The library escapes the other characters that XML cannot hold. */
 static bool is_no_character(struct slice text, size_t at)
 {
     return text.size - at >= 3 && text.data[at] == 0xef && text.data[at + 1] == 0xbf &&
            text.data[at + 2] >= 0xbe;
 }
 
-/* The text as the library takes it; NULL without memory. */
+/* Escape a text for the library.  Return NULL if memory runs out. */
 static const char *escape(struct workbook *workbook, struct slice text)
 {
     const size_t size = text.size * 3 + 2;
@@ -69,7 +70,7 @@ static const char *escape(struct workbook *workbook, struct slice text)
         workbook->cell_size = size;
     }
     to = workbook->cell;
-    /* An import takes a ' away before what looks like a formula. */
+    /* Add a ' if the import would remove one from this text. */
     if (csv_restore(text).size != text.size)
         *to++ = '\'';
     for (size_t at = 0; at < text.size; at++) {
@@ -120,10 +121,10 @@ static enum status make_sheet(struct workbook *workbook)
     format_set_num_format(workbook->heading, "@");
     format_set_bold(workbook->heading);
     worksheet_freeze_panes(workbook->sheet, 1, 0);
-    /* Else the spreadsheet offers to turn phone numbers into numbers. */
+    /* Stop the spreadsheet program from offering to turn phone numbers into numbers. */
     (void)worksheet_ignore_errors(workbook->sheet, LXW_IGNORE_NUMBER_STORED_AS_TEXT,
                                   "A1:XFD1048576");
-    /* What is typed into empty cells is text, too. */
+    /* Treat anything typed into an empty cell as text too. */
     return status_of(
         worksheet_set_column(workbook->sheet, 0, last, COLUMN_WIDTH, workbook->text));
 }
@@ -172,14 +173,14 @@ enum status workbook_add_row(struct workbook *workbook, const struct slice *cell
 
 /* --- the file ----------------------------------------------------------------------------- */
 
-/* Does the sheet end as it should?  Reading it also compares its sum. */
+/* Check that the sheet ends with its closing tag.  Reading it also verifies its checksum. */
 static bool is_whole(const struct workbook *workbook)
 {
     static const char end[] = "</worksheet>";
     char bytes[16 * 1024 + sizeof end] = "";
     zip_t *archive = zip_open(workbook->path, ZIP_RDONLY, NULL);
     zip_file_t *sheet = archive == NULL ? NULL : zip_fopen(archive, SHEET, 0);
-    const size_t kept = sizeof end - 1; /* the last bytes stand at the beginning of bytes */
+    const size_t kept = sizeof end - 1; /* the last bytes read are kept at the start of bytes */
     zip_int64_t size = -1;
 
     while (sheet != NULL &&
@@ -199,7 +200,7 @@ enum status workbook_finish(struct workbook **workbook)
     enum status status = IO;
 
     errno = 0;
-    /* If there was no room for a row, there may be some again by now. */
+    /* Check for earlier write errors, because a disk that was full may have space again. */
     if (fflush(rows) == 0 && ferror(rows) == 0) {
         status = status_of(workbook_close(this->book));
         this->book = NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* http.c - the front, with libmicrohttpd.  All of it runs in the caller's thread. */
+/* http.c - Serve HTTP with libmicrohttpd, entirely in the caller's thread. */
 #include "client/http/http.h"
 
 #include <arpa/inet.h>
@@ -10,12 +10,12 @@
 #include <string.h>
 #include <zlib.h>
 
-#define PACKED_SIZE_MIN 1024         /* less goes in one packet anyway */
-#define GZIP_WINDOW (MAX_WBITS + 16) /* so zlib is asked for the form of gzip */
+#define PACKED_SIZE_MIN 1024         /* a smaller body fits in one packet anyway */
+#define GZIP_WINDOW (MAX_WBITS + 16) /* makes zlib write the gzip format */
 #define CONNECTIONS_MAX 128          /* a browser opens six */
 #define IDLE_SECONDS 15
 #define REQUEST_SIZE_MAX (16 * 1024)                /* without its body */
-#define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* of all requests under way */
+#define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* for all pending requests */
 
 struct http {
     struct MHD_Daemon *daemon;
@@ -23,10 +23,10 @@ struct http {
     size_t bodies_size;
 };
 
-/* A request from its first line to its answer. */
+/* The state of a request, from its first line to its response. */
 struct exchange {
     char *body;
-    size_t size; /* as it was stated */
+    size_t size; /* from Content-Length */
     size_t filled;
 };
 
@@ -40,7 +40,7 @@ struct address {
     bool is_loopback;
 };
 
-/* False if it is no address. */
+/* Parse a host.  Return false if it is neither an IP address nor localhost. */
 static bool read_address(const char *host, uint16_t port, struct address *out)
 {
     memset(out, 0, sizeof *out);
@@ -116,7 +116,7 @@ static bool add_headers(struct MHD_Response *response, const struct http_answer 
     return added;
 }
 
-/* For slow lines.  False: the body stays as it is. */
+/* Compress the body for slow connections.  Return false if it is left unchanged. */
 static bool pack(struct MHD_Connection *connection, struct http_answer *answer)
 {
     const char *taken =
@@ -183,7 +183,7 @@ const char *http_cookie(const struct http_request *request, const char *name)
     return MHD_lookup_connection_value(request->connection, MHD_COOKIE_KIND, name);
 }
 
-/* What is served to whoever asks from this machine. */
+/* Apply the default policy: allow only GET and HEAD, with a local host name. */
 static bool admit_reader(const struct http_request *request, struct http_answer *out)
 {
     static const char *const allow[] = { "Allow", "GET, HEAD", NULL };
@@ -201,7 +201,7 @@ static bool admit_reader(const struct http_request *request, struct http_answer 
     return true;
 }
 
-/* The size that the request states for its body; false if it states none that can be read. */
+/* Get the declared size of the body.  Return false if there is no valid one. */
 static bool read_size(const struct http_request *request, size_t *out_size)
 {
     const char *text = http_header(request, "Content-Length");
@@ -215,7 +215,7 @@ static bool read_size(const struct http_request *request, size_t *out_size)
     return errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
 }
 
-/* The headers are there.  *state stays NULL if the request was answered already. */
+/* Handle the headers.  *state stays NULL if the request has already been answered. */
 static enum MHD_Result begin(struct http *http, struct http_request *request, void **state)
 {
     const struct http_settings *settings = &http->settings;
@@ -233,7 +233,7 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     if (!admitted)
         return send_answer(request->connection, &out);
     if (settings->admit == NULL)
-        request->body_size = 0; /* nobody reads it */
+        request->body_size = 0; /* the body is ignored */
     if (request->body_size > BODIES_SIZE_MAX - http->bodies_size) {
         http_say(&out, MHD_HTTP_SERVICE_UNAVAILABLE, "the server is busy, so try again later");
         return send_answer(request->connection, &out);
@@ -267,8 +267,7 @@ static enum MHD_Result finish(struct http *http, struct http_request *request,
     return send_answer(request->connection, &out);
 }
 
-/* It is called once when the headers are there, then for each piece of the body, and again at
- * its end. */
+/* Called once after the headers, then for each piece of the body, and once more at its end. */
 static enum MHD_Result on_request(void *context, struct MHD_Connection *connection,
                                   const char *path, const char *method, const char *version,
                                   const char *upload, size_t *upload_size, void **state)

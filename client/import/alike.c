@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* alike.c - words are compared without capitals and accents, numbers digit by digit. */
+/* alike.c - Compare names without case or accents, and numbers digit by digit. */
 #include "client/import/alike.h"
 
 #include <string.h>
 
 #include "client/import/values/fold.h"
 
-#define BEGINNING 3 /* Ann and Anne, Alex and Alexandre */
+#define BEGINNING 3 /* letters in common, as in Alex and Alexandre */
 
-/* The next word, folded; false after the last. */
+/* Take the next word and fold it.  Return false if there is none. */
 static bool take_word(struct slice *rest, char word[FOLD_SIZE])
 {
     size_t size = 0;
@@ -49,7 +49,7 @@ static bool is_digit(uint8_t byte)
     return byte >= '0' && byte <= '9';
 }
 
-/* The next digit; 0 after the last. */
+/* Take the next digit.  Return 0 if there is none. */
 static uint8_t take_digit(struct slice *rest)
 {
     while (rest->size > 0) {

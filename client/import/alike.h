@@ -1,16 +1,20 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* alike.h - values that differ as texts, and may well be the same thing. */
+/* alike.h - Recognize different spellings of the same name or number.
+ *
+ * An import uses these comparisons to match rows with members (match.c) and to ignore
+ * differences that do not matter (plan.c, diff.c). */
 #ifndef CHAPTERCTL_ALIKE_H
 #define CHAPTERCTL_ALIKE_H
 
 #include "proto/mp.h"
 
-/* May both be the name of one person, or of one organization?  They share a word, or its
- * beginning.  Names in two scripts are not alike. */
+/* Check whether two names may belong to the same person or organization.  That is the case if
+ * they share a word or the start of a word.  Names in different scripts never match. */
 bool names_alike(struct slice a, struct slice b);
-/* Is text what a spreadsheet leaves of old: 639 of 0639, 33639 of +33 639? */
+/* Check whether text is what remains of old after a spreadsheet has treated it as a number.
+ * For example, 0639 becomes 639 and +33 639 becomes 33639. */
 bool number_was_cut(struct slice old, struct slice text);
-/* Do both have the same digits, with whatever between them? */
+/* Check whether two texts have the same digits, ignoring all other characters. */
 bool same_digits(struct slice a, struct slice b);
 
 #endif

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* ask.c - rows that may mean a member, as review.add requests, one after the other. */
+/* ask.c - Send the ambiguous rows of an import in a series of review.add requests. */
 #include "client/import/ask.h"
 
 #include <inttypes.h>
 
 #include "client/base/language.h"
 
-#define ROWS_MAX 256 /* of a request */
+#define ROWS_MAX 256 /* per request */
 #define SIZE_MAX_OF_ROWS ((size_t)512 * 1024)
 
 static enum exit_code send_rows(struct import *import, const struct mp_writer *rows,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* columns.c - the names of a header as names of fields.
- * No name is ever shortened: if one does not fit, the import stops. */
+/* columns.c - Turn the column names of a header row into field names.
+ *
+ * This module never shortens a name.  If a name is too long, the import stops. */
 #include "client/import/columns.h"
 
 #include <stdio.h>
@@ -41,7 +42,8 @@ static bool has_control(struct slice text)
     return false;
 }
 
-/* Lower-cased, with _ for spaces: names that mean the same are equal then.  TOO_LARGE. */
+/* Convert a name to lower case and replace spaces with _, so that equivalent names compare
+ * equal.  Return TOO_LARGE if the result does not fit. */
 static enum status fold_name(struct slice text, char out[FIELD_NAME_MAX + 1])
 {
     size_t size = FIELD_NAME_MAX;
@@ -73,7 +75,8 @@ static enum status read_name(struct slice cell, size_t at, struct import_column 
     return status == TOO_LARGE ? fail(out_reason, at, N_("is longer than 64 bytes")) : status;
 }
 
-/* A known field has one name.  Other fields keep the header's spelling. */
+/* Set the column's role.  A known field gets its standard name, and any other field keeps the
+ * header's spelling. */
 static void give_role(struct import_column *column)
 {
     const bool daemons = column_is_daemons(column->folded);
@@ -122,7 +125,7 @@ enum status columns_read(const struct csv_row *header, struct import_columns *ou
         give_role(column);
         out_columns->any_unknown |= is_unknown(column);
     }
-    /* A file of rejects has both columns.  A list of members may well have one of them. */
+    /* Only a rejects file has both columns.  An ordinary list may have one of them. */
     row = find(out_columns, "row");
     reason = find(out_columns, "reason");
     if (row != COLUMN_NONE && reason != COLUMN_NONE) {

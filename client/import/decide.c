@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* decide.c - what each row asks for is decided once, here.
- * It is shown and counted, and with --apply it is kept in the form in which it will be sent. */
+/* decide.c - Decide what happens to each row.
+ *
+ * The decision is shown and counted.  With --apply, it is also saved as the request that will
+ * be sent. */
 #include "client/import/decide.h"
 
 #include <inttypes.h>
@@ -14,8 +16,8 @@
 
 /* --- matching ----------------------------------------------------------------------------- */
 
-/* As the values will be written: so they compare with those of members.  What is refused tells
- * nothing. */
+/* Read the traits from the normalized values, so that they can be compared with those of
+ * members.  A rejected row has no traits. */
 static enum status read_traits(struct import *import, const struct csv_row *row,
                                struct row_keys *keys)
 {
@@ -68,8 +70,8 @@ enum exit_code decide_matches(struct import *import)
     N_("seems to belong to the broken row before it. If it is a separate row, clear this "     \
        "cell")
 
-/* How these reasons begin in each language of client/po: whoever imports the file of rejects
- * may speak another one than whoever made it. */
+/* The first words of these reasons in each language of client/po.  A rejects file may be
+ * imported in a different language than it was written in, or by a later version. */
 static const char *const remnants[] = { "seems to belong to the broken row",
                                         "semble faire partie de la ligne",
                                         "parece parte de la fila", NULL };
@@ -84,9 +86,9 @@ static bool begins_as(struct slice reason, const char *const *texts)
     return false;
 }
 
-/* The file may be one of rejects, in which some rows were not mended.  Such a row must not pass
- * now only because the rows are gone that it was in conflict with.  Returns why it is rejected
- * again, or NULL. */
+/* Return the reason to reject a row of a rejects file again, or NULL.  A row that was not fixed
+ * must not be accepted merely because the rows that it conflicted with are absent from this
+ * file. */
 static const char *unmended(const struct import *import, const struct csv_row *row,
                             const struct match_verdict *verdict)
 {
@@ -101,7 +103,8 @@ static const char *unmended(const struct import *import, const struct csv_row *r
 
 /* --- deciding ----------------------------------------------------------------------------- */
 
-/* What an export wrote is read back unchanged, even if it looks like something to mend. */
+/* Keep exported values unchanged when they are imported again, even if they look like something
+ * to fix. */
 static void keep_exported(struct import *import, const struct csv_row *row)
 {
     const struct csv_row *file = import->file_row;
@@ -118,7 +121,7 @@ static void keep_exported(struct import *import, const struct csv_row *row)
     }
 }
 
-/* Fills import->plan, and member if the verdict names one. */
+/* Fill in import->plan.  If the verdict names a member, also fill in member. */
 static enum status plan(struct import *import, const struct csv_row *row,
                         const struct match_verdict *verdict, struct import_member *member)
 {
@@ -136,7 +139,7 @@ static enum status plan(struct import *import, const struct csv_row *row,
         existing_values(member, &import->columns, import->values);
         keep_exported(import, row);
     }
-    /* Whoever is known by their name keeps it as it is written. */
+    /* A member who was matched by name keeps the stored spelling of the name. */
     if (known && verdict->by_name && import->columns.name < row->count)
         import->values[import->columns.name] = csv_restore(row->cells[import->columns.name]);
     plan_row(&import->columns, import->mode, row, known ? import->values : NULL, &import->plan);
@@ -154,7 +157,7 @@ static enum status match(struct import *import, const struct csv_row *row,
     return status == OK ? match_row(&import->members, keys, &findings, verdict) : status;
 }
 
-/* A heading, unless it is the name of a member. */
+/* Check whether the row looks like a heading and matches no member. */
 static bool is_stray(const struct import *import, const struct match_verdict *verdict)
 {
     return values_stray(import->row_values) == STRAY_OTHER && verdict->number == 0;
@@ -208,8 +211,8 @@ static enum status keep_request(struct import *import, const struct csv_row *row
                         has_id ? id : NULL, &import->columns, &import->plan);
 }
 
-/* Whose address it is has unsubscribed, whatever the row calls them: that is not to wait for an
- * answer. */
+/* Record an unsubscription at once, even if the row needs a review.  It applies to the member
+ * who has this e-mail address, whatever name the row gives. */
 static enum status stop_mail(struct import *import, const struct csv_row *row,
                              const struct match_verdict *verdict)
 {
@@ -241,7 +244,8 @@ static enum status stop_mail(struct import *import, const struct csv_row *row,
                         &import->columns, plan);
 }
 
-/* The row can be mended in the file of rejects, or the question be answered. */
+/* Write the row to the rejects file and queue it for review.  The user can resolve it in either
+ * place. */
 static enum exit_code reject_and_ask(struct import *import, const struct csv_row *row,
                                      const struct match_verdict *verdict)
 {
@@ -255,18 +259,18 @@ static enum exit_code reject_and_ask(struct import *import, const struct csv_row
         return exit_code;
     plan_row(&import->columns, PLAN_UPDATE, row, NULL, &import->plan);
     if (import->plan.action != PLAN_ADD)
-        return EXIT_OK; /* something else is wrong, and must be mended first */
+        return EXIT_OK; /* the row has another error, which must be fixed first */
     if (verdict->candidate != 0)
         status = existing_get(&import->members, verdict->candidate, &member);
     if (status == OK)
         status = requests_add_review(
             &import->reviews, row->line, verdict->candidate == 0 ? NULL : member.id,
-            slice_of(reason, strcspn(reason, ";")), /* what to do to the file is no answer */
+            slice_of(reason, strcspn(reason, ";")), /* omit the advice after the ; */
             &import->columns, &import->plan);
     return status == OK ? EXIT_OK : state_spool_failed(import, status);
 }
 
-/* Is the member lapsed, and does the row not say anything of it? */
+/* Check whether the member is lapsed and the row gives no status. */
 static bool stays_lapsed(const struct import *import, const struct import_member *member)
 {
     const struct plan *plan = &import->plan;

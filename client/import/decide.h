@@ -1,16 +1,21 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* decide.h - what comes of each row, and of members without one. */
+/* decide.h - Decide whether each row adds a member, changes one or is rejected.
+ *
+ * The module also finds the active members who are missing from the file.  import.c calls it
+ * after the members are loaded and before anything is sent.  diff.c uses it for `export
+ * --diff`. */
 #ifndef CHAPTERCTL_DECIDE_H
 #define CHAPTERCTL_DECIDE_H
 
 #include "client/import/state.h"
 
-/* Joins the keys of all rows with those of the members. */
+/* Join the keys of all rows with the keys of the members. */
 enum exit_code decide_matches(struct import *import) MUST_CHECK;
-/* Decides on each row: counts it, shows it, and keeps its request or rejects it. */
+/* Decide on every row.  Count it, show it, and either save its request or reject it. */
 enum exit_code decide_rows(struct import *import) MUST_CHECK;
-/* Decides on one row and does nothing else: import->plan tells what, and import->values what
- * the member has that the row means.  Rows must come in the order of the file. */
+/* Decide on one row without counting, showing or saving it.  The decision is in import->plan,
+ * and the matching member's values are in import->values.  Rows must be passed in file
+ * order. */
 enum status decide_row(struct import *import, const struct csv_row *row,
                        struct import_member *out_member) MUST_CHECK;
 

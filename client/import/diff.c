@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* diff.c - rows are read, matched and compared as an import would do it.
- * Each difference is told as it is found, so memory does not grow with them. */
+/* diff.c - Read, match and compare rows in the same way as an import.
+ *
+ * Each difference is reported when it is found, so memory use does not depend on their
+ * number. */
 #include "client/import/diff.h"
 
 #include <string.h>
@@ -33,14 +35,14 @@ static void tell_field(struct import *import, uint64_t line, const struct import
     tell(import, &difference);
 }
 
-/* What a member has who was added without the field. */
+/* Check whether value is what a member gets when it is added without this field. */
 static bool is_default(const char *field, struct slice value)
 {
     return (strcmp(field, "kind") == 0 && slice_is_text(value, "individual")) ||
            (strcmp(field, "status") == 0 && slice_is_text(value, "active"));
 }
 
-/* An import leaves a field alone whose cell is empty.  Here it is a difference. */
+/* Report empty cells whose field has a value.  An import would leave those fields unchanged. */
 static void compare_empty(struct import *import, const struct csv_row *row,
                           const struct import_member *member)
 {
@@ -54,7 +56,7 @@ static void compare_empty(struct import *import, const struct csv_row *row,
     }
 }
 
-/* "77 123 45 02" and "771234502" */
+/* Treat "77 123 45 02" and "771234502" as the same phone number. */
 static bool is_same_phone(const struct import *import, const struct plan_change *change)
 {
     return strcmp(import->columns.column[change->column].name, "phone") == 0 &&
@@ -93,7 +95,8 @@ static enum exit_code compare_row(struct import *import, const struct csv_row *r
 
 /* --- members ------------------------------------------------------------------------------ */
 
-/* Nobody misses those who lapsed or left. */
+/* Check whether a member is missing from the file.  Members who lapsed or left are not expected
+ * there. */
 static bool is_missed(const struct import_member *member)
 {
     struct slice text = SLICE_NONE;

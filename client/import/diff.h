@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* diff.h - what differs between a file and the members, in both directions.
- * Nothing is changed. */
+/* diff.h - Compare a file with the chapter's members, without changing anything.
+ *
+ * The comparison finds rows without a member, members without a row, and fields that differ.
+ * import.c calls it for `export --diff`. */
 #ifndef CHAPTERCTL_DIFF_H
 #define CHAPTERCTL_DIFF_H
 
 #include "client/import/state.h"
 
-/* Tells the view.  The members must be loaded and the rows matched. */
+/* Report each difference to the view.  The members must be loaded and the rows matched. */
 enum exit_code diff_tell(struct import *import) MUST_CHECK;
 
 #endif

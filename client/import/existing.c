@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* existing.c - each member as the daemon sent it, after a header. */
+/* existing.c - Store each member in a spool as a header followed by the daemon's map. */
 #include "client/import/existing.h"
 
 #include <stddef.h>
 #include <string.h>
 
-/* Stands before each member's fields in the spool.  The member's number is its place, from
- * 1. */
+/* Precedes each member's fields in the spool.  A member's number is its offset plus 1. */
 struct header {
     uint8_t id[ID_SIZE];
     uint64_t line;
@@ -32,7 +31,7 @@ static void take_field(struct slice name, struct slice text, struct member_texts
         *status = text;
 }
 
-/* INVALID if it is no map. */
+/* Extract the texts that are used for matching.  Return INVALID if member is not a map. */
 static enum status read_texts(struct slice member, struct member_texts *texts, struct slice *id,
                               struct slice *status)
 {
@@ -188,7 +187,7 @@ static int compare(struct slice name, const char *other)
     return order != 0 ? order : (name.size > size) - (name.size < size);
 }
 
-/* The member's fields and by_name are both in the order of names. */
+/* This is a merge: the member's fields and by_name are both sorted by name. */
 void existing_values(const struct import_member *member, const struct import_columns *columns,
                      struct slice *out_values)
 {

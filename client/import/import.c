@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import.c - the steps of an import, in their order.
- * Nothing is sent before every row has been read, matched and checked. */
+/* import.c - Run the steps of an import in order.
+ *
+ * Nothing is sent until every row has been read, matched and checked. */
 #include "client/import/import.h"
 
 #include <stdlib.h>
@@ -48,7 +49,7 @@ static enum exit_code take_all(struct import *import, const struct own_chapter *
     return own_members(import->session, own, "reading members", take_member, import);
 }
 
-/* Of those whom no row can mean, only the number matters. */
+/* Load only the members that a row could match, and count the others. */
 static enum exit_code take_wanted(struct import *import, const struct own_chapter *own)
 {
     CLEANUP(mp_writer_done) struct mp_writer like = { 0 };
@@ -92,8 +93,8 @@ static enum exit_code load_members(struct import *import, bool all)
 
 /* --- the steps ---------------------------------------------------------------------------- */
 
-/* May the members lapse that the file does not have?  A broken file must not end
- * memberships. */
+/* Check whether the members who are missing from the file may lapse.  A damaged file must not
+ * end memberships. */
 static enum exit_code check_lapse(struct import *import)
 {
     const uint64_t absent = import->counts.absent;
@@ -175,7 +176,7 @@ static enum exit_code run(struct import *import)
     if (!import->checked && interrupted())
         report_error(import->options, "run the same command again",
                      "the import was interrupted. Nothing was changed");
-    /* The operator gets the rejects even if the daemon went away half-way. */
+    /* Save the rejects file even if the connection to the daemon was lost halfway. */
     if (import->checked) {
         const enum exit_code rejects_code = rejects_finish(import);
 
@@ -193,7 +194,7 @@ static enum exit_code run(struct import *import)
     return import->counts.rejected > 0 ? EXIT_DIFFERENCES : EXIT_OK;
 }
 
-/* The first steps of an import, and then only a look at what differs. */
+/* Run the first steps of an import, then report the differences instead of applying them. */
 static enum exit_code compare(struct import *import)
 {
     enum exit_code exit_code;

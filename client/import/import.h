@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import.h - members out of a CSV file. */
+/* import.h - Import members from a CSV file or a spreadsheet.
+ *
+ * This is the entry point of client/import/. It reads the file, matches its rows with the
+ * chapter's members, shows the changes and, if asked, sends them to the daemon. `chapterctl
+ * import`, `chapterctl export --diff` and the web UI (web/upload.c) call it. */
 #ifndef CHAPTERCTL_IMPORT_H
 #define CHAPTERCTL_IMPORT_H
 
@@ -14,21 +18,23 @@
 
 struct import_settings {
     const char *path;
-    int fd;        /* the file, if it is open already: path is what it is called; else 0 */
-    FILE *rejects; /* gets the rejected rows, and stays open; NULL: a file beside the list */
+    int fd; /* 0, or an open file, in which case path is only its name in messages */
+    /* receives rejected rows and stays open; NULL: write a file next to the list */
+    FILE *rejects;
     enum plan_mode mode;
-    bool apply;                   /* else nothing is changed, only shown */
-    bool lapse;                   /* members that the file does not have lapse */
-    bool force;                   /* even if they are many */
-    bool compare;                 /* nothing is changed: the view is told what differs */
-    const char *encoding;         /* of the file; NULL: found */
-    enum date_order dates;        /* DATES_UNDECIDED: the file tells */
-    const struct column_map *map; /* NULL: by the names, and what is remembered */
+    bool apply;                   /* false: only show the changes */
+    bool lapse;                   /* mark members who are not in the file as lapsed */
+    bool force;                   /* lapse them even if there are many */
+    bool compare;                 /* only report the differences to the view */
+    const char *encoding;         /* the file's encoding; NULL: detect it */
+    enum date_order dates;        /* DATES_UNDECIDED: detect the order */
+    const struct column_map *map; /* NULL: use the column names and any remembered map */
     struct import_view view;
 };
 
-/* Reads the file several times: to know what its columns hold, to know its keys, and to plan
- * and show.  Failures have been reported; EXIT_DIFFERENCES if rows were rejected. */
+/* Run an import.  The file is read several times: to identify the columns, to collect the keys,
+ * and to plan and show the changes.  Report any failure.  Return EXIT_DIFFERENCES if rows were
+ * rejected. */
 enum exit_code import_run(struct session *session, const struct import_settings *settings);
 
 #endif

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* join.c - keys of members and rows go into sorters, one for each sort of key.
- * Sorted, equal keys stand together.  So each row learns of the member with its key, of the
- * first row with it, and of other names with its e-mail. */
+/* join.c - Sort the keys of members and rows, with one sorter for each type of key.
+ *
+ * Sorting puts equal keys next to each other.  One pass then finds, for each row, the member
+ * with the same key, the first row with that key, and other names with the same e-mail
+ * address. */
 #include "client/import/join.h"
 
 #include <string.h>
@@ -9,8 +11,8 @@
 #include "client/base/interrupt.h"
 #include "client/import/text.h"
 
-#define ROW_BIT (1ull << 63) /* of a key's value: it is a row's line, not a member's number */
-#define FINDING_SHIFT 60     /* of a finding's value: its sort, then the first row's line */
+#define ROW_BIT (1ull << 63) /* set in a key's value if it is a line, not a member's number */
+#define FINDING_SHIFT 60     /* a finding's value has its type above the first row's line */
 
 /* --- keys --------------------------------------------------------------------------------- */
 
@@ -36,14 +38,14 @@ static enum status add_external_id(struct import_join *join, struct slice text, 
     return sorter_add(join->external_ids, (struct sort_record){ key.high, key.low, value });
 }
 
-/* Whether somebody has an external id, too, comes along in the lowest bit. */
+/* Store in the lowest bit whether the person also has an external id. */
 static uint64_t with_numbered(uint64_t value, bool numbered)
 {
     return (value & ROW_BIT) | (value & ~ROW_BIT) << 1 | numbered;
 }
 
-/* A member's e-mail is added once more with 0 for the name, so that it comes before all names
- * that share it. */
+/* Add an e-mail and name key.  A member's address is added a second time with 0 as the name, so
+ * that it sorts before all names with that address. */
 static enum status add_person(struct import_join *join, struct slice email, uint64_t name,
                               uint64_t value)
 {
@@ -63,7 +65,7 @@ bool keys_are_bare(const struct row_keys *keys)
     return !keys->has_id && !keys->has_external_id && !keys->has_email;
 }
 
-/* Of rows with nothing else, what would tell them apart comes along: 20 bits of each trait. */
+/* A row that has only a name carries its traits in the key's value, 20 bits for each trait. */
 #define BARE_BIT (1ull << 63)
 #define TRAIT_BITS 20
 
@@ -151,7 +153,7 @@ enum status join_add_row(struct import_join *join, const struct row_keys *keys, 
 
 /* --- groups of one key -------------------------------------------------------------------- */
 
-/* The records of one key: first members, then rows by their lines. */
+/* The records with the same key: first the members, then the rows in line order. */
 struct group {
     bool any;
     uint64_t high;
@@ -174,7 +176,7 @@ static void enter_group(struct group *group, const struct sort_record *record)
     *group = (struct group){ true, record->high, record->low, 0, 0 };
 }
 
-/* The next record of a key; counts it. */
+/* Take the next record from a sorter and update the progress. */
 static enum status take_key(struct pass *pass, struct sorter *sorter,
                             struct sort_record *out_record)
 {
@@ -195,7 +197,7 @@ static enum status add_finding(struct pass *pass, uint64_t line, enum finding fi
         (struct sort_record){ line, member, (uint64_t)finding << FINDING_SHIFT | first });
 }
 
-/* A row of the group.  Nothing needs to be said if it is the only row and there is no
+/* Add a row to the group.  No finding is needed if it is the first row and the group has no
  * member. */
 static enum status add_row(struct pass *pass, struct group *group, enum finding finding,
                            uint64_t line)
@@ -214,7 +216,7 @@ static enum status add_row(struct pass *pass, struct group *group, enum finding 
     return add_finding(pass, line, finding, group->member, group->first);
 }
 
-/* If two members have the same key, no row can mean one of them by it. */
+/* Add a member to the group.  A key that two members share cannot identify either of them. */
 static enum status add_member(struct pass *pass, struct group *group, uint64_t number)
 {
     bool outdated = false;
@@ -225,7 +227,8 @@ static enum status add_member(struct pass *pass, struct group *group, uint64_t n
     return status;
 }
 
-/* A member that was changed while the list was read has come twice.  The last one counts. */
+/* Join by id.  A member that changed during the listing appears twice, and the last copy
+ * wins. */
 static enum status join_ids(struct pass *pass)
 {
     struct group group = { 0 };
@@ -264,15 +267,16 @@ static enum status join_external_ids(struct pass *pass)
     return status;
 }
 
-/* All names that share an e-mail.  Only the first row of a name can be a new member; later ones
- * are duplicates.  A couple or a club has one mailbox, and tells its members apart by external
- * ids: whoever has one of their own is nobody else. */
+/* All names that share an e-mail address.  Only the first row with a name can be a new member,
+ * and later ones are duplicates.  A couple or a club may share a mailbox and distinguish its
+ * members by external id.  A person with their own external id is treated as a separate
+ * person. */
 struct mailbox {
     uint64_t key;
-    uint64_t member;     /* one that has it, 0: none */
-    uint64_t unnumbered; /* one without an external id */
-    size_t names;        /* in the file */
-    uint64_t held;       /* the line of the first name, unless it is somebody for certain */
+    uint64_t member;     /* a member with this address, or 0 */
+    uint64_t unnumbered; /* such a member without an external id, or 0 */
+    size_t names;        /* number of names in the file */
+    uint64_t held;       /* line of the first name, or 0 if that person is already identified */
 };
 
 static enum status add_name(struct pass *pass, struct mailbox *mailbox,
@@ -357,7 +361,8 @@ static enum status add_names_of_members(struct pass *pass)
     return status;
 }
 
-/* Their own rows are known by now, so nobody else's row is compared with them. */
+/* Mark the members that a row has matched, so that no other row is compared with them by
+ * name. */
 static enum status set_claims(struct pass *pass)
 {
     struct sort_record record;
@@ -369,19 +374,20 @@ static enum status set_claims(struct pass *pass)
     return status;
 }
 
-/* Everybody of one name. */
+/* All members and rows with the same name. */
 struct namesakes {
     uint64_t name;
     size_t members;
     uint64_t numbers[NAMESAKES_MAX + 1];
-    size_t rows; /* with nothing else, and each another person */
+    size_t rows; /* rows that have only a name and are distinct people */
     struct {
         uint64_t line;
         struct traits traits;
     } row[NAMESAKES_MAX];
 };
 
-/* If an earlier row may be of the same person, the finding says which, and what differs. */
+/* Compare a row with earlier rows of the same name.  If one may be the same person, add a
+ * finding with that row's line and the trait that differs. */
 static enum status compare_rows(struct pass *pass, struct namesakes *namesakes, uint64_t line,
                                 uint64_t packed)
 {
@@ -447,7 +453,7 @@ enum status join_all(struct import_join *join, struct import_members *members,
     struct pass pass = { join, members, progress, 0 };
     enum status status;
 
-    /* Ids come first: they tell which members are outdated. */
+    /* Join the ids first, because they show which members are outdated. */
     if ((status = join_ids(&pass)) != NOT_FOUND)
         return status;
     sorter_free(&join->ids);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* match.c - is the row a member, a new one, or a question for the operator?
- * Nobody is merged by guess: the operator decides on shared mailboxes and contradicting
- * keys. */
+/* match.c - Classify a row as an existing member, a new member or a case for review.
+ *
+ * The import does not guess when a mailbox is shared or keys contradict each other.  It leaves
+ * those cases to the user. */
 #include "client/import/match.h"
 
 #include <stdio.h>
@@ -33,7 +34,7 @@ enum status match_keys_of(const struct import_columns *columns, const struct csv
 
 /* --- verdicts ----------------------------------------------------------------------------- */
 
-/* A question for the operator.  candidate: the member that it may be, 0 if there is none. */
+/* Reject the row and request a review.  candidate is the member that it may be, or 0. */
 static void ask(struct match_verdict *verdict, uint64_t candidate, const char *reason)
 {
     verdict->result = MATCH_REJECT;
@@ -44,7 +45,7 @@ static void ask(struct match_verdict *verdict, uint64_t candidate, const char *r
                    language_text(reason));
 }
 
-/* reason is one of these. */
+/* The reasons for reject_as_duplicate(), which appends a line number. */
 #define SAME_MEMBER N_("duplicate: same member as line")
 #define SAME_ID N_("duplicate: same id as line")
 #define SAME_EXTERNAL_ID N_("duplicate: same external id as line")
@@ -60,7 +61,7 @@ static void reject_as_duplicate(struct match_verdict *verdict, const char *reaso
                    (unsigned long long)line);
 }
 
-/* The line of the row that took the member; 0: none did yet. */
+/* Get the line of the row that matched this member, or 0 if no row has yet. */
 static enum status taken_by(struct import_members *members, uint64_t number, uint64_t *out_line)
 {
     struct import_member member;
@@ -89,15 +90,14 @@ static enum status take(struct import_members *members, uint64_t number, uint64_
     return existing_set_line(members, number, line);
 }
 
-/* By the keys that somebody gave the member: id and external id.  verdict->number is set if a
- * member has one of them. */
+/* Match by id and external id.  Set verdict->number if a member has one of them. */
 static void find_by_ids(const struct row_keys *keys, const struct findings *findings,
                         struct match_verdict *verdict)
 {
     const struct same_key *id = &findings->by[FINDING_ID];
     const struct same_key *external_id = &findings->by[FINDING_EXTERNAL_ID];
-    /* If members share an external id already, their ids tell them apart.  So an export can
-     * always be imported. */
+    /* If members already share an external id, their ids distinguish them.  This ensures that
+     * an export can always be imported. */
     const bool shared = id->member != 0 && external_id->member == MEMBER_AMBIGUOUS;
 
     if (id->first != findings->line)
@@ -116,8 +116,8 @@ static void find_by_ids(const struct row_keys *keys, const struct findings *find
         verdict->number = id->member != 0 ? id->member : external_id->member;
 }
 
-/* A new member must not have somebody else's e-mail, unless an id says that they are two
- * people. */
+/* Request a review if a new member has another person's e-mail address, unless an id shows that
+ * they are two people. */
 static void check_mailbox(const struct row_keys *keys, const struct findings *findings,
                           struct match_verdict *verdict)
 {
@@ -167,7 +167,7 @@ enum judgement { IS_THE_SAME, IS_ANOTHER, IS_NAMESAKE, IS_UNSURE };
 
 struct candidate {
     uint64_t number;
-    uint64_t line; /* of the row that took them; 0: none */
+    uint64_t line; /* line of the row that matched this member, or 0 */
     struct likeness likeness;
     bool has_email;
     enum judgement judgement;
@@ -181,8 +181,9 @@ static struct slice text_of(const struct import_member *member, const char *fiel
     return text_trim(text);
 }
 
-/* One name is not enough, unless neither has anything else that tells people apart.  If the row
- * alone has, or a number and an e-mail of its own, it counts as somebody new. */
+/* Decide whether a row and a member with the same name are the same person.  The name is enough
+ * only if neither has any other identifying detail.  The row counts as a new member if only the
+ * row has such a detail, or if it has its own number and a different e-mail address. */
 static enum judgement judge(const struct row_keys *keys, bool has_email, bool has_number,
                             const struct likeness *likeness)
 {
@@ -245,7 +246,7 @@ static void ask_about(const struct row_keys *keys, const struct candidate *candi
     ask(verdict, candidate->number, reason);
 }
 
-/* Who agrees in more is meant, if that is one. */
+/* Pick the candidate with the most matching details.  Set *out_tie if there are several. */
 static const struct candidate *best_of(const struct candidate *candidates, size_t count,
                                        bool *out_tie)
 {
@@ -264,7 +265,7 @@ static const struct candidate *best_of(const struct candidate *candidates, size_
     return best;
 }
 
-/* Members of the row's name whom no row means by a better key. */
+/* Match among the members who have the row's name and were not matched by a stronger key. */
 static enum status find_by_name(struct import_members *members, const struct row_keys *keys,
                                 const struct findings *findings, struct match_verdict *verdict)
 {
@@ -302,7 +303,7 @@ static enum status find_by_name(struct import_members *members, const struct row
     return OK;
 }
 
-/* An earlier row has the same name, and neither has anything better. */
+/* Handle a row that has the same name as an earlier row, when neither has a stronger key. */
 static enum status compare_with_earlier(struct import_members *members,
                                         const struct findings *findings,
                                         struct match_verdict *verdict)
@@ -340,8 +341,8 @@ static bool same_email(struct slice a, struct slice b)
            text_key_normalised(b, &right) && left == right;
 }
 
-/* A list may have been numbered anew.  So whoever has the number is meant only if something
- * else agrees; else it is whoever has the e-mail and the name. */
+/* Match by external id.  A list may have been renumbered, so the name or the e-mail address
+ * must agree too.  If neither does, use the member with the row's e-mail address and name. */
 static enum status take_by_number(struct import_members *members, const struct row_keys *keys,
                                   const struct findings *findings,
                                   struct match_verdict *verdict)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notes.c - what the operator should know of the file's columns, and of this node. */
+/* notes.c - Build the notices about the file's columns and the state of this node. */
 #include "client/import/notes.h"
 
 #include <inttypes.h>

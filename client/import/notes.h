@@ -1,15 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notes.h - notices about a file as a whole, before its rows are decided on. */
+/* notes.h - Add the notices that concern a whole import rather than one row.
+ *
+ * import.c calls the first two functions before it decides on the rows, and the third one
+ * afterward. */
 #ifndef CHAPTERCTL_NOTES_H
 #define CHAPTERCTL_NOTES_H
 
 #include "client/import/state.h"
 
-/* Names the columns that are not imported as their names may suggest. */
+/* Report the columns that are ignored or kept as extra fields. */
 void note_columns(struct import *import);
-/* Names the columns whose tier a recovery has chosen, and the chapter has not confirmed. */
+/* Report the columns whose tier (who may see the field) was inferred during a recovery and has
+ * not been confirmed by the chapter. */
 enum exit_code note_followed(struct import *import) MUST_CHECK;
-/* Warns if the new members may include people who were erased, and this node cannot know it. */
+/* Warn if the new members may include erased people that this node cannot recognize. */
 void note_erased_unknown(struct import *import);
 
 #endif

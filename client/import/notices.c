@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notices.c - a spool, because every row may have its notice. */
+/* notices.c - Store notices in a spool, because every row may have one. */
 #include "client/import/notices.h"
 
 #include <stdarg.h>
@@ -10,14 +10,15 @@
 
 #include "client/base/language.h"
 
-/* Stands before the texts of each notice: column, code and text, each with its NUL. */
+/* Precedes the three NUL-terminated texts of a notice: column, code and text. */
 struct header {
     uint64_t line;
     uint32_t has_column;
     uint32_t size;
 };
 
-/* Values stand in notices.  What was cut, or was never UTF-8, is taken out. */
+/* Remove invalid or truncated UTF-8, which quoted values may contain.  Return the size,
+ * including the NUL. */
 static size_t end_whole(char *text)
 {
     uint8_t *at = (uint8_t *)text;

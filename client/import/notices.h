@@ -1,35 +1,38 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notices.h - what an import has to say to people and programs, by line and column.
- * Memory does not grow with their number. */
+/* notices.h - Collect the notices (non-fatal messages) of an import.
+ *
+ * Any step of the import can add a notice about a line, a column or the whole file.  The CLI
+ * and the web UI read them back to show them.  Memory use does not depend on their number. */
 #ifndef CHAPTERCTL_NOTICES_H
 #define CHAPTERCTL_NOTICES_H
 
 #include "client/base/spool.h"
 
-#define NOTICE_TEXT_SIZE 1024 /* a longer text is cut */
+#define NOTICE_TEXT_SIZE 1024 /* a longer text is truncated */
 
-/* A zeroed one is empty. */
+/* A zeroed struct is empty. */
 struct notices {
     struct spool spool;
     uint64_t count;
-    enum status status; /* of the first failure; after it nothing is added */
+    enum status status; /* the first failure, after which nothing is added */
 };
 
-/* line 0: of the whole file.  column NULL: of the whole row, or of no single column; otherwise
- * it is the column's name in the file.  code: a stable word like "names-joined", for programs.
- * format gives one English sentence without a full stop.  A failure stands in
+/* Add a notice.  line is 0 for the whole file.  column is the column's name in the file, or
+ * NULL if the notice is not about one column.  code is a stable identifier for programs, such
+ * as "names-joined".  format is English text without a final period.  A failure is recorded in
  * notices->status. */
 void notices_add(struct notices *notices, uint64_t line, const char *column, const char *code,
                  const char *format, ...) __attribute__((format(printf, 5, 6)));
 
 struct notice {
-    uint64_t line;      /* 0: of the whole file */
+    uint64_t line;      /* 0: the whole file */
     const char *column; /* NULL if there is none */
     const char *code;
     const char *text;
 };
-/* The notice at *offset, which is 0 for the first and moves on.  Its texts are valid until the
- * notices are used again.  NOT_FOUND after the last; NO_MEMORY, NO_SPACE or IO with errno. */
+/* Get the notice at *offset (0 for the first) and advance *offset.  The texts are valid until
+ * the next call with these notices.  Return NOT_FOUND after the last, NO_MEMORY, or NO_SPACE or
+ * IO with errno. */
 enum status notices_next(struct notices *notices, uint64_t *offset,
                          struct notice *out_notice) MUST_CHECK;
 void notices_done(struct notices *notices);

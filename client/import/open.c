@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* open.c - the file as CSV in UTF-8, with its header found.  What cannot be read gets a message
- * that names the cause and the next step. */
+/* open.c - Convert the file to UTF-8 CSV and find its header row.
+ *
+ * If the file cannot be read, the error names the cause and the next step. */
 #include "client/import/open.h"
 
 #include <errno.h>
@@ -58,7 +59,7 @@ static enum exit_code report_header(const struct import *import, enum status sta
 
 /* --- the encoding ------------------------------------------------------------------------- */
 
-/* Each candidate with a cell as it would read: the operator sees which one is right. */
+/* Show a sample cell in each candidate encoding, so that the user can pick the right one. */
 static enum exit_code ask_for_encoding(struct import *import)
 {
     const struct csv_guess *const guess = &import->input.guess;
@@ -163,7 +164,8 @@ static enum exit_code report_sheet(const struct import *import, enum status stat
     }
 }
 
-/* The temporary file belongs to the input in any case. */
+/* Convert a sheet to CSV in a temporary file.  The input owns that file, even after a
+ * failure. */
 static enum status write_sheet(struct import *import, size_t from)
 {
     struct progress progress;
@@ -209,8 +211,8 @@ static bool sheet_has_names(const struct import *import)
     return found;
 }
 
-/* The first sheet that has names of columns: before it there may be one to be read by people.
- * Without any, the first that holds anything. */
+/* Find the first sheet that has known column names, since earlier sheets may hold instructions.
+ * If there is none, use the first sheet that is not empty. */
 static enum status find_sheet(struct import *import)
 {
     enum status status = write_sheet(import, 0);
@@ -224,7 +226,8 @@ static enum status find_sheet(struct import *import)
     return status;
 }
 
-/* Whoever mends the rejected rows opens them in the spreadsheet, too: so they get a mark. */
+/* Read a spreadsheet.  Its rejects file gets a byte order mark, because the user will open that
+ * file in a spreadsheet program too. */
 static enum exit_code read_sheet(struct import *import)
 {
     enum status status = find_sheet(import);

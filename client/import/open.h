@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* open.h - the file that is imported: a spreadsheet, or CSV in whatever encoding. */
+/* open.h - Open the file to import: a spreadsheet, or CSV in any encoding.
+ *
+ * import.c calls this module first.  It detects the file type and the encoding, finds the
+ * header row, and prepares the reader that all later passes use. */
 #ifndef CHAPTERCTL_OPEN_H
 #define CHAPTERCTL_OPEN_H
 
 #include "client/import/state.h"
 
-/* import->reader stands at the first row after the header then. */
+/* Open the file and position import->reader at the first row after the header. */
 enum exit_code open_list(struct import *import) MUST_CHECK;
 enum exit_code open_report_unreadable(const struct import *import, int error);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* own.c - members.list, page by page, until there is no cursor any more. */
+/* own.c - Send members.list requests until the daemon returns no cursor. */
 #include "client/import/own.h"
 
 #include <string.h>
@@ -119,7 +119,7 @@ static enum exit_code receive(struct walk *walk, struct slice *page)
     if (walk->like.size == 0)
         return session_receive_raw(walk->session, page);
     exit_code = session_receive_if_known(walk->session, page);
-    /* Whoever was changed since the walk began may have been counted before. */
+    /* A member that changed after the listing began may have been counted already. */
     walk->others.counted =
         exit_code == EXIT_OK && mp_map_get_uint(*page, "others_active", &active) &&
         mp_map_get_uint(*page, "reached", &reached) && reached <= walk->own->seq;

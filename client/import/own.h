@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* own.h - the node's own chapter, and all of its members with their private fields. */
+/* own.h - Fetch this node's chapter and its members, including their private fields.
+ *
+ * The import and the export use this module to page through the daemon's members.list. */
 #ifndef CHAPTERCTL_OWN_H
 #define CHAPTERCTL_OWN_H
 
@@ -8,29 +10,32 @@
 
 struct own_chapter {
     char code[CODE_SIZE];
-    uint64_t members; /* their number when the daemon was asked */
+    uint64_t members; /* the number of members at the time of the request */
     uint64_t seq;
-    bool erased_unknown; /* after a restore, this node may not know of all who were erased */
+    bool erased_unknown; /* after a restore, this node may not know about every erasure */
 };
 enum exit_code own_chapter(struct session *session, struct own_chapter *out_own) MUST_CHECK;
 
-/* Called for each member's map.  Anything but EXIT_OK ends the walk; it must have been
- * reported. */
+/* Called with each member's map.  Any result other than EXIT_OK stops the listing, and the
+ * callback must have reported the failure. */
 typedef enum exit_code own_visit(void *context, struct slice member);
-/* Members come by ascending seq.  One that is changed meanwhile may come twice.  Failures have
- * been reported, except an interruption: EXIT_FAILED, and interrupted() is true. */
+/* Visit all members in order of their sequence numbers.  A member that changes during the
+ * listing may be visited twice.  Report any failure except an interruption.  After an
+ * interruption, the result is EXIT_FAILED and interrupted() is true. */
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context) MUST_CHECK;
 
 struct own_others {
-    bool counted; /* false: the daemon cannot pick, or members changed meanwhile; ask for all */
+    /* false: list all members, because the daemon cannot filter or members changed */
+    bool counted;
     uint64_t active;
 };
-/* The same for those whom "like" of members.list picks. */
+/* Like own_members(), but visit only the members that the "like" argument of members.list
+ * selects. */
 enum exit_code own_members_like(struct session *session, const struct own_chapter *own,
                                 const char *label, struct slice like, own_visit *visit,
                                 void *context, struct own_others *out_others) MUST_CHECK;
-/* Reports that this version does not understand the daemon's answer. */
+/* Report that this version does not understand the daemon's reply. */
 enum exit_code own_malformed(struct session *session);
 
 #endif

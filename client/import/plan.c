@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* plan.c - the cells of a row against the fields of a member.
- * An empty cell never takes anything away. */
+/* plan.c - Compare the cells of a row with the fields of a member.
+ *
+ * An empty cell never clears a field. */
 #include "client/import/plan.h"
 
 #include <stdio.h>
@@ -38,8 +39,8 @@ static uint8_t with_letters(uint8_t byte, enum letters letters)
     return byte;
 }
 
-/* Trims a text, ends its lines with LF, and writes codes in their own case.  The text never
- * grows, so the texts of a row always fit. */
+/* Trim a text, convert CRLF to LF, and put codes in their standard case.  The text never grows,
+ * so the texts of a row always fit. */
 static struct slice tidy(struct plan *plan, const struct field_rule *rule, struct slice text)
 {
     const enum letters letters = letters_of(rule);
@@ -76,14 +77,14 @@ static const char *objection_to(const struct import_column *column, struct slice
     return text.size > PLAN_UNKNOWN_SIZE_MAX ? N_("is longer than 4096 bytes") : NULL;
 }
 
-/* Whoever unsubscribed stays so: only they can take it back, and no list knows that they
- * did. */
+/* Check whether the field records an unsubscription.  An import never reverses one, because a
+ * list cannot show that the member subscribed again. */
 static bool stays(const struct import_column *column, struct slice old)
 {
     return slice_is_text(old, "no") && strcmp(column->name, "mail") == 0;
 }
 
-/* False if the row is rejected. */
+/* Plan the change for one cell.  Return false if the row is rejected. */
 static bool plan_cell(const struct import_columns *columns, enum plan_mode mode, size_t at,
                       struct slice cell, struct slice old, struct plan *plan)
 {
@@ -92,8 +93,7 @@ static bool plan_cell(const struct import_columns *columns, enum plan_mode mode,
     const char *objection;
     struct slice text;
 
-    /* If the cell is what the daemon has, nothing is to be done, even if tidying would change
-     * it. */
+    /* A cell that equals the stored value needs no change, even if tidy() would alter it. */
     if (text_trim(raw).size == 0 || (old.size > 0 && slice_equal(raw, old)))
         return true;
     text = tidy(plan, column->rule, raw);
@@ -121,15 +121,16 @@ static struct plan_change *find_change(struct plan *plan, size_t column)
     return NULL;
 }
 
-/* Whoever has lapsed, and is paid up again, is active, unless the list says otherwise. */
+/* Check whether a new end date renews a lapsed member.  A status in the list takes
+ * precedence. */
 static bool renews(const struct plan_change *expires, int32_t days, const struct plan *plan,
                    struct slice had)
 {
     return expires != NULL && days >= plan->today && slice_is_text(had, "lapsed");
 }
 
-/* Whoever's membership has ended is no active member, whatever else the list says.  The daemon
- * would lapse them at its next daily job; until then they would count. */
+/* Adjust the status to the end date.  An expired member is not active, even if the list says
+ * so.  Otherwise the member would be counted until the daemon's next daily job. */
 static void end_membership(const struct import_columns *columns, enum plan_mode mode,
                            const struct slice *old, struct plan *plan)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* refusals.c - a spool, because a daemon may refuse every row. */
+/* refusals.c - Store refusals in a spool, because the daemon may refuse every row. */
 #include "client/import/refusals.h"
 
 #include <stdio.h>

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* refusals.h - the rows that the daemon refused, with its reasons. */
+/* refusals.h - Collect the rows that the daemon refused, with its reasons.
+ *
+ * send.c adds refusals as the replies arrive.  It then reads them back in line order to write
+ * the rejects file. */
 #ifndef CHAPTERCTL_REFUSALS_H
 #define CHAPTERCTL_REFUSALS_H
 
@@ -9,17 +12,19 @@
 
 #define REFUSAL_REASON_SIZE 256
 
-/* A zeroed one is empty. */
+/* A zeroed struct is empty. */
 struct import_refusals {
     struct spool spool;
     uint64_t count;
-    struct sorter *by_line; /* NULL before the first */
+    struct sorter *by_line; /* NULL until the first refusal */
 };
 
-/* A reason that is too long is cut.  NO_MEMORY, NO_SPACE or IO with errno, as the next. */
+/* Add a refusal, truncating a reason that is too long.  This and the next function may return
+ * NO_MEMORY, or NO_SPACE or IO with errno. */
 enum status refusals_add(struct import_refusals *refusals, uint64_t line,
                          struct slice reason) MUST_CHECK;
-/* The next one by line; NOT_FOUND after the last.  Nothing may be added afterwards. */
+/* Take the next refusal in line order.  Return NOT_FOUND after the last.  Nothing may be added
+ * after the first call. */
 enum status refusals_take(struct import_refusals *refusals, uint64_t *out_line,
                           char out_reason[REFUSAL_REASON_SIZE]) MUST_CHECK;
 void refusals_done(struct import_refusals *refusals);

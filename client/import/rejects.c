@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rejects.c - NAME.rejects.csv: the rejected rows, after two columns with line and reason.
- * The operator mends the rows there and imports that file; those two columns are not read. */
+/* rejects.c - Write NAME.rejects.csv, with the columns "row" and "reason" before each row's
+ * cells.
+ *
+ * The user fixes the rows in that file and imports it.  Those two columns are not imported. */
 #include "client/import/rejects.h"
 
 #include <errno.h>
@@ -26,7 +28,7 @@ static bool is_shown(const struct import *import, size_t column)
     return known == NULL || known->role != COLUMN_IGNORED || column_is_daemons(known->folded);
 }
 
-/* A spreadsheet can open only valid UTF-8 without NUL. */
+/* Write a cell as valid UTF-8 without NUL, so that a spreadsheet program can open the file. */
 static void write_cell(FILE *stream, char separator, struct slice cell)
 {
     char *whole;
@@ -58,7 +60,7 @@ static void write_cells(const struct import *import, FILE *stream, const char *f
     (void)putc('\n', stream);
 }
 
-/* In the file's own encoding. */
+/* Write a row in the encoding of the imported file. */
 static enum exit_code write_row(const struct import *import, const char *first,
                                 const char *second, const struct csv_row *row)
 {
@@ -77,8 +79,8 @@ static enum exit_code write_row(const struct import *import, const char *first,
     return EXIT_OK;
 }
 
-/* Nobody's saving gives a file this fraction of a second, in nanoseconds: so it tells a file
- * that is still as it was written from one that somebody has mended. */
+/* The nanoseconds of a new rejects file's modification time.  Saving the file practically never
+ * produces this value, so it distinguishes an untouched file from an edited one. */
 #define AS_WRITTEN_NS 271828100
 
 static bool may_replace(const char *path)
@@ -94,7 +96,7 @@ static void mark_as_written(FILE *stream)
     const struct timespec times[] = { { .tv_nsec = UTIME_OMIT },
                                       { .tv_sec = time(NULL), .tv_nsec = AS_WRITTEN_NS } };
 
-    /* If that fails, the file counts as changed, and is kept. */
+    /* If this fails, the file counts as edited and is not overwritten. */
     if (fflush(stream) == 0)
         (void)futimens(fileno(stream), times);
 }
@@ -112,8 +114,8 @@ static size_t ending_of(const char *name, size_t size)
     return 0;
 }
 
-/* DIR/NAME.rejects.csv, the second time DIR/NAME.rejects-2.csv; if dir is NULL, in the
- * directory of the imported file. */
+/* Build the name DIR/NAME.rejects.csv, or DIR/NAME.rejects-2.csv on the second attempt, and so
+ * on.  If dir is NULL, use the directory of the imported file. */
 static char *name_in(const struct import *import, const char *dir, int time)
 {
     char number[16] = "";
@@ -133,7 +135,7 @@ static char *name_in(const struct import *import, const char *dir, int time)
     return printed < 0 ? NULL : name;
 }
 
-/* A file that somebody has mended is never lost.  NULL only without memory. */
+/* Find a name that does not overwrite an edited file.  Return NULL only if memory runs out. */
 static char *free_name_in(struct import *import, const char *dir)
 {
     char *first = name_in(import, dir, 1);
@@ -152,7 +154,7 @@ static char *free_name_in(struct import *import, const char *dir)
     return name;
 }
 
-/* Tries the directory of the imported file, then this one, then that of temporary files. */
+/* Try the directory of the imported file, then the current one, then the temporary one. */
 static enum exit_code open_rejects(struct import *import)
 {
     const char *temporary = getenv("TMPDIR");

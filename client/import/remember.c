@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* remember.c - the node keeps the lines of the map as they were written. */
+/* remember.c - Store and fetch the lines of a column map with map.put and map.get. */
 #include "client/import/remember.h"
 
 #include <sodium.h>
@@ -10,7 +10,7 @@
 
 #define KIND_SIZE 16
 
-/* As hexadecimal digits.  Neither capitals nor accents make another kind of file. */
+/* Hash the header row into hexadecimal digits, ignoring case and accents. */
 static void kind_of(const struct csv_row *header, char out_kind[2 * KIND_SIZE + 1])
 {
     crypto_generichash_state hash;
@@ -50,7 +50,7 @@ static void take_lines(struct import *import, const json_t *lines)
         if (words != NULL && strlen(words) < sizeof text - size - 1)
             size += (size_t)snprintf(text + size, sizeof text - size, "%s\n", words);
     }
-    /* Another version may know more fields: then the map is as if it were not there. */
+    /* Ignore a map that cannot be read.  Another version may know more fields. */
     if (size == 0 || map_read(slice_of(text, size), map, reason) != OK)
         return;
     import->map = map;

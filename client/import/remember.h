@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* remember.h - what somebody said of a kind of file (--map, --dates) holds for the next one,
- * whoever imports it.  Files are of one kind if their headers have the same names. */
+/* remember.h - Reuse --map and --dates for later files that have the same column names.
+ *
+ * The daemon stores the settings, so they apply to every user of this node.  open.c looks them
+ * up when it opens a file, and import.c saves them after the import is applied. */
 #ifndef CHAPTERCTL_REMEMBER_H
 #define CHAPTERCTL_REMEMBER_H
 
 #include "client/import/state.h"
 
-/* Unless a map was given: import->map becomes the one that the node keeps, if there is one. */
+/* Set import->map to the remembered map, if there is one and the user gave none. */
 enum exit_code remember_find(struct import *import) MUST_CHECK;
-/* The node keeps what was given for this import.  An empty map makes it forget. */
+/* Save the settings that were given for this import.  An empty map deletes the remembered
+ * one. */
 enum exit_code remember_keep(struct import *import) MUST_CHECK;
 
 #endif

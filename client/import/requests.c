@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* requests.c - operations of members.apply in a spool, written as they will be sent. */
+/* requests.c - Spool members.apply operations in the encoding in which they are sent. */
 #include "client/import/requests.h"
 
 #include <endian.h>
 #include <string.h>
 
-/* Stands before each operation in the spool. */
+/* Precedes each operation in the spool. */
 struct header {
     uint64_t line;
     uint32_t size;
@@ -14,11 +14,11 @@ struct header {
     uint8_t id[ID_SIZE];
 };
 
-/* The sorter's value is an offset in the spool above a size, so that one read is enough. */
+/* A sorter value packs a spool offset above a size, so that one read is enough. */
 #define SIZE_BITS 20
 _Static_assert(SPOOL_PIECE_MAX < 1 << SIZE_BITS, "SIZE_BITS");
 
-/* id: what to order it by, or NULL. */
+/* Append the operation in the writer to the spool.  id is its sort key, or NULL. */
 static enum status keep(struct import_requests *requests, uint64_t line, enum request_sort sort,
                         const uint8_t *id)
 {
@@ -50,7 +50,7 @@ static struct mp_writer *begin(struct import_requests *requests, size_t keys)
     return &requests->writer;
 }
 
-/* Writes what follows the fields. */
+/* Write the keys that follow the fields. */
 static void end(struct mp_writer *writer, const uint8_t *id)
 {
     char text[UUID_TEXT_SIZE];
@@ -127,7 +127,7 @@ uint64_t requests_total(const struct import_requests *requests)
     return total;
 }
 
-/* Moves *offset past the operation. */
+/* Read the header at *offset and move *offset past the operation. */
 static enum status next_header(struct spool *spool, uint64_t *offset, struct header *out_header)
 {
     const uint8_t *bytes = NULL;

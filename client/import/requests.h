@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* requests.h - the changes that an import will make, in the form in which they are sent.
- * They are kept until every row has been decided on.  Memory does not grow with their
- * number. */
+/* requests.h - Queue the changes of an import until every row has been checked.
+ *
+ * decide.c adds the changes.  send.c and ask.c later take them and send them to the daemon.
+ * Memory use does not depend on their number. */
 #ifndef CHAPTERCTL_REQUESTS_H
 #define CHAPTERCTL_REQUESTS_H
 
@@ -13,27 +14,28 @@
 
 enum request_sort { REQUEST_ADD, REQUEST_CHANGE, REQUEST_LAPSE, REQUEST_SORTS };
 
-/* A zeroed one is empty. */
+/* A zeroed struct is empty. */
 struct import_requests {
     struct spool spool;
     struct mp_writer writer;
     uint64_t count[REQUEST_SORTS];
-    uint64_t id_count; /* of additions and changes that have an id */
+    uint64_t id_count; /* additions and changes that have an id */
     uint8_t last_id[ID_SIZE];
-    bool unordered;       /* their ids do not ascend */
-    struct sorter *by_id; /* NULL: all are taken in the order of adding */
-    uint64_t taken;       /* bytes of the spool */
+    bool unordered;       /* their ids are not in ascending order */
+    struct sorter *by_id; /* NULL: requests are taken in the order they were added */
+    uint64_t taken;       /* bytes of the spool already taken */
 };
 
-/* The fields of a plan that adds or changes.  id is NULL if the daemon is to choose one.
- * TOO_LARGE; NO_MEMORY, NO_SPACE or IO with errno, as the next. */
+/* Queue the fields of a plan that adds or changes a member.  If id is NULL, the daemon chooses
+ * one.  This and the next function may return TOO_LARGE, NO_MEMORY, or NO_SPACE or IO with
+ * errno. */
 enum status requests_add(struct import_requests *requests, uint64_t line,
                          enum request_sort sort, const uint8_t *id,
                          const struct import_columns *columns,
                          const struct plan *plan) MUST_CHECK;
 enum status requests_add_lapse(struct import_requests *requests,
                                const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* A row that waits for an answer: member is who it may be, or NULL. */
+/* Queue a row for review.  member is the id of the member that the row may be, or NULL. */
 enum status requests_add_review(struct import_requests *requests, uint64_t line,
                                 const uint8_t *member, struct slice reason,
                                 const struct import_columns *columns,
@@ -43,14 +45,15 @@ uint64_t requests_total(const struct import_requests *requests);
 struct import_request {
     uint64_t line; /* 0 for a lapse */
     enum request_sort sort;
-    struct slice op; /* of members.apply; valid until the next call */
+    struct slice op; /* a members.apply operation, valid until the next call */
 };
-/* Ids in no order cost a page of the store each, at every node that ever gets them.  So if more
- * than REQUESTS_UNSORTED_MAX additions and changes have such ids, these will be taken first, by
- * ascending id.  Those of one id keep their order, as all others do.  Nothing may be added
- * afterwards.  NO_MEMORY, NO_SPACE or IO with errno, as the next. */
+/* Sort the requests if that is worthwhile.  Writing ids in random order touches one database
+ * page per id, on every node that receives them.  So if more than REQUESTS_UNSORTED_MAX
+ * additions and changes have unordered ids, they are taken first, by ascending id.  Requests
+ * with the same id, and all other requests, keep their order.  Nothing may be added afterward.
+ * This and the next function may return NO_MEMORY, or NO_SPACE or IO with errno. */
 enum status requests_order(struct import_requests *requests) MUST_CHECK;
-/* NOT_FOUND after the last. */
+/* Take the next request.  Return NOT_FOUND after the last. */
 enum status requests_next(struct import_requests *requests,
                           struct import_request *out_request) MUST_CHECK;
 void requests_done(struct import_requests *requests);

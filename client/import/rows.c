@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rows.c - passes over the rows; the first one decides what the columns hold. */
+/* rows.c - Run passes over the rows.  The first pass decides what the columns contain. */
 #include "client/import/rows.h"
 
 #include <errno.h>
@@ -74,7 +74,7 @@ static enum exit_code look(struct import *import, const struct csv_row *row, voi
     return EXIT_OK;
 }
 
-/* So that people find the column again when something is said of it. */
+/* Remember the file's name for the column, so that users can find it from a message. */
 static void label_column(struct import *import, size_t place)
 {
     struct import_column *column = &import->columns.column[place];
@@ -102,8 +102,8 @@ enum exit_code rows_decide(struct import *import)
         return EXIT_FAILED;
     }
     import->decided = true;
-    /* An export that was garbled on its way is so as a whole.  Else its texts are as members
-     * have them. */
+    /* If an export was garbled in transit, all of it is garbled.  So if any non-ASCII cell is
+     * intact, the texts are exactly those of the members and must not be repaired. */
     import->garbled.off = values_exported(import->row_values) && import->garbled.whole > 0;
     status = columns_read(values_header(import->row_values), &import->columns, reason);
     if (status == OK)

@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rows.h - passes over the rows of the file that is imported. */
+/* rows.h - Iterate over the rows of the imported file.
+ *
+ * Each step of an import that needs the rows reads the file again through rows_each(), which
+ * repairs and normalizes every row and shows progress. */
 #ifndef CHAPTERCTL_ROWS_H
 #define CHAPTERCTL_ROWS_H
 
 #include "client/import/state.h"
 
-/* Looks at all rows: they decide together what the columns hold.  Call this before any other
- * pass. */
+/* Scan all rows to decide what each column contains.  Call this before any other pass. */
 enum exit_code rows_decide(struct import *import) MUST_CHECK;
 enum exit_code rows_report_columns(struct import *import, const char *reason);
 
 typedef enum exit_code rows_visit(struct import *import, const struct csv_row *row,
                                   void *context);
-/* Visits every row in the order of the file, with the values of a canonical one.  Anything but
- * EXIT_OK ends the walk.  So does an interruption: EXIT_FAILED, which has not been reported. */
+/* Visit every row in file order, with normalized values.  Any result other than EXIT_OK stops
+ * the pass.  An interruption stops it too, and returns EXIT_FAILED without reporting it. */
 enum exit_code rows_each(struct import *import, const char *label, rows_visit *visit,
                          void *context) MUST_CHECK;
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* send.c - the planned changes, as members.apply requests of which several are under way.
- * If the program or the daemon dies, a part is done.  The same import again does the rest. */
+/* send.c - Send the planned changes as pipelined members.apply requests.
+ *
+ * If chapterctl or the daemon dies, only some of the changes are made.  Running the same import
+ * again makes the rest. */
 #include "client/import/send.h"
 
 #include <inttypes.h>
@@ -34,11 +36,11 @@ struct batch {
 
 struct application {
     struct import *import;
-    /* a ring: those under way, and the one that is filled */
+    /* a ring buffer of the batches in flight and the one being filled */
     struct batch batches[BATCHES_UNDER_WAY + 1];
     size_t first;
     size_t under_way;
-    struct mp_writer ops; /* of the one that is filled */
+    struct mp_writer ops; /* operations of the batch being filled */
     struct mp_writer args;
     uint64_t done[REQUEST_SORTS];
     uint64_t answered;
@@ -161,7 +163,7 @@ static enum exit_code add_request(struct application *application,
     return send_batch(application);
 }
 
-/* The import's number, by which it can be undone. */
+/* Start the import in the daemon and get the number that `import undo` needs. */
 static enum exit_code begin(struct import *import)
 {
     const char *slash = strrchr(import->path, '/');
@@ -194,7 +196,7 @@ static enum exit_code send_all(struct application *application)
         exit_code = state_spool_failed(import, status);
     if (exit_code == EXIT_OK && !interrupted())
         exit_code = send_batch(application);
-    /* Wait for the answers to all that was sent, to be able to say what was done. */
+    /* Wait for all outstanding replies, so that the report of what was done is accurate. */
     while (exit_code == EXIT_OK && application->under_way > 0)
         exit_code = receive_batch(application);
     return exit_code;

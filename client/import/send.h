@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* send.h - sends the changes of an import to the daemon. */
+/* send.h - Send the changes of an import to the daemon.
+ *
+ * import.c calls this module with --apply, after every row has been checked. */
 #ifndef CHAPTERCTL_SEND_H
 #define CHAPTERCTL_SEND_H
 
 #include "client/import/state.h"
 
-/* Sends what was planned, and counts what was done.  Rows that the daemon refuses are
- * rejected. */
+/* Send the planned changes and count the ones that were made.  Rows that the daemon refuses go
+ * to the rejects file. */
 enum exit_code send_planned(struct import *import) MUST_CHECK;
 
 #endif

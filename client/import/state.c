@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* state.c - what any step of an import may meet: questions and failures. */
+/* state.c - Report the questions and failures that can arise in any step of an import. */
 #include "client/import/state.h"
 
 #include <errno.h>

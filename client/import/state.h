@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* state.h - the state of one import: options, file, members, and what became of the rows. */
+/* state.h - Define the state that all steps of an import share.
+ *
+ * struct import holds the options, the open file, the existing members and the results for the
+ * rows.  import_run() creates it and passes it to each step and to the view. */
 #ifndef CHAPTERCTL_STATE_H
 #define CHAPTERCTL_STATE_H
 
@@ -15,27 +18,27 @@
 #include "client/sheet/sheet.h"
 
 struct import_counts {
-    uint64_t rows; /* all of them, rejected ones included */
+    uint64_t rows; /* including rejected ones */
     uint64_t added;
     uint64_t changed;
     uint64_t same;
     uint64_t rejected;
-    uint64_t absent;        /* active members that no row means */
-    uint64_t lapsed;        /* of those, by --absent lapse */
-    uint64_t guessed;       /* rows that mean a member by name and what else agrees */
+    uint64_t absent;        /* active members that no row matches */
+    uint64_t lapsed;        /* absent members that --absent lapse marked */
+    uint64_t guessed;       /* rows matched by name and other details */
     uint64_t first_guessed; /* the line of the first */
-    uint64_t namesakes;     /* new members with the name of one who is hardly known */
+    uint64_t namesakes;     /* new members named like a member with few details */
     uint64_t first_namesake;
-    uint64_t lapsed_rows; /* that mean a lapsed member, and do not say what they are now */
+    uint64_t lapsed_rows; /* rows that match a lapsed member and give no status */
     uint64_t first_lapsed;
-    uint64_t different[DIFFERENCE_KINDS]; /* if the file is compared */
+    uint64_t different[DIFFERENCE_KINDS]; /* only when comparing */
 };
 
 struct import_rejects {
-    FILE *given;              /* where they go, if whoever asked for the import said it */
-    FILE *stream;             /* where they went; NULL before the first one */
-    struct csv_output output; /* else it is opened by the first reject */
-    char *path;               /* where it is, or will be */
+    FILE *given;              /* the caller's stream for rejected rows, or NULL */
+    FILE *stream;             /* the stream in use; NULL until the first reject */
+    struct csv_output output; /* opened by the first reject if no stream is given */
+    char *path;               /* the final path of the rejects file */
 };
 
 struct import {
@@ -43,15 +46,15 @@ struct import {
     const struct options *options; /* for messages and progress */
     struct import_view view;
     const char *path;
-    int fd;               /* 0: path is to be opened */
-    const char *encoding; /* of the file; NULL: found */
+    int fd;               /* 0: open path */
+    const char *encoding; /* the file's encoding; NULL: detect it */
     enum plan_mode mode;
     bool apply;
     bool lapse;
     bool force;
     enum date_order dates;
     const struct column_map *map; /* NULL: there is none */
-    struct column_map kept_map;   /* what the node remembers of such files */
+    struct column_map kept_map;   /* the map remembered for these column names */
 
     struct csv_input input;
     struct sheet sheet; /* count is 0 if the file is CSV */
@@ -59,31 +62,31 @@ struct import {
     struct garbled garbled_header;
     struct garbled garbled;
     struct values *row_values;
-    const struct csv_row *file_row; /* the row under way, as it stands in the file */
+    const struct csv_row *file_row; /* the current row, as written in the file */
     struct import_columns columns;
     struct import_members members;
     struct import_join join;
-    struct slice values[CSV_COLUMNS_MAX]; /* of the member that the row means */
-    struct plan plan;                     /* of the row */
-    bool doubtful;                        /* the row: it is rejected, and will be asked about */
-    struct import_requests requests;      /* of all rows, with --apply */
-    struct import_requests reviews;       /* rows that wait for an answer, with --apply */
-    uint64_t number;                      /* of the import at the daemon; 0: none yet */
+    struct slice values[CSV_COLUMNS_MAX]; /* values of the member that the row matches */
+    struct plan plan;                     /* for the current row */
+    bool doubtful;                        /* the current row is rejected and needs a review */
+    struct import_requests requests;      /* for all rows, with --apply */
+    struct import_requests reviews;       /* rows that need a review, with --apply */
+    uint64_t number;                      /* the daemon's import number; 0: none yet */
 
     struct notices notices;
     struct import_counts counts;
-    uint64_t unknown_rejects; /* rejected rows that may have meant any member */
+    uint64_t unknown_rejects; /* rejected rows that could belong to any member */
     struct import_rejects rejects;
-    struct progress progress; /* of the pass under way */
-    bool decided;             /* what the columns hold */
-    bool checked;             /* every row was */
-    bool erased_unknown;      /* own_chapter */
+    struct progress progress; /* of the current pass */
+    bool decided;             /* the columns have been identified */
+    bool checked;             /* every row has been checked */
+    bool erased_unknown;      /* see struct own_chapter */
 };
 
-/* Before the error is reported that the import ends with. */
+/* Tell the view which question stops the import.  Call this before reporting the error. */
 void state_ask(struct import *import, enum import_question question);
 enum exit_code state_no_memory(const struct import *import);
-/* Reports a failure of a spool or sorter; INTERRUPTED is not reported. */
+/* Report the failure of a spool or sorter.  INTERRUPTED is not reported. */
 enum exit_code state_spool_failed(const struct import *import, enum status status);
 
 #endif

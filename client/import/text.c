@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* text.c - faulty texts, made fit to be shown. */
+/* text.c - Replace invalid bytes so that a text can be displayed. */
 #include "client/import/text.h"
 
 #include <stdlib.h>

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* text.h - the texts of cells: how they are compared, and how a faulty one is shown. */
+/* text.h - Make the text of a cell safe to display.
+ *
+ * The rejects file, `export --diff` and the web UI's preview use this module for cells that may
+ * not be valid UTF-8.  The header also includes the functions that trim and compare texts. */
 #ifndef CHAPTERCTL_TEXT_H
 #define CHAPTERCTL_TEXT_H
 
 #include "proto/text_key.h"
 
-/* text as a string of valid UTF-8: U+FFFD stands for what is none, and for NUL.  Heap of the
- * caller; NULL only without memory. */
+/* Copy text to a valid UTF-8 string, replacing invalid bytes and NUL with U+FFFD.  The caller
+ * frees the result.  Return NULL only if memory runs out. */
 char *text_whole(struct slice text);
 
 #endif

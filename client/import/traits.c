@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* traits.c - phone numbers by their last digits, towns like names, dates as they are. */
+/* traits.c - Compare phone numbers by their last digits, cities like names, and dates as they
+ * are. */
 #include "client/import/traits.h"
 
 #include "client/import/text.h"

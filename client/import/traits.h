@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* traits.h - what else, beside a name, tells two people apart, or that they are one. */
+/* traits.h - Compare the details (traits) that distinguish people with the same name.
+ *
+ * The traits are the phone number, the join date and the city.  match.c and join.c use them
+ * when a row can be matched only by name. */
 #ifndef CHAPTERCTL_TRAITS_H
 #define CHAPTERCTL_TRAITS_H
 
@@ -15,24 +18,24 @@
 enum trait { TRAIT_TABLE(TRAIT_ENUM) TRAIT_COUNT };
 #undef TRAIT_ENUM
 
-/* A hash of each, however it is written; 0: not known. */
+/* A hash of each trait that ignores its formatting, or 0 if the trait is unknown. */
 struct traits {
     uint64_t key[TRAIT_COUNT];
 };
 
 const char *trait_field(enum trait trait);
-/* False only without memory. */
+/* Set one trait.  Return false only if memory runs out. */
 bool traits_set(struct traits *traits, enum trait trait, struct slice text) MUST_CHECK;
 
-/* Of those that both have: how many are the same, and which are not. */
+/* The result of comparing the traits that both people have. */
 struct likeness {
-    unsigned certain; /* the same phone or the same day of joining */
-    unsigned same;    /* all of them */
+    unsigned certain; /* equal phone numbers and join dates */
+    unsigned same;    /* all equal traits */
     unsigned differ;
     enum trait other; /* the first that differs */
 };
 struct likeness traits_compare(const struct traits *a, const struct traits *b);
-/* Two people certainly: nothing is the same, and more than one thing differs. */
+/* Check whether these are certainly two people: no trait is equal and more than one differs. */
 bool likeness_is_none(const struct likeness *likeness);
 
 #endif

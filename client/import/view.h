@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* view.h - what whoever asked for an import sees of it while it goes on.
- * chapterctl prints it; a page in a browser would draw it. */
+/* view.h - Define the callbacks through which an import shows its results.
+ *
+ * The import calls them as it runs.  The CLI implements them to print text
+ * (commands/import_print.c, commands/diff_print.c), and the web UI to build a preview
+ * (web/import_preview.c). */
 #ifndef CHAPTERCTL_VIEW_H
 #define CHAPTERCTL_VIEW_H
 
 #include "client/csv/row.h"
 #include "client/import/existing.h"
 
-struct import; /* state.h; a view reads it */
+struct import; /* defined in state.h; a view only reads it */
 
 enum difference_kind {
     DIFFERS_ONLY_IN_FILE,
@@ -17,7 +20,8 @@ enum difference_kind {
     DIFFERENCE_KINDS
 };
 
-/* Between the file and the members.  What does not apply is 0, NULL or of size 0. */
+/* A difference between the file and the members.  Fields that do not apply are 0, NULL or
+ * empty. */
 struct difference {
     enum difference_kind kind;
     uint64_t line;
@@ -29,28 +33,30 @@ struct difference {
     const char *reason;
 };
 
-/* What only a person can say; the import ends without it, and tells the same as an error. */
+/* A question that only the user can answer.  The import stops and also reports it as an
+ * error. */
 enum import_question {
-    QUESTION_ENCODING, /* import->input.guess has the readings */
+    QUESTION_ENCODING, /* import->input.guess has the candidates */
     QUESTION_DATES,    /* does the day or the month come first? */
     QUESTION_COLUMNS   /* which column is the name? */
 };
 
-/* A function that is NULL is not called. */
+/* Any callback may be NULL. */
 struct import_view {
     void *context;
     void (*asked)(void *context, struct import *import, enum import_question question);
-    /* There may be new notices. */
+    /* Called when there may be new notices. */
     void (*noticed)(void *context, struct import *import);
-    /* import->plan is what the row asks for; member is NULL if it means none. */
+    /* Called for each row, with the decision in import->plan.  member is NULL if no member
+     * matches. */
     void (*planned)(void *context, struct import *import, const struct csv_row *row,
                     const struct import_member *member);
-    /* The daemon did not take the row. */
+    /* Called when the daemon refuses a row. */
     void (*refused)(void *context, struct import *import, const struct csv_row *row,
                     const char *reason);
-    /* Only if the file is to be compared. */
+    /* Called for each difference, only when comparing. */
     void (*differs)(void *context, struct import *import, const struct difference *difference);
-    /* All went well: import->counts are final. */
+    /* Called on success, when import->counts is final. */
     void (*finished)(void *context, struct import *import);
 };
 

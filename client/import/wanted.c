@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* wanted.c - one more pass over the rows, for every key that join.c matches by. */
+/* wanted.c - Collect every key that join.c matches on, in an extra pass over the rows. */
 #include "client/import/wanted.h"
 
 #include "client/import/match.h"
 #include "client/import/rows.h"
 
-#define MEMBERS_MIN 2000 /* fewer are listed in no time */
+#define MEMBERS_MIN 2000 /* listing fewer members is fast anyway */
 
 enum list { LIST_EMAIL, LIST_EXTERNAL_ID, LIST_ID, LIST_NAME, LIST_COUNT };
 static const char *const list_names[LIST_COUNT] = { "email", "external_id", "id", "name" };
@@ -40,7 +40,7 @@ static enum exit_code add_row(struct import *import, const struct csv_row *row, 
     return EXIT_OK;
 }
 
-/* What there is to say of rows is said later, after what there is to say of columns. */
+/* Suppress the notices about rows in this pass, so that they come after those about columns. */
 static void set_silent(struct import *import, bool silent)
 {
     values_set_silent(import->row_values, silent);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* grid.c - one row after the other; none of them is kept. */
+/* grid.c - Write cells as they arrive, without keeping any row in memory. */
 #include "client/sheet/grid.h"
 
 #include <inttypes.h>

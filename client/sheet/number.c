@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* number.c - a date is a number of days, and only its format says that it is one. */
+/* number.c - Interpret number formats.  A date is a number of days that has a date format. */
 #include "client/sheet/number.h"
 
 #include <math.h>
@@ -14,16 +14,17 @@
 struct number_format number_format_of(const char *code)
 {
     struct number_format format = { false, 0 };
-    bool whole = code[0] == '0'; /* digits that begin with one that is always shown */
+    /* the format has only digits and starts with a mandatory one */
+    bool whole = code[0] == '0';
 
     for (const char *at = code; *at != '\0' && *at != ';'; at++) {
-        if (*at == '"' || *at == '[') { /* a text; a colour, a currency or a language */
+        if (*at == '"' || *at == '[') { /* literal text, or a color, currency or language */
             const char *end = strchr(at + 1, *at == '"' ? '"' : ']');
 
             if (end == NULL)
                 break;
             if (*at == '[' && end == at + 2 && strchr("hms", at[1]) != NULL)
-                return (struct number_format){ false, 0 }; /* hours that go on after 24 */
+                return (struct number_format){ false, 0 }; /* a duration, not a date */
             at = end;
         } else if (*at == '\\' || *at == '_' || *at == '*') {
             if (*++at == '\0')
@@ -47,10 +48,10 @@ struct number_format number_format_known(int number)
     return (struct number_format){ date, 0 };
 }
 
-/* "2024-03-14", or with the time if there is one. */
+/* Format a number of days as "2024-03-14", followed by the time if there is one. */
 static bool read_date(double days, bool since_1904, char *out)
 {
-    /* Day 60 of the older count is 29 February 1900, which never was. */
+    /* Day 60 of the 1900 date system is February 29, 1900, which did not exist. */
     const double shift = since_1904 ? 24107 : days < 60 ? 25568 : 25569;
     const double seconds = floor((days - shift) * DAY_SECONDS + 0.5);
     const time_t moment = (time_t)seconds;

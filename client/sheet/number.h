@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* number.h - numbers of a spreadsheet as the text that people see in the cell. */
+/* number.h - Convert a spreadsheet's numbers and dates to text.
+ *
+ * xlsx.c and ods.c call this module for numeric cells.  The cell's format decides whether the
+ * number is a date and whether it has leading zeros. */
 #ifndef CHAPTERCTL_NUMBER_H
 #define CHAPTERCTL_NUMBER_H
 
@@ -8,19 +11,19 @@
 
 #define NUMBER_TEXT_SIZE 64
 
-/* What a number format makes of a number. */
+/* The parts of a number format that matter for an import. */
 struct number_format {
     bool date;
-    int zeros; /* digits at least: 0639 is 639 in the format 0000 */
+    int zeros; /* minimum number of digits: the format 0000 shows 639 as 0639 */
 };
 
-/* By the format's code, such as "dd/mm/yyyy" or "0000000000"; or by the number of one that
- * every program has. */
+/* Interpret a format code such as "dd/mm/yyyy" or "0000000000", or the number of a built-in
+ * format. */
 struct number_format number_format_of(const char *code);
 struct number_format number_format_known(int number);
 
-/* text is a number as the file has it; days are counted from 1904 in some workbooks.  False if
- * it is no number. */
+/* Format text, which is a number as stored in the file.  since_1904 is set for workbooks that
+ * count days from 1904.  Return false if text is not a number. */
 bool number_read(const char *text, struct number_format format, bool since_1904,
                  char out_text[NUMBER_TEXT_SIZE]);
 

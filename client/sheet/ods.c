@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* ods.c - OpenDocument 1.2: all sheets stand in one file, each cell with its value and with the
- * text that people see.  Cells and rows that are alike are written once, with a number. */
+/* ods.c - Read an OpenDocument 1.2 spreadsheet.
+ *
+ * All sheets are in one XML file.  Each cell has both its value and its displayed text.
+ * Identical cells and rows are stored once, with a repeat count. */
 #include <stdlib.h>
 #include <string.h>
 
 #include "client/sheet/forms.h"
 #include "client/sheet/number.h"
 
-#define COLUMNS_MAX 16384 /* that a sheet can have */
+#define COLUMNS_MAX 16384 /* per sheet */
 #define REPEATED_MAX 1048576
 
 struct ods {
     struct package *package;
     struct grid *grid;
     struct sheet *sheet;
-    bool reading;   /* this sheet is the one */
-    int skipping;   /* elements of a comment or drawing that are open */
-    int paragraphs; /* of the cell under way */
+    bool reading;   /* the current sheet is the one to read */
+    int skipping;   /* depth inside a comment or drawing */
+    int paragraphs; /* in the current cell */
     bool in_text;
-    bool spaced; /* a space was the last that came as text */
+    bool spaced; /* the last text character was a space */
     uint64_t row;
     uint64_t row_times;
     size_t column;
@@ -54,7 +56,8 @@ static void begin_cell(struct ods *ods, const char **attributes)
         memcpy(ods->value, value, strlen(value) + 1);
 }
 
-/* "0639" and "06 39 98" are shown as they were meant; 1,234.50 and 3.3E+10 are not. */
+/* Check whether the displayed text is better than the value.  It is for "0639" and "06 39 98",
+ * but not for 1,234.50 or 3.3E+10. */
 static bool shows_digits(const struct grid *grid)
 {
     bool plain = true;
@@ -114,7 +117,7 @@ static void begin_table(struct ods *ods, const char **attributes)
         (void)snprintf(ods->sheet->name, sizeof ods->sheet->name, "%s", name);
 }
 
-/* Comments and drawings have texts of their own. */
+/* Recognize comments and drawings, whose text is not part of a cell. */
 static bool is_drawn(const char *name)
 {
     static const char *const names[] = {
@@ -180,7 +183,7 @@ static void on_end(void *context, const char *name)
         ods->reading = false;
 }
 
-/* White space is one space, and none at the beginning. */
+/* Collapse white space to one space, and drop it at the start of a paragraph. */
 static void on_text(void *context, const char *text, size_t size)
 {
     struct ods *ods = context;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* package.c - libzip unpacks, expat parses, block by block. */
+/* package.c - Unpack with libzip and parse with expat, one block at a time. */
 #include "client/sheet/package.h"
 
 #include <errno.h>
@@ -15,8 +15,8 @@
 
 struct package {
     zip_t *archive;
-    uint64_t unpacked; /* of all files that were read */
-    /* of the file under way */
+    uint64_t unpacked; /* total bytes of all files read */
+    /* the file being parsed */
     const struct package_reader *reader;
     void *context;
     XML_Parser parser;
@@ -131,7 +131,8 @@ static void XMLCALL on_text(void *data, const char *text, int size)
         package->reader->text(package->context, text, (size_t)size);
 }
 
-/* No spreadsheet declares entities.  Whoever does wants to make much out of little. */
+/* Refuse entity declarations.  Spreadsheets have none, and they enable entity expansion
+ * attacks. */
 static void XMLCALL on_entity(void *data, const char *name, int is_parameter, const char *value,
                               int value_size, const char *base, const char *system,
                               const char *public, const char *notation)

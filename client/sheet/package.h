@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* package.h - the XML files in a spreadsheet's zip archive, read in constant memory.
- * What is unpacked is bounded together, and nothing is ever written to disk by its name. */
+/* package.h - Parse the XML files in a spreadsheet's zip archive, in constant memory.
+ *
+ * sheet.c opens the archive, and xlsx.c and ods.c read its files through callbacks.  The total
+ * unpacked size is limited.  No file is ever extracted to disk under its name in the
+ * archive. */
 #ifndef CHAPTERCTL_PACKAGE_H
 #define CHAPTERCTL_PACKAGE_H
 
@@ -12,32 +15,35 @@
 #include "client/output/progress.h"
 
 #define PACKAGE_UNPACKED_MAX ((uint64_t)4 * 1024 * 1024 * 1024)
-#define PACKAGE_DEPTH_MAX 64 /* elements in one another */
+#define PACKAGE_DEPTH_MAX 64 /* nested elements */
 
 struct package;
 
-/* fd stays the caller's.  INVALID if it is no whole zip archive; NO_MEMORY. */
+/* Open an archive.  The caller keeps fd.  Return INVALID if it is not a complete zip archive,
+ * or NO_MEMORY. */
 enum status package_open(int fd, struct package **out_package) MUST_CHECK;
 void package_close(struct package **package);
 bool package_has(const struct package *package, const char *name);
-/* The first file whose name ends so; NULL if there is none. */
+/* Return the name of the first file that ends with end, or NULL. */
 const char *package_find(const struct package *package, const char *end);
 
-/* Names come without their prefix: "row" for "x:row".  attributes are pairs, and NULL. */
+/* Parser callbacks.  Names have no prefix, so "x:row" is "row".  attributes has pairs of name
+ * and value, followed by NULL. */
 struct package_reader {
     void (*begin)(void *context, const char *name, const char **attributes);
     void (*end)(void *context, const char *name);
     void (*text)(void *context, const char *text, size_t size);
 };
-/* The value of an attribute, by its name without prefix; NULL if there is none. */
+/* Return the value of an attribute, given its name without a prefix, or NULL. */
 const char *package_attribute(const char **attributes, const char *name);
 
-/* Reads one XML file.  progress may be NULL.  NOT_FOUND; INVALID if it is damaged; TOO_LARGE
- * past a limit above; INTERRUPTED; NO_MEMORY; or what package_stop was given. */
+/* Parse one XML file.  progress may be NULL.  Return NOT_FOUND, INVALID if the file is damaged,
+ * TOO_LARGE beyond a limit above, INTERRUPTED, NO_MEMORY, or the status given to
+ * package_stop(). */
 enum status package_read(struct package *package, const char *name,
                          const struct package_reader *reader, void *context,
                          struct progress *progress) MUST_CHECK;
-/* For a reader's functions: nothing more is wanted, or can be used.  The first call counts. */
+/* Stop parsing, from within a callback.  Only the first call has an effect. */
 void package_stop(struct package *package, enum status status);
 
 #endif

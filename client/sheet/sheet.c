@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sheet.c - what kind of file it is, and why it cannot be read. */
+/* sheet.c - Identify the type of a file, and explain why an unsupported one cannot be read. */
 #include "client/sheet/sheet.h"
 
 #include <stdlib.h>
@@ -26,7 +26,8 @@ enum sheet_kind sheet_kind_of(const uint8_t *begin, size_t size)
         return SHEET_OLD;
     if (begins(begin, size, "%PDF-", 5))
         return SHEET_DOCUMENT;
-    while (size > 0 && (strchr(" \t\r\n", *begin) != NULL || *begin >= 0x80)) { /* and a mark */
+    /* also skips a byte order mark */
+    while (size > 0 && (strchr(" \t\r\n", *begin) != NULL || *begin >= 0x80)) {
         begin++;
         size--;
     }
@@ -37,7 +38,7 @@ enum sheet_kind sheet_kind_of(const uint8_t *begin, size_t size)
     return SHEET_NONE;
 }
 
-/* An archive that is none of the two forms. */
+/* Describe an archive that is neither .xlsx nor .ods. */
 static enum status refuse(const struct package *package, struct sheet *sheet)
 {
     const char *list = package_find(package, ".csv");

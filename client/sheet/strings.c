@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* strings.c - a store begins in memory and goes on in a file, where each byte has its own
- * place. */
+/* strings.c - Store bytes in memory first and then in a file, at the same offsets. */
 #include "client/sheet/strings.h"
 
 #include <stdlib.h>
@@ -27,7 +26,7 @@ static enum status make_room(struct strings_store *store, size_t size)
     return OK;
 }
 
-/* What was added at once is in memory as a whole, or in the file. */
+/* Append data.  The data of one call is either all in memory or all in the file. */
 static enum status store_add(struct strings_store *store, const void *data, size_t size)
 {
     enum status status;

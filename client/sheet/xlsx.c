@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* xlsx.c - Office Open XML (ECMA-376): a file for each sheet, one with the texts of all cells,
- * and one with the formats, which alone tell a date from a number. */
+/* xlsx.c - Read an Office Open XML workbook (ECMA-376).
+ *
+ * The archive has one file per sheet, one with the texts of all cells, and one with the
+ * formats.  Only the format distinguishes a date from a number. */
 #include <stdlib.h>
 #include <string.h>
 #include <unistr.h>
@@ -34,17 +36,17 @@ struct xlsx {
 
     size_t own_count; /* formats that the workbook defines */
     struct own_format *own;
-    bool in_styles; /* those that cells name */
+    bool in_styles; /* inside the list of styles that cells refer to */
     size_t style_count;
     struct number_format *styles;
 
     struct strings strings;
-    int phonetic; /* elements that are open: how a text is spoken is no part of it */
+    int phonetic; /* depth inside a pronunciation guide, which is not part of the text */
     bool in_text;
 
     uint64_t row;
     size_t column;
-    char kind[12]; /* of the cell under way */
+    char kind[12]; /* type of the current cell */
     size_t style;
     bool in_value;
 };
@@ -119,7 +121,7 @@ static struct number_format format_of(const struct xlsx *xlsx, int number)
     return number_format_known(number);
 }
 
-/* Room for one more; arrays grow by doubling. */
+/* Make space for one more element.  Arrays grow by doubling. */
 static void *grow(void *array, size_t count, size_t size)
 {
     return count != 0 && (count & (count - 1)) != 0
@@ -171,7 +173,7 @@ static void end_in_styles(void *context, const char *name)
 
 /* --- texts -------------------------------------------------------------------------------- */
 
-/* Characters that XML cannot hold stand as _xHHHH_ (ECMA-376, 22.9.2.19). */
+/* Decode _xHHHH_, the escape for characters that XML cannot hold (ECMA-376, 22.9.2.19). */
 static size_t unescape(uint8_t *text, size_t size)
 {
     size_t out = 0;
@@ -290,7 +292,7 @@ static void take_shared(struct xlsx *xlsx, const char *number)
     check(xlsx, status == NOT_FOUND ? INVALID : status);
 }
 
-/* What the file has becomes what people see. */
+/* Convert the stored value to the text that the user sees. */
 static void read_value(struct xlsx *xlsx)
 {
     struct grid *grid = xlsx->grid;

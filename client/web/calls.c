@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* calls.c - by name, with the arguments of each. */
+/* calls.c - Look up allowed commands and their arguments in CALL_TABLE. */
 #include "client/web/calls.h"
 
 #include <string.h>

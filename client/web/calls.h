@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* calls.h - what the page may ask of the daemon: a few commands of the control protocol, each
- * with a few of its arguments, and nothing else. */
+/* calls.h - List the daemon commands and arguments that the web UI may use.
+ *
+ * web.c checks each API request against this allowlist before it forwards the request to the
+ * daemon. */
 #ifndef CHAPTERCTL_CALLS_H
 #define CHAPTERCTL_CALLS_H
 
 #include <jansson.h>
 #include <stdbool.h>
 
-/* X(command, arguments that the page may give, whether something changes) */
+/* X(command, allowed arguments, whether it changes anything) */
 #define CALL_TABLE(X)                                                                          \
     X("chapters.list", "", false)                                                              \
     X("counts", "by", false)                                                                   \
@@ -48,9 +50,9 @@ struct call {
     bool writes;
 };
 
-/* NULL if the page may not ask for it. */
+/* Find a command.  Return NULL if the web UI may not use it. */
 const struct call *call_find(const char *command);
-/* Does the call take all of these arguments? */
+/* Check whether all of these arguments are allowed for the call. */
 bool call_takes(const struct call *call, const json_t *args);
 
 #endif

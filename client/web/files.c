@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* files.c - only what a page is made of is served, by its ending. */
+/* files.c - Load the files of the web UI, selected by their extensions. */
 #include "client/web/files.h"
 
 #include <dirent.h>
@@ -34,7 +34,7 @@ static const char *type_of(const char *name)
     return NULL;
 }
 
-/* Under that name from now on.  Others than the page's are passed over. */
+/* Load a file to serve under the given name.  Skip files with other extensions. */
 static enum status read_file(struct web_files *files, const char *path, const char *name)
 {
     struct web_file *file = &files->list[files->count];
@@ -65,7 +65,7 @@ static enum status read_page(struct web_files *files, const char *directory, con
     return read_file(files, path, name);
 }
 
-/* Most languages of a system have no catalogue of ours. */
+/* Load a language's catalog if there is one.  Most of the system's languages have none. */
 static enum status read_catalogue(struct web_files *files, const char *directory,
                                   const char *language)
 {
@@ -106,7 +106,7 @@ enum status web_files_load(struct web_files *files, char *out_directory, size_t 
         return status;
     if (web_files_find(files, "/") == NULL)
         return NOT_FOUND;
-    (void)read_each(files, catalogues, read_catalogue); /* without them it is in English */
+    (void)read_each(files, catalogues, read_catalogue); /* without catalogs, use English */
     return OK;
 }
 

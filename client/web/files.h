@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* files.h - the page's files, read once: later the process may open none of them. */
+/* files.h - Hold the web UI's HTML, scripts and translations in memory.
+ *
+ * `chapterctl web` loads them once at startup, because its sandbox stops it from opening them
+ * later.  web.c serves them. */
 #ifndef CHAPTERCTL_FILES_H
 #define CHAPTERCTL_FILES_H
 
@@ -16,18 +19,18 @@ struct web_file {
     size_t size;
 };
 
-/* A zeroed one is empty. */
+/* A zeroed struct is empty. */
 struct web_files {
     size_t count;
     struct web_file list[WEB_FILES_MAX];
 };
 
-/* Those of ../share/chapterd/web beside the program, and its catalogues as fr.mo and the like.
- * NOT_FOUND if it has no index.html, IO with errno, NO_MEMORY.  out_directory: where they were
- * looked for. */
+/* Load the files in ../share/chapterd/web, relative to the program, and the catalogs under
+ * names such as fr.mo.  out_directory receives the directory that was searched.  Return
+ * NOT_FOUND if it has no index.html, NO_MEMORY, or IO with errno. */
 enum status web_files_load(struct web_files *files, char *out_directory,
                            size_t out_size) MUST_CHECK;
-/* path: as in a request; "/" is index.html.  NULL if there is none. */
+/* Find the file for a request path, where "/" is index.html.  Return NULL if there is none. */
 const struct web_file *web_files_find(const struct web_files *files, const char *path);
 void web_files_done(struct web_files *files);
 

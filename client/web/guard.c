@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guard.c - secrets are compared in constant time, names as browsers write them. */
+/* guard.c - Compare secrets in constant time, and hosts and origins as browsers send them. */
 #include "client/web/guard.h"
 
 #include <sodium.h>
@@ -28,7 +28,7 @@ void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE])
                             sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 
-/* A scheme and a host, and nothing after them but a slash. */
+/* Parse an origin: a scheme and a host, followed by at most a slash. */
 static bool read_origin(const char *text, char out[GUARD_ORIGIN_SIZE])
 {
     static const char *const schemes[] = { "https://", "http://" };
@@ -112,7 +112,7 @@ bool guard_is_own(const struct guard *guard, const char *secret)
            sodium_memcmp(guard->secret, secret, GUARD_SECRET_SIZE - 1) == 0;
 }
 
-/* A personal link outlasts the server, so its cookie does, too: 30 days. */
+/* A personal link outlives the server process, so its cookie lasts 30 days. */
 const char *guard_cookie(struct guard *guard, const char *host, const char *secret)
 {
     const bool secure = is_proxied(guard, host) && strncmp(guard->origin, "https:", 6) == 0;

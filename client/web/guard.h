@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guard.h - who may use the page: whoever has the address with its token, in a browser that
- * shows this very page.  Pure, but for the randomness of guard_init. */
+/* guard.h - Check the token, cookie, Host and Origin of requests to the web UI.
+ *
+ * A user signs in by opening an address that contains a token, which is exchanged for a cookie.
+ * The Host and Origin checks stop other websites from using that cookie.  web.c and visitor.c
+ * call this module for each request.  It does no I/O, except that guard_init() needs random
+ * bytes. */
 #ifndef CHAPTERCTL_GUARD_H
 #define CHAPTERCTL_GUARD_H
 
@@ -9,35 +13,37 @@
 
 #include "chapterd/status.h"
 
-#define GUARD_SECRET_SIZE 44 /* 32 random bytes in base64 for addresses, and a NUL */
+#define GUARD_SECRET_SIZE 44 /* 32 random bytes in URL-safe base64, and a NUL */
 #define GUARD_ORIGIN_SIZE 272
 
 struct guard {
     uint16_t port;
-    char origin[GUARD_ORIGIN_SIZE]; /* where a proxy serves the page; "" if there is none */
-    char token[GUARD_SECRET_SIZE];  /* in the address that is opened */
-    char secret[GUARD_SECRET_SIZE]; /* in the cookie that it is exchanged for */
-    char cookie_name[24];           /* two servers on one machine share the browser's cookies */
-    char cookie[160];               /* the last Set-Cookie */
+    char origin[GUARD_ORIGIN_SIZE]; /* the address of a reverse proxy, or "" */
+    char token[GUARD_SECRET_SIZE];  /* part of the address that the server prints */
+    char secret[GUARD_SECRET_SIZE]; /* the cookie value for that token */
+    char cookie_name[24]; /* has the port, because servers on one host share cookies */
+    char cookie[160];     /* the last Set-Cookie */
 };
 
-/* origin: "https://members.example.org", or NULL.  INVALID if it is anything else. */
+/* Create a new token.  origin is NULL or looks like "https://members.example.org".  Return
+ * INVALID for any other origin. */
 enum status guard_init(struct guard *guard, uint16_t port, const char *origin) MUST_CHECK;
 
-/* The secret that a token is exchanged for; the token cannot be told from it. */
+/* Derive the cookie's secret from a token.  The token cannot be recovered from the secret. */
 void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE]);
 
-/* The functions below take what the request says, or NULL if it says nothing. */
+/* The functions below take values from the request, or NULL for a missing value. */
 
-/* Does the request mean this server?  A name from elsewhere may have been made to lead here. */
+/* Check whether the Host header names this server.  This stops DNS rebinding. */
 bool guard_knows_host(const struct guard *guard, const char *host);
-/* Was the request made by a page of this server?  host: one that the guard knows. */
+/* Check whether the request comes from a page of this server.  host must have passed
+ * guard_knows_host(). */
 bool guard_knows_origin(const struct guard *guard, const char *host, const char *origin);
-/* Has it the form of a secret? */
+/* Check whether text has the format of a secret. */
 bool guard_is_secret(const char *text);
-/* Is it that of the address that this server printed? */
+/* Check whether secret belongs to the address that this server printed. */
 bool guard_is_own(const struct guard *guard, const char *secret);
-/* Set-Cookie for a browser that asked for that host; it stays until the next call. */
+/* Return the Set-Cookie value for a request to this host.  It is valid until the next call. */
 const char *guard_cookie(struct guard *guard, const char *host, const char *secret);
 
 #endif

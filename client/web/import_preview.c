@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_preview.c - a list may have a million rows: so many are drawn as somebody may look at, the
- * others are counted. */
+/* import_preview.c - Include a limited number of rows in the preview and count the rest, since
+ * a list may have a million rows. */
 #include "client/web/import_preview.h"
 
 #include <stdlib.h>
@@ -12,10 +12,10 @@
 #include "client/import/text.h"
 #include "proto/country.h"
 
-#define ROWS_MAX 300 /* of each sort */
+#define ROWS_MAX 300 /* per action */
 #define NOTICES_MAX 100
 #define SPELLINGS_MAX 300 /* of countries */
-#define EXAMPLE_ROWS 100  /* among which a cell is looked for that holds anything */
+#define EXAMPLE_ROWS 100  /* rows to search for a sample cell */
 
 static json_t *text_of(struct slice text)
 {
@@ -59,7 +59,7 @@ static void add_examples(const struct csv_row *row, json_t *columns)
     }
 }
 
-/* What was chosen for this list or is remembered of such lists, line by line. */
+/* List the lines of the chosen or remembered column map. */
 static json_t *draw_map(const struct column_map *map)
 {
     const char *at = map == NULL ? "" : map->text;
@@ -75,7 +75,8 @@ static json_t *draw_map(const struct column_map *map)
     return lines;
 }
 
-/* How the list writes countries, other than by their codes, and what each is taken for. */
+/* List the country names in the file that are not codes, each with the code that it is read
+ * as. */
 static json_t *draw_countries(struct import *import, size_t column)
 {
     json_t *countries = json_object();
@@ -100,7 +101,8 @@ static json_t *draw_countries(struct import *import, size_t column)
     return countries;
 }
 
-/* Reads the rows from their beginning, so no walk over them may be under way. */
+/* Describe the columns.  This rewinds the reader, so no pass over the rows may be in
+ * progress. */
 static void draw_columns(struct import_preview *preview, struct import *import)
 {
     const struct csv_row *header = csv_reader_header(import->reader);
@@ -183,8 +185,7 @@ static json_t *draw_fields(const struct import *import)
     return fields;
 }
 
-/* "review: a member has this name, but another e-mail; the same person?" without the word that
- * it begins with. */
+/* Strip the "review: " prefix, in any language, from a reason. */
 static const char *question_of(const char *reason)
 {
     const char *colon = strstr(reason, ": ");
@@ -226,7 +227,7 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
         preview->failed = true;
 }
 
-/* The daemon did not take a row that was to be added or changed. */
+/* Record that the daemon refused to add or change a row. */
 static void on_refusal(void *context, struct import *import, const struct csv_row *row,
                        const char *reason)
 {

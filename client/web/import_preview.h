@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_preview.h - an import as the page shows it: what the columns hold, each change field by
- * field, and what only a person can decide. */
+/* import_preview.h - Build the JSON object with which the web UI shows an import.
+ *
+ * The object describes the columns, each change field by field, and any question for the user.
+ * upload.c passes this module to the import as its view, both for a preview and for a real
+ * import. */
 #ifndef CHAPTERCTL_IMPORT_PREVIEW_H
 #define CHAPTERCTL_IMPORT_PREVIEW_H
 
@@ -8,22 +11,30 @@
 
 #include "client/import/import.h"
 
-/* columns: [{name, holds, example}], and map: [line], what was chosen for them;
- * countries: {as the list writes it: its code, or ""};
- * rows: [{action: add|change|ask|reject, line, id, name, reason, fields: [{field, old, new}]}],
- * refused: [{line, reason}] by the daemon, and notices: [{line, column, code, text}], of each
- * sort so many as people look at;
- * read, added, changed, same, rejected, doubtful (of those), absent: numbers of all rows;
- * import: its number, encoding: of the file;
- * question: encoding|dates|columns, which ends it, with readings: [{encoding, example}]. */
+/* The object has the following keys.  The lists of rows and notices are limited in length.
+ *
+ *   columns    [{name, holds, example}]
+ *   map        [line], the column map in use
+ *   countries  {name in the file: its code, or ""}
+ *   rows       [{action: add|change|ask|reject, line, id, name, reason,
+ *                fields: [{field, old, new}]}]
+ *   refused    [{line, reason}], the rows that the daemon refused
+ *   notices    [{line, column, code, text}]
+ *   read, added, changed, same, rejected, absent
+ *              counts for the whole file
+ *   doubtful   how many of the rejected rows need a review
+ *   import     the import's number
+ *   encoding   the file's encoding
+ *   question   encoding|dates|columns, if the import stopped to ask
+ *   readings   [{encoding, example}], the choices for an encoding */
 struct import_preview {
     json_t *object;
-    uint64_t shown[PLAN_REJECT + 1]; /* rows, by what becomes of them */
-    uint64_t noticed;                /* where the next notice stands */
+    uint64_t shown[PLAN_REJECT + 1]; /* rows per action */
+    uint64_t noticed;                /* offset of the next notice */
     bool failed;                     /* out of memory */
 };
 
-/* False without memory. */
+/* Initialize the preview.  Return false if memory runs out. */
 bool import_preview_init(struct import_preview *preview) MUST_CHECK;
 void import_preview_done(struct import_preview *preview);
 struct import_view import_preview_view(struct import_preview *preview);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reply.c - a session for each request: none of them waits for what another has broken. */
+/* reply.c - Open a new daemon session for each request, so that a broken session cannot delay
+ * other requests. */
 #include "client/web/reply.h"
 
 #include <string.h>

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reply.h - a request under way: its session with the daemon, and what that says of errors. */
+/* reply.h - Build the JSON response to a web UI request.
+ *
+ * struct reply holds the request's session with the daemon and captures the errors that the CLI
+ * would print.  web.c, upload.c and visitor.c use it for each request that reaches the
+ * daemon. */
 #ifndef CHAPTERCTL_REPLY_H
 #define CHAPTERCTL_REPLY_H
 
@@ -12,18 +16,18 @@ struct reply {
     struct listener listener;
     struct options options;
     struct session *session;
-    json_t *error; /* the last one: {error, remedy}; NULL: none */
+    json_t *error; /* the last error as {error, remedy}, or NULL */
 };
 
-/* False without memory.  reply must stay where it is. */
+/* Open the session.  reply must not move afterward.  Return false if memory runs out. */
 bool reply_begin(struct reply *reply, const struct options *options) MUST_CHECK;
 void reply_done(struct reply *reply);
 
-/* Takes value. */
+/* Respond with value, and release it. */
 void reply_json(struct http_answer *out, unsigned code, json_t *value);
-/* Both texts in English: they are translated here. */
+/* Respond with an error.  Both texts are in English and are translated here. */
 void reply_error(struct http_answer *out, unsigned code, const char *error, const char *remedy);
-/* The error that was reported, beside what object says; takes object, which may be NULL. */
+/* Respond with the captured error, merged into object.  Release object, which may be NULL. */
 void reply_failed(const struct reply *reply, enum exit_code exit_code, json_t *object,
                   struct http_answer *out);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* upload.c - the bytes go to a file without a name, which the import reads as any other. */
+/* upload.c - Save the upload in an unnamed temporary file, which the import reads like any
+ * other. */
 #include "client/web/upload.h"
 
 #include <stdio.h>
@@ -13,9 +14,9 @@
 #include "client/output/report.h"
 #include "client/web/import_preview.h"
 
-#define IMPORT_SECONDS 60 /* the daemon may be busy with others */
+#define IMPORT_SECONDS 60 /* the daemon may be busy with other clients */
 
-/* The request's first line is JSON.  The file begins after it. */
+/* Parse the JSON on the body's first line.  The file follows that line. */
 static json_t *read_choices(const struct http_request *request, struct slice *out_file)
 {
     const char *newline = memchr(request->body, '\n', request->body_size);
@@ -34,7 +35,8 @@ static json_t *read_choices(const struct http_request *request, struct slice *ou
     return choices;
 }
 
-/* Lines of "field = column"; false if they are none, with the reason. */
+/* Parse lines of the format "field = column".  Return false, with a reason, if they are
+ * invalid. */
 static bool read_map(const json_t *lines, struct column_map *out_map,
                      char out_reason[MAP_REASON_SIZE])
 {
@@ -96,7 +98,7 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
     import_preview_done(&preview);
 }
 
-/* Only what messages call the file: nothing is opened under that name. */
+/* Return the file's name for messages.  The name is never used to open anything. */
 static const char *name_of(const json_t *choices)
 {
     const char *name = json_text(choices, "file");

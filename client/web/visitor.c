@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* visitor.c - the daemon is asked each time: a link that is revoked ends at once. */
+/* visitor.c - Ask the daemon on every request, so that revoking a link takes effect
+ * immediately. */
 #include "client/web/visitor.h"
 
 #include <stdio.h>
@@ -22,7 +23,8 @@ static bool ask_daemon(struct reply *reply, const char *secret, struct visitor *
         args == NULL ? EXIT_FAILED : session_request(reply->session, "web.list", args, &result);
     const json_t *link = json_array_get(json_object_get(result, "links"), 0);
 
-    if (exit_code != EXIT_OK) { /* a stranger is not told where the socket is */
+    /* do not reveal the socket's path before the user is signed in */
+    if (exit_code != EXIT_OK) {
         reply_error(out, 502, "the chapterd service is not responding",
                     "contact the administrator of this computer");
         return false;

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* visitor.h - who is at the page: who started its server, or who has a personal link. */
+/* visitor.h - Identify the user of a web UI request from its cookie.
+ *
+ * The user either started the server or has a personal link, which the daemon knows.  web.c
+ * calls this module at sign-in and before it serves any data. */
 #ifndef CHAPTERCTL_VISITOR_H
 #define CHAPTERCTL_VISITOR_H
 
@@ -7,12 +10,12 @@
 #include "client/web/reply.h"
 
 struct visitor {
-    char name[64]; /* "": who started the server */
+    char name[64]; /* "" for the user who started the server */
     bool read_only;
 };
 
-/* secret: of the cookie, or NULL.  False: it is nobody's, or the daemon cannot say; out has the
- * answer then. */
+/* Find the user for a cookie's secret, which may be NULL.  Return false, with the response in
+ * out, if the secret is unknown or the daemon does not respond. */
 bool visitor_find(const struct guard *guard, const struct options *options, const char *secret,
                   struct visitor *out_visitor, struct http_answer *out) MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* web.c - who is let in, and which request is for whom. */
+/* web.c - Check access and route each request to its handler. */
 #include "client/web/web.h"
 
 #include <stdio.h>
@@ -22,8 +22,7 @@
 #define FIND_WAIT_MS 100
 #define SPREADSHEET "/members.xlsx"
 
-/* Nothing comes from elsewhere, nobody shows this page inside another one, and no script can
- * make markup of a text. */
+/* Forbid content from other sites, embedding in a frame, and turning text into markup. */
 static const char policy[] =
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src"
     " 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
@@ -38,7 +37,7 @@ static const char *const page_headers[] = { "Content-Security-Policy",
                                             "same-origin",
                                             NULL };
 
-/* The part of the path after /api/; NULL if it has no such part. */
+/* Return the part of the path after /api/, or NULL if this is not an API path. */
 static const char *api_name(const struct http_request *request)
 {
     return strncmp(request->path, API, sizeof API - 1) == 0 ? request->path + sizeof API - 1
@@ -55,7 +54,8 @@ static bool is_spoken(const struct web *web, const char *code)
     return strcmp(code, "en") == 0 || web_files_find(&web->files, path) != NULL;
 }
 
-/* The page chooses in the same way.  "fr-CA,fr;q=0.9,en;q=0.8": the order tells enough. */
+/* Choose the language in the same way as language.js.  In "fr-CA,fr;q=0.9,en;q=0.8", only the
+ * order matters. */
 static void use_language(const struct web *web, const struct http_request *request)
 {
     const char *at = http_header(request, "Accept-Language");
@@ -83,12 +83,12 @@ void web_prepare(const struct web *web)
         if (strcmp(web->files.list[i].type, "application/octet-stream") != 0)
             continue;
         language_use(code);
-        (void)_("is missing"); /* the catalogue is read now, and stays */
+        (void)_("is missing"); /* makes gettext load and cache the catalog */
     }
     language_use("en");
 }
 
-/* --- who is let in ------------------------------------------------------------------------ */
+/* --- access control ----------------------------------------------------------------------- */
 
 static bool refuse(struct http_answer *out, unsigned code, const char *error,
                    const char *remedy)
@@ -120,7 +120,8 @@ static bool admit_api(const struct web *web, const struct http_request *request,
                             http_header(request, "Origin")))
         return refuse(out, 403, "the request was refused because it came from another website",
                       "");
-    /* Everybody is looked up when the body is there; a large one is not even read before. */
+    /* The user is normally identified after the body arrives.  Check first if the body is
+     * large. */
     if (request->body_size > CALL_SIZE_MAX && !is_known(web, request, &visitor, out))
         return false;
     if (request->body_size > (uploads ? UPLOAD_SIZE_MAX : CALL_SIZE_MAX))
@@ -151,10 +152,10 @@ bool web_admit(void *context, const struct http_request *request, struct http_an
     return true;
 }
 
-/* --- the page ----------------------------------------------------------------------------- */
+/* --- static files and sign-in ------------------------------------------------------------- */
 
-/* The files hold no data: a browser that was not let in gets them, too, and they tell what to
- * do. */
+/* Serve a static file.  These files contain no data, so a browser that is not signed in gets
+ * them too and can show what to do. */
 static void answer_file(const struct web *web, const struct http_request *request,
                         struct http_answer *out)
 {
@@ -171,7 +172,8 @@ static void answer_file(const struct web *web, const struct http_request *reques
         memcpy(out->body, file->bytes, file->size);
 }
 
-/* The token leaves the address, so that it is neither bookmarked nor shown about. */
+/* Exchange the token for a cookie and redirect, so that the token is not bookmarked or left
+ * visible. */
 static void answer_token(struct web *web, const struct http_request *request, const char *token,
                          struct http_answer *out)
 {
@@ -184,7 +186,7 @@ static void answer_token(struct web *web, const struct http_request *request, co
     guard_exchange(token, secret);
     if (!visitor_find(&web->guard, &web->options, secret, &visitor, &refusal)) {
         free(refusal.body);
-        if (refusal.code != 401) { /* the link may be good */
+        if (refusal.code != 401) { /* the link may still be valid */
             http_say(out, 502, _("the chapterd service is not responding"));
             return;
         }
@@ -233,7 +235,7 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_error(out, 400, "the web UI does not allow this request", "");
         return;
     }
-    /* One request is served at a time: none may keep the others waiting. */
+    /* Requests are served one at a time, so a search must not keep the others waiting. */
     if (strcmp(call->command, "members.find") == 0)
         (void)json_object_set_new(args, "wait_ms", json_integer(FIND_WAIT_MS));
     exit_code = session_request(reply->session, call->command, args, &result);
@@ -243,7 +245,7 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_failed(reply, exit_code, NULL, out);
 }
 
-/* So that the page and the commands agree on a currency's smallest unit. */
+/* Return a currency's number of decimals, so that the web UI and the CLI agree on it. */
 static void answer_currency(const json_t *args, struct http_answer *out)
 {
     char zero[MONEY_TEXT_SIZE];

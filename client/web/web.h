@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* web.h - the server of the page: its files, and answers in JSON for their scripts.
- * It asks the daemon as every client does, and has neither keys nor a database. */
+/* web.h - Serve the web UI: its static files and the JSON API that its scripts use.
+ *
+ * `chapterctl web` (commands/web.c) passes these handlers to the HTTP server.  They reach the
+ * daemon through its control socket like any other client.  This process has neither the node's
+ * keys nor its database. */
 #ifndef CHAPTERCTL_WEB_H
 #define CHAPTERCTL_WEB_H
 
@@ -10,23 +13,25 @@
 #include "client/web/guard.h"
 
 struct web {
-    struct options options; /* of the sessions with the daemon */
+    struct options options; /* for the sessions with the daemon */
     struct guard guard;
     struct web_files files;
     bool read_only;
 };
 
-/* For http_settings; context is a struct web.  The browser asks for
- *   GET /                     the page, and its files by name; ?token= gets the cookie
- *   GET /members.xlsx         the members as a spreadsheet
- *   POST /api/COMMAND         a command of calls.h, with its arguments as JSON
- *   POST /api/import          a list of members: a line of JSON with what was chosen for it,
- *                             {file, apply, map: [line], dates, encoding, rejects}, then its
- *                             bytes
- *   POST /api/currency        {currency}: its {decimals}
- *   POST /api/page            what the page must know of its server
- * What fails has {error, remedy}, in the browser's first language that there is.
- * web_prepare must be called once, before files are taken from the process. */
+/* web_admit() and web_answer() are the callbacks for http_settings, with a struct web as their
+ * context.  They serve these routes:
+ *
+ *   GET /                 the web UI, and its files by name; ?token= sets the cookie
+ *   GET /members.xlsx     the members as a spreadsheet
+ *   POST /api/COMMAND     a command from calls.h, with its arguments as JSON
+ *   POST /api/import      a line of JSON, {file, apply, map: [line], dates, encoding,
+ *                         rejects}, followed by the bytes of a member list
+ *   POST /api/currency    {decimals} for a {currency}
+ *   POST /api/page        the user's name and access, and the server's version
+ *
+ * A failure returns {error, remedy} in the browser's first supported language.  Call
+ * web_prepare() once, before the sandbox removes access to files. */
 void web_prepare(const struct web *web);
 bool web_admit(void *context, const struct http_request *request, struct http_answer *out);
 void web_answer(void *context, const struct http_request *request, struct http_answer *out);

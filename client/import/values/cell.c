@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cell.c - what people, spreadsheets and other programs write for a value.
- * What is canonical already comes back byte for byte. */
+/* cell.c - Parse the ways in which people, spreadsheets and other programs write values.
+ *
+ * A value that is already canonical is returned unchanged. */
 #include "client/import/values/cell.h"
 
 #include <stdio.h>
@@ -29,7 +30,7 @@ static struct slice put(const char *text, uint8_t *buffer)
 
 /* --- what is lost ------------------------------------------------------------------------- */
 
-/* 3.3639E+10, or with a comma */
+/* Recognize a number such as 3.3639E+10, also with a decimal comma. */
 static bool is_scientific(struct slice text)
 {
     size_t at = 1;
@@ -46,7 +47,8 @@ static bool is_scientific(struct slice text)
     return at == text.size;
 }
 
-/* #N/A, #REF!, #NOM?, #DIV/0!, #NV: capitals, with a sign at the end in most cases. */
+/* Recognize a spreadsheet error such as #N/A, #REF!, #NOM?, #DIV/0! or #NV.  Errors are in
+ * capitals, and most end with a punctuation mark. */
 static bool is_error(struct slice text)
 {
     static const char *const bare[] = { "#N/A", "#N/D", "#N/V", "#NV", "#NB" };
@@ -86,7 +88,7 @@ enum cell_loss cell_loss(struct slice text)
 
 /* --- texts -------------------------------------------------------------------------------- */
 
-/* "'0639" and ="0639" are ways to keep a spreadsheet from taking a text for a number. */
+/* Unwrap '0639 and ="0639", which stop a spreadsheet from treating a text as a number. */
 static struct slice without_guard(struct slice text, enum column_holds holds)
 {
     const bool number = holds == HOLDS_PHONE || holds == HOLDS_EXTERNAL_ID;
@@ -101,20 +103,21 @@ static struct slice without_guard(struct slice text, enum column_holds holds)
     return text.size == before.size ? text : without_guard(text, holds);
 }
 
-/* Nobody sees them, and nobody has typed them.  Joiners between letters are part of names. */
+/* Recognize invisible characters that get into text by accident.  Joiners are not included,
+ * because they are part of some names. */
 static bool is_unseen(ucs4_t character)
 {
     return character == 0xad || character == 0x200b || character == 0x2060 ||
            character == 0xfeff;
 }
 
-/* An accent that stands by itself, as a Macintosh has it in names of files. */
+/* Recognize a combining accent, as macOS uses in file names. */
 static bool is_loose_accent(ucs4_t character)
 {
     return character >= 0x300 && character < 0x370;
 }
 
-/* One line, with single spaces, and accents on their letters. */
+/* Reduce a text to one line with single spaces and composed accents. */
 static struct slice one_line(struct slice text, uint8_t *buffer)
 {
     size_t composed = CELL_SIZE;
@@ -153,12 +156,12 @@ static struct slice one_line(struct slice text, uint8_t *buffer)
             memcpy(buffer, other, composed);
             size = composed;
         } else
-            free(text_of); /* longer than its parts: it stays as it is */
+            free(text_of); /* the composed text is longer, so keep the original */
     }
     return slice_of(buffer, size);
 }
 
-/* "Petit, Nora" is "Nora Petit". */
+/* Turn "Petit, Nora" into "Nora Petit". */
 static struct slice turn_name(struct slice text, uint8_t *buffer)
 {
     const size_t comma = survey_comma(text);
@@ -194,7 +197,7 @@ bool cell_is_valid(enum column_holds holds, struct slice text)
     return rule == NULL || field_check(rule, text, &objection) == OK;
 }
 
-/* fr_FR.UTF-8 is fr-FR; "Français (Canada)" is fr. */
+/* Turn fr_FR.UTF-8 into fr-FR, and "Français (Canada)" into fr. */
 static struct slice read_language(struct slice text, uint8_t *buffer)
 {
     const uint8_t *bracket = memchr(text.data, '(', text.size);

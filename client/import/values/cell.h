@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cell.h - one cell as the value of its field. */
+/* cell.h - Convert one cell to the standard format of its field.
+ *
+ * For example, "Germany" becomes DE and "14.03.2024" becomes 2024-03-14.  values.c calls this
+ * module for the cells of every imported row. */
 #ifndef CHAPTERCTL_CELL_H
 #define CHAPTERCTL_CELL_H
 
 #include "client/import/values/dates.h"
 #include "client/import/values/headers.h"
 
-/* What a program left in place of a value that is lost. */
+/* The placeholders that programs write instead of a real value. */
 enum cell_loss {
     CELL_WHOLE,
     CELL_NUMBER_LOST, /* 3.3E+10, #### */
@@ -15,21 +18,21 @@ enum cell_loss {
 };
 enum cell_loss cell_loss(struct slice text);
 
-/* Is it a value of the field as it stands? */
+/* Check whether text is already a valid value for the field. */
 bool cell_is_valid(enum column_holds holds, struct slice text);
 
-/* How the file's cells are to be taken. */
+/* How to interpret the cells of a column. */
 struct cell_rules {
     enum column_holds holds;
-    bool exported; /* by chapterctl: a text stays as it is */
+    bool exported; /* chapterctl exported the file, so valid texts stay unchanged */
     bool last_first;
     enum date_order dates;
     int this_year;
 };
 
-/* The value: text itself if it is canonical, or too long for anything but notes; else a part of
- * it, or what is in buffer.  A text that is no value of the field stays, and the import will
- * say why. */
+/* Return the value of a cell.  The result is text itself if that is canonical or too long for
+ * any field but notes.  Otherwise it is a part of text or is stored in buffer.  An invalid
+ * value is returned as it is, and the import later says why it is invalid. */
 #define CELL_SIZE 1024
 struct slice cell_value(const struct cell_rules *rules, struct slice text,
                         uint8_t buffer[CELL_SIZE]);

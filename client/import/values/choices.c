@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* choices.c - words that mean one of a few things.
- * Capitals, accents, spaces and punctuation do not matter. */
+/* choices.c - Look words up in tables of synonyms.
+ *
+ * Case, accents, spaces and punctuation are ignored. */
 #include "client/import/values/choices.h"
 
 #include "client/import/values/fold.h"
@@ -34,7 +35,7 @@ static const char *const kinds[KIND_COUNT] = {
     [KIND_AFFILIATE] = "affiliate|affilié|affiliée|afiliado|afiliada",
 };
 
-/* Mailchimp and others of its sort. */
+/* Words of Mailchimp and similar programs. */
 static const char *const mails[MAIL_CLEANED + 1] = {
     [MAIL_SUBSCRIBED] = "subscribed|abonné|abonnée|inscrit|suscrito|suscrita",
     [MAIL_UNSUBSCRIBED] = "unsubscribed|non-subscribed|nonsubscribed|opted out|désabonné|"
@@ -42,7 +43,7 @@ static const char *const mails[MAIL_CLEANED + 1] = {
     [MAIL_CLEANED] = "cleaned|bounced|hard bounce|nettoyé|rebotado",
 };
 
-/* What people write into a cell that has nothing. */
+/* Words that people write instead of leaving a cell empty. */
 static const char *const nothing[] = {
     "n/a|na|none|nil|no|unknown|aucun|aucune|néant|inconnu|ninguno|ninguna|no tiene|sin correo|"
     "sin email|pas de mail|pas d'email|pas d'adresse|no email|kein|keine|life|lifetime|à vie|"
@@ -54,7 +55,7 @@ static const char *const answers[ANSWER_NO + 1] = {
     [ANSWER_NO] = "no|n|false|0|off|non|faux|falso|nein",
 };
 
-/* The place of the list that has the text; 0 if none does. */
+/* Return the index of the list that contains the text, or 0 if none does. */
 #define FIND(text, lists)                                                                      \
     find(&index_of_##lists, lists, sizeof(lists) / sizeof((lists)[0]), text)
 static struct fold_index index_of_statuses;
@@ -95,7 +96,8 @@ enum choice_answer choice_answer(struct slice text)
     return (enum choice_answer)FIND(text, answers);
 }
 
-/* As dates and phone numbers have, and none of the words for nothing. */
+/* Check for a digit.  Dates and phone numbers have digits, but the words in `nothing` do
+ * not. */
 static bool has_digit(struct slice text)
 {
     for (size_t i = 0; i < text.size; i++)

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dates.c - a text as up to three numbers and the name of a month, then a time. */
+/* dates.c - Parse a date as up to three numbers and a month name, followed by an optional
+ * time. */
 #include "client/import/values/dates.h"
 
 #include <stdio.h>
@@ -20,7 +21,7 @@ struct number {
 struct parts {
     size_t count;
     struct number number[3];
-    int month; /* by its name; 0: there is none */
+    int month; /* from a month name, or 0 */
     bool dots;
     bool strokes; /* / or - */
     bool whole;   /* there is nothing else in the text */
@@ -63,7 +64,7 @@ static bool is_letter(const struct slice *rest, size_t *out_step)
     return uc_is_general_category_withtable(character, UC_CATEGORY_MASK_L | UC_CATEGORY_MASK_M);
 }
 
-/* A month; or what may stand around numbers: 1er, 2nd, "14 de marzo de 2024". */
+/* Take a month name or a filler word, as in 1er, 2nd or "14 de marzo de 2024". */
 static bool take_word(struct slice *rest, struct parts *parts)
 {
     static const char around[] = "er|st|nd|rd|th|e|o|a|of|the|de|del|d|r|г|年|月|日";
@@ -90,7 +91,7 @@ static bool take_word(struct slice *rest, struct parts *parts)
     return fold_find(folded, around);
 }
 
-/* Behind a date: 10:20:30.5Z, 9:12 AM, +01:00 */
+/* Recognize a time after a date, such as 10:20:30.5Z, 9:12 AM or +01:00. */
 static bool is_time(struct slice text)
 {
     bool colon = false;
@@ -138,7 +139,7 @@ static bool take_parts(struct slice text, struct parts *parts)
 
 /* --- what they mean ----------------------------------------------------------------------- */
 
-/* 14.03.2024: nobody writes the month first with dots. */
+/* A date with dots, such as 14.03.2024, always has the day first. */
 static bool day_comes_first(const struct parts *parts)
 {
     return parts->dots && !parts->strokes;
@@ -160,8 +161,9 @@ static enum date_look look_at(const struct parts *parts)
     return DATE_OPEN;
 }
 
-/* Days since 1900, which a spreadsheet writes for a date whose format was lost: 43538.  From
- * 1954 to 2099, so that no year is taken for one. */
+/* Recognize a count of days since 1900, such as 43538.  A spreadsheet writes this when a date
+ * has lost its format.  Only 1954 to 2099 is accepted, so that a year is never mistaken for
+ * such a count. */
 static bool is_serial(struct slice text, int32_t *out_days)
 {
     int32_t days = 0;

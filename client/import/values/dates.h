@@ -1,20 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dates.h - dates as people and programs write them.
- * 03/04/2024 is two dates.  Which one is meant, only other dates of the file can say, or the
- * operator. */
+/* dates.h - Parse dates in the formats that people and programs use.
+ *
+ * A date such as 03/04/2024 is ambiguous.  survey.c looks at all dates of an imported file to
+ * find the order of day and month, unless the user gives it.  cell.c then converts each
+ * date. */
 #ifndef CHAPTERCTL_DATES_H
 #define CHAPTERCTL_DATES_H
 
 #include "proto/mp.h"
 
 enum date_order { DATES_UNDECIDED, DATES_DAY_FIRST, DATES_MONTH_FIRST };
-/* "dmy" or "mdy"; DATES_UNDECIDED if it is neither. */
+/* Parse "dmy" or "mdy".  Return DATES_UNDECIDED for anything else. */
 enum date_order date_order_of(const char *text);
 
-/* What a text tells of the order of day and month. */
+/* What a text reveals about the order of day and month. */
 enum date_look {
-    DATE_NONE,        /* it is no date */
-    DATE_CLEAR,       /* it has one meaning, and tells nothing of others */
+    DATE_NONE,        /* not a date */
+    DATE_CLEAR,       /* unambiguous, but says nothing about other dates */
     DATE_DAY_FIRST,   /* 25/12/2020 */
     DATE_MONTH_FIRST, /* 12/25/2020 */
     DATE_OPEN         /* 03/04/2024 */
@@ -22,12 +24,13 @@ enum date_look {
 enum date_look date_look(struct slice text);
 
 #define DATE_SIZE 11
-/* YYYY-MM-DD, without the time that may stand behind the date.  A year of two digits is the
- * last such year up to year_max.  False if it is no date, or if order does not decide it. */
+/* Convert a date to YYYY-MM-DD, dropping any time after it.  A two-digit year becomes the
+ * latest such year up to year_max.  Return false if text is not a date, or if it is ambiguous
+ * and order is undecided. */
 bool date_read(struct slice text, enum date_order order, int year_max,
                char out_date[DATE_SIZE]);
-/* "2025", "06/2026" or "December 2026": its first day, or its last.  False if it is no year or
- * month. */
+/* Convert a year or month ("2025", "06/2026", "December 2026") to its first or last day.
+ * Return false for any other text. */
 bool date_period(struct slice text, bool last, char out_date[DATE_SIZE]);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* email.c - finds an address, and obvious errors of typing in it. */
+/* email.c - Find the address in a cell and detect obvious typing errors. */
 #include "client/import/values/email.h"
 
 #include <string.h>
@@ -22,7 +22,7 @@ static struct slice from(struct slice text, size_t at)
     return slice_of(text.data + at, text.size - at);
 }
 
-/* Signs of a list of recipients, or of a sentence. */
+/* Strip the punctuation of a recipient list or a sentence. */
 static struct slice without_signs(struct slice text)
 {
     static const char signs[] = ";,:.<>()[]\"' ";

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fold.c - the names of many lists are sorted once, and found by halves. */
+/* fold.c - Sort the names of several lists once, and look them up by binary search. */
 #include "client/import/values/fold.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-/* The next of the names, folded; false after the last. */
+/* Take the next name and fold it.  Return false if there is none. */
 static bool take_name(const char **names, char folded[FOLD_SIZE])
 {
     const size_t size = strcspn(*names, "|");

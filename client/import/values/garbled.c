@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* garbled.c - a garbled text is made of the characters that some code page has for the bytes of
- * UTF-8.  Turned back into bytes it is UTF-8 again, and hardly any text that was meant so
- * is. */
+/* garbled.c - Convert garbled text back to the bytes that it came from.
+ *
+ * Garbled text is UTF-8 that was decoded with a code page.  Encoding it with that code page
+ * gives valid UTF-8 again, which almost never happens with intact text. */
 #include "client/import/values/garbled.h"
 
 #include <string.h>
@@ -15,19 +16,19 @@
 #define HIGH PAGE_HIGH
 #define GARBLED_MAX 3 /* one text may have gone through several programs */
 
-#define CHARACTERS_MAX 0x10000 /* no page has a higher one */
+#define CHARACTERS_MAX 0x10000 /* no code page has a higher character */
 
 struct page {
     bool loaded;
-    uint8_t bytes[CHARACTERS_MAX]; /* that it shows as each character; 0: none */
+    uint8_t bytes[CHARACTERS_MAX]; /* the byte for each character, or 0 */
 };
 
-/* Those in which spreadsheets open a file of UTF-8 without being told. */
+/* The code pages that spreadsheet programs assume when they open a UTF-8 file. */
 static const char *const page_names[] = { "Windows-1252", "Macintosh", "IBM850", "IBM437" };
 #define PAGE_COUNT (sizeof page_names / sizeof page_names[0])
 static struct page pages[PAGE_COUNT];
 
-/* Where Windows-1252 has a gap, programs give the control character. */
+/* Load a code page.  Programs decode the gaps of Windows-1252 as control characters. */
 static void load_page(struct page *page)
 {
     ucs4_t characters[HIGH];
@@ -41,14 +42,15 @@ static void load_page(struct page *page)
     page->loaded = true;
 }
 
-/* 0 also for U+FFFD, as which everything is read that is no UTF-8. */
+/* Return the byte for a character, or 0.  U+FFFD, which stands for invalid UTF-8, also gives
+ * 0. */
 static uint8_t byte_of(const struct page *page, ucs4_t character)
 {
     return character < CHARACTERS_MAX ? page->bytes[character] : 0;
 }
 
-/* "à" is C3 A0, and A0 a space that does not break: programs take it for a common one, or trim
- * it away. */
+/* Detect a lost A0 byte.  "à" is C3 A0, and A0 is a no-break space, which programs replace with
+ * an ordinary space or trim. */
 static bool lost_its_space(struct slice text, size_t at, const uint8_t *out, size_t size)
 {
     return size > 0 && out[size - 1] == 0xc3 && (at == text.size || text.data[at] == ' ') &&
@@ -56,15 +58,15 @@ static bool lost_its_space(struct slice text, size_t at, const uint8_t *out, siz
             out[size - 2] == ' ');
 }
 
-/* "Íñigo" is UTF-8 in a page of DOS, but a name.  Only in Windows-1252 no letter goes on with
- * what follows there. */
+/* Check whether a character may start a garbled sequence.  A letter may do so only in
+ * Windows-1252.  In a DOS code page, the real name "Íñigo" would convert to valid UTF-8. */
 static bool may_begin(const struct page *page, ucs4_t character)
 {
     return page == pages || !uc_is_general_category_withtable(character, UC_CATEGORY_MASK_L);
 }
 
-/* CINÉ\u2019CLUB turned back is UTF-8, too, but no text: a letter that no name has, or one of
- * another script within a word. */
+/* Check that a converted text is plausible.  CINÉ\u2019CLUB also converts to valid UTF-8.  Such
+ * results contain a letter that no name has, or mix scripts within a word. */
 static bool has_words(struct slice text)
 {
     char script = 0; /* of the letter before this one */
@@ -85,7 +87,8 @@ static bool has_words(struct slice text)
     return true;
 }
 
-/* False if the page has not all of the text, or if the bytes are no UTF-8. */
+/* Encode text with a code page.  Return false if the page lacks a character or the result is
+ * not UTF-8. */
 static bool turn_back(const struct page *page, struct slice text, uint8_t *out,
                       size_t *out_size)
 {
@@ -117,7 +120,7 @@ static bool turn_back(const struct page *page, struct slice text, uint8_t *out,
     return u8_check(out, size) == NULL;
 }
 
-/* One program back. */
+/* Undo one round of garbling. */
 static bool go_back(struct slice text, uint8_t *out, size_t *out_size)
 {
     size_t at = blocks_skip_ascii(text.data, 0, text.size);
@@ -125,7 +128,7 @@ static bool go_back(struct slice text, uint8_t *out, size_t *out_size)
 
     if (at == text.size)
         return false;
-    /* Most texts end here: a byte of UTF-8 beyond ASCII never stands alone. */
+    /* Most texts are ruled out here, because a non-ASCII byte never occurs alone in UTF-8. */
     at += (size_t)u8_mbtouc(&first, text.data + at, text.size - at);
     if (at < text.size && text.data[at] < HIGH && text.data[at] != ' ')
         return false;
@@ -143,7 +146,7 @@ bool garbled_text(struct slice text, uint8_t *out, size_t *out_size)
     return go_back(text, out, out_size) && has_words(slice_of(out, *out_size));
 }
 
-/* Until there are words; the cell itself if there never are. */
+/* Undo garbling until the text is plausible.  Return the cell itself if it never is. */
 static struct slice mend(struct garbled *garbled, struct slice cell, uint8_t *out)
 {
     struct slice text = cell;
@@ -158,8 +161,8 @@ static struct slice mend(struct garbled *garbled, struct slice cell, uint8_t *ou
     return cell;
 }
 
-/* "MarÃa": a part is lost, so nobody can tell what it was.  No word goes on with a capital
- * Ã after a small letter. */
+/* Detect garbled text that lost a byte and cannot be repaired, such as "MarÃa".  No real word
+ * has a capital Ã after a lowercase letter. */
 static bool seems_garbled(struct slice text)
 {
     static const char letter[] = "\xc3\x83";

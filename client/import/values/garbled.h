@@ -1,28 +1,31 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* garbled.h - text that some program read in the wrong encoding before it came into the file:
- * "ZoÃ©" is "Zoé". */
+/* garbled.h - Repair text that another program decoded with the wrong encoding (mojibake).
+ *
+ * For example, "ZoÃ©" becomes "Zoé".  The import applies this module to the header and to every
+ * row before it interprets them. */
 #ifndef CHAPTERCTL_GARBLED_H
 #define CHAPTERCTL_GARBLED_H
 
 #include "client/csv/row.h"
 #include "client/import/notices.h"
 
-/* A zeroed one is ready. */
+/* A zeroed struct is ready to use. */
 struct garbled {
-    uint64_t whole; /* cells beyond ASCII that are right */
-    bool off;       /* nothing is mended */
-    uint64_t told;  /* up to this line everything was said */
+    uint64_t whole; /* number of intact non-ASCII cells */
+    bool off;       /* do not repair anything */
+    uint64_t told;  /* notices were added up to this line */
     struct csv_row row;
     uint8_t texts[CSV_ROW_SIZE_MAX];
     uint8_t again[CSV_ROW_SIZE_MAX];
 };
 
-/* The row as it was meant: row itself if nothing in it was garbled, else one that is valid
- * until the next call.  Each mended cell is said once; without notices it is only counted. */
+/* Return the repaired row, which is valid until the next call, or row itself if nothing was
+ * garbled.  Add one notice for each repaired cell.  If notices is NULL, only count the
+ * cells. */
 const struct csv_row *garbled_mend(struct garbled *garbled, const struct csv_row *row,
                                    struct notices *notices);
-/* Writes what text was before.  False if it was not garbled.  out has room for text.size
- * bytes. */
+/* Write the original of a garbled text to out, which must hold text.size bytes.  Return false
+ * if the text is not garbled. */
 bool garbled_text(struct slice text, uint8_t *out, size_t *out_size);
 
 #endif

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* headers.c - names of columns in CiviCRM, Mailchimp, Salesforce, Fonteva and Wild Apricot, and
- * those that people give them in English, French and Spanish.
+/* headers.c - List the known column names.
  *
- * Capitals, accents, spaces and punctuation do not matter.  If a file has several columns for
- * one thing, the name that stands first here wins, and the others are kept as they are. */
+ * They come from CiviCRM, Mailchimp, Salesforce, Fonteva and Wild Apricot, and from common
+ * usage in English, French and Spanish.  Case, accents, spaces and punctuation are ignored.  If
+ * a file has several columns for one field, the name listed first here wins.  The other columns
+ * are kept as extra fields. */
 #include "client/import/values/headers.h"
 
 #include <string.h>

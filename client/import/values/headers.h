@@ -1,16 +1,19 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* headers.h - what a column holds, by the name that programs and people give it.
- * The table is in headers.c: a name more is a word more. */
+/* headers.h - Recognize what a column contains from its name.
+ *
+ * For example, "Courriel" is the e-mail address.  The import uses this module to find the
+ * header row (open.c) and to assign columns to fields (layout.c).  To add a name, extend the
+ * table in headers.c. */
 #ifndef CHAPTERCTL_HEADERS_H
 #define CHAPTERCTL_HEADERS_H
 
 #include "proto/mp.h"
 
-/* One row for each thing that a column can hold: what it is, and its name for --map.  Those of
- * a field have the field's name. */
+/* One row for each type of column: its constant and its name in a --map file.  A column that
+ * holds a field has the name of that field. */
 #define HOLDS_TABLE(X)                                                                         \
-    X(HOLDS_OWN, "own")         /* a field of this chapter alone, under the column's name */   \
-    X(HOLDS_NOTHING, "nothing") /* is not read */                                              \
+    X(HOLDS_OWN, "own")         /* an extra field under the column's name */                   \
+    X(HOLDS_NOTHING, "nothing") /* ignored */                                                  \
     X(HOLDS_ID, "id")                                                                          \
     X(HOLDS_EXTERNAL_ID, "external_id")                                                        \
     X(HOLDS_KIND, "kind")                                                                      \
@@ -29,14 +32,14 @@
     X(HOLDS_EXPIRES, "expires")                                                                \
     X(HOLDS_STATUS, "status")                                                                  \
     X(HOLDS_NOTES, "notes")                                                                    \
-    X(HOLDS_CHAPTER, "chapter")           /* the daemon's, or a local group */                 \
-    X(HOLDS_MAIL, "mail")                 /* no: wants none */                                 \
+    X(HOLDS_CHAPTER, "chapter")           /* a chapter's code, or a local group */             \
+    X(HOLDS_MAIL, "mail")                 /* no: wants no mail */                              \
     X(HOLDS_OPT_OUT, "opt_out")           /* yes: wants no mail */                             \
     X(HOLDS_OPT_IN, "opt_in")             /* no: wants no mail */                              \
     X(HOLDS_UNSUBSCRIBED, "unsubscribed") /* anything: wants no mail */                        \
-    X(HOLDS_CLEANED, "cleaned")           /* anything: no mail arrives */                      \
-    X(HOLDS_GONE, "gone")                 /* yes: is no member any more */                     \
-    X(HOLDS_ENROLLED, "enrolled")         /* no: is no member */                               \
+    X(HOLDS_CLEANED, "cleaned")           /* anything: mail bounces */                         \
+    X(HOLDS_GONE, "gone")                 /* yes: is no longer a member */                     \
+    X(HOLDS_ENROLLED, "enrolled")         /* no: is not a member */                            \
     X(HOLDS_PAUSED, "paused")             /* yes: the membership is suspended */
 
 #define X(holds, name) holds,
@@ -44,12 +47,12 @@ enum column_holds { HOLDS_TABLE(X) HOLDS_COUNT };
 #undef X
 
 const char *header_holds_name(enum column_holds holds);
-/* False if the name is none of these. */
+/* Look up a name from a --map file.  Return false if it is not in the table. */
 bool header_holds_of(const char *name, enum column_holds *out_holds);
 
 struct header_meaning {
     enum column_holds holds; /* HOLDS_OWN: the name is not known */
-    int place;               /* among the names of that thing: the first one tells most */
+    int place;               /* rank among the synonyms; a lower rank wins */
 };
 struct header_meaning header_meaning(struct slice header);
 

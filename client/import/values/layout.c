@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* layout.c - chooses a column for each field, and a name for each other column. */
+/* layout.c - Choose a column for each field, and a name for each remaining column. */
 #include "client/import/values/layout.h"
 
 #include <stdio.h>
@@ -13,7 +13,7 @@
 
 /* --- by the header ------------------------------------------------------------------------ */
 
-/* "Name" or "External ID" for external_id: what needs no table. */
+/* Check whether header is the field's own name, such as "External ID" for external_id. */
 static bool is_canonical(struct slice header, const char *name)
 {
     if (header.size != strlen(name))
@@ -34,8 +34,8 @@ static void lose(struct survey_column *column)
     column->holds = HOLDS_OWN;
 }
 
-/* The canonical name wins, then the one that stands first in the table, then the first column.
- */
+/* If several columns fit a field, the canonical name wins, then the name listed first in the
+ * table, then the leftmost column. */
 void layout_begin(const struct csv_row *header, const struct column_map *map,
                   struct survey *out_survey)
 {
@@ -60,7 +60,7 @@ void layout_begin(const struct csv_row *header, const struct column_map *map,
         *holds = meaning.holds;
         if (meaning.holds == HOLDS_OWN || meaning.holds == HOLDS_NOTHING ||
             meaning.holds >= HOLDS_OPT_OUT)
-            continue; /* any of several columns may say that somebody wants no mail, or left */
+            continue; /* several columns may say that a member wants no mail or has left */
         if (winner[meaning.holds] == COLUMN_NONE || meaning.place < best[meaning.holds]) {
             if (winner[meaning.holds] != COLUMN_NONE)
                 lose(&out_survey->column[winner[meaning.holds]]);
@@ -75,20 +75,21 @@ void layout_begin(const struct csv_row *header, const struct column_map *map,
 
 /* --- by the cells, too -------------------------------------------------------------------- */
 
-/* Moves what a column holds, if no other column holds that already. */
+/* Assign a column to holds, or make it an extra field if another column already has that
+ * role. */
 static void becomes(struct survey *survey, size_t column, enum column_holds holds)
 {
     survey->column[column].holds =
         survey_find(survey, holds) == COLUMN_NONE ? holds : HOLDS_OWN;
 }
 
-/* A column full of addresses is the one of e-mails, in whatever language it is called so. */
+/* Treat a column full of addresses as the e-mail column, whatever its name is. */
 static void find_addresses(struct survey *survey)
 {
     const size_t id = survey_find(survey, HOLDS_ID);
 
     if (id != COLUMN_NONE && survey->column[id].ids > 0)
-        return; /* an export knows what its columns are */
+        return; /* the column names of an export are reliable */
     for (size_t i = 0; i < survey->count && survey_find(survey, HOLDS_EMAIL) == COLUMN_NONE;
          i++) {
         struct survey_column *column = &survey->column[i];
@@ -99,8 +100,8 @@ static void find_addresses(struct survey *survey)
     }
 }
 
-/* "Estado" is a status, or a state of Mexico.  If next to nothing in the column is a value, its
- * name meant something else. */
+/* Make a column an extra field if almost none of its cells are valid.  For example, "Estado"
+ * may be a status or a state of Mexico. */
 static void doubt(struct survey *survey, enum column_holds holds)
 {
     const size_t at = survey_find(survey, holds);
@@ -111,7 +112,8 @@ static void doubt(struct survey *survey, enum column_holds holds)
         column->holds = HOLDS_OWN;
 }
 
-/* ID may be the chapter's own number, Mail an address or a wish, Chapter a local group. */
+/* Resolve ambiguous names.  "ID" may be the chapter's own member number, "Mail" an address or a
+ * preference, and "Chapter" a local group. */
 static void correct(const struct csv_row *header, struct survey *survey)
 {
     const size_t id = survey_find(survey, HOLDS_ID);
@@ -147,7 +149,8 @@ static void add_part(const struct survey *survey, enum column_holds holds,
         layout->parts[layout->part_count++] = column;
 }
 
-/* "Name" beside "First Name" is the last name, unless it holds the first name as well. */
+/* Find the columns that make up the name.  "Name" next to "First Name" is the last name, unless
+ * its cells also contain the first name. */
 static void find_parts(struct survey *survey, struct layout *layout)
 {
     const size_t name = survey_find(survey, HOLDS_NAME);
@@ -199,7 +202,8 @@ static void note_parts(const struct csv_row *header, const struct layout *layout
                     "%s is the only name column, so it is used as the full name", list);
 }
 
-/* What else than a field's value a column holds is kept, too: why somebody unsubscribed. */
+/* Check whether a column maps directly to a field.  Other columns are kept as extra fields, for
+ * example the reason for unsubscribing. */
 static bool is_field(enum column_holds holds)
 {
     switch (holds) {
@@ -224,7 +228,7 @@ static bool is_field(enum column_holds holds)
 
 /* --- names of columns --------------------------------------------------------------------- */
 
-/* As one line of at most FIELD_NAME_MAX bytes. */
+/* Copy a column name as one line of at most FIELD_NAME_MAX bytes. */
 static void copy_header(struct slice header, char out[FIELD_NAME_MAX + 1])
 {
     size_t size = 0;
@@ -260,9 +264,9 @@ static bool is_taken(const struct layout *layout, const char *name)
     return false;
 }
 
-/* The second "Tags" becomes "Tags 2".  Which of two columns is the e-mail is for the operator
- * to say, so the names of fields stay double, and the import stops.  If they have said that it
- * is none of them, the column needs another name. */
+/* Make a column name unique, so that the second "Tags" becomes "Tags 2".  Duplicate names of
+ * standard fields stay, which stops the import, because only the user can say which column is
+ * the field.  If the map says that a column is not that field, the column is renamed. */
 static void tell_apart(const struct layout *layout, bool chosen, char name[FIELD_NAME_MAX + 1])
 {
     const enum column_holds holds = header_meaning(slice_of_text(name)).holds;
@@ -322,7 +326,7 @@ static bool add(struct layout *layout, enum column_holds holds, size_t from, con
     return true;
 }
 
-/* One line says which columns are fields that have another name here. */
+/* Add one notice that lists the columns whose field has a different name. */
 static void note_columns(const struct csv_row *header, const struct layout *layout,
                          struct notices *notices)
 {
@@ -344,8 +348,8 @@ static void note_columns(const struct csv_row *header, const struct layout *layo
         notices_add(notices, 0, NULL, "columns-read", "columns: %s", list);
 }
 
-/* Those that no column of the file gives by itself: what a newsletter's program or an end date
- * says of mail and status. */
+/* Add the mail and status columns if they must be derived from newsletter columns or an end
+ * date. */
 static bool add_made(const struct survey *survey, struct layout *layout)
 {
     const size_t status = survey_find(survey, HOLDS_STATUS);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* layout.h - the columns of a file as those of a canonical one.
- * First and last name become name; two columns of one name become two fields. */
+/* layout.h - Map the columns of an imported file to the standard (canonical) columns.
+ *
+ * For example, first and last name are combined into `name`, and two columns with the same name
+ * become two fields.  values.c calls this module before and after the first pass over the
+ * rows. */
 #ifndef CHAPTERCTL_LAYOUT_H
 #define CHAPTERCTL_LAYOUT_H
 
@@ -14,22 +17,23 @@
 /* A column as the import sees it. */
 struct layout_column {
     enum column_holds holds;
-    size_t from; /* the file's column; COLUMN_NONE if it is made of others */
+    size_t from; /* the file's column; COLUMN_NONE if derived from others */
     char name[FIELD_NAME_MAX + 1];
 };
 
 struct layout {
     size_t count;
     struct layout_column column[CSV_COLUMNS_MAX];
-    size_t part_count; /* columns that are joined to a name, in this order */
+    size_t part_count; /* number of columns that are joined, in order, into the name */
     size_t parts[NAME_PARTS_MAX];
-    bool status_for_new; /* the status is a guess, which changes nobody that is known */
+    bool status_for_new; /* the status is a guess and applies only to new members */
 };
 
-/* By the header alone: what each column may hold.  map may be NULL. */
+/* Guess what each column contains from the header alone.  map may be NULL. */
 void layout_begin(const struct csv_row *header, const struct column_map *map,
                   struct survey *out_survey);
-/* After all rows.  INVALID with a reason if there are too many columns. */
+/* Decide on the columns after all rows were surveyed.  Return INVALID with a reason if there
+ * are too many columns. */
 enum status layout_finish(const struct csv_row *header, struct survey *survey,
                           struct notices *notices, struct layout *out_layout,
                           char out_reason[COLUMNS_REASON_SIZE]) MUST_CHECK;

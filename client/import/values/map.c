@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* map.c - lines of "field = column".  The field stands first, since a column's name may hold
- * any sign. */
+/* map.c - Parse lines of the format "field = column".
+ *
+ * The field comes first because a column's name may contain any character. */
 #include "client/import/values/map.h"
 
 #include <stdio.h>
@@ -24,7 +25,7 @@ static struct slice take_line(struct slice *rest)
     return text_trim(line);
 }
 
-/* False if the line is no "field = column". */
+/* Split a line.  Return false if it does not have the format "field = column". */
 static bool split(struct slice line, char field[FIELD_NAME_MAX + 1], struct slice *out_column)
 {
     const uint8_t *equals = memchr(line.data, '=', line.size);
@@ -64,7 +65,7 @@ const char *map_summary(const struct column_map *map, char *out, size_t out_size
     return out;
 }
 
-/* False if the line is none of the kind, or names no order. */
+/* Read a "dates" line.  Return false if this is another line or the order is invalid. */
 static bool take_dates(const char *field, struct slice order, struct column_map *map)
 {
     char text[8];
@@ -124,7 +125,8 @@ enum status map_read(struct slice text, struct column_map *out_map,
     return OK;
 }
 
-/* What stands before that text, among the lines about countries or among the others. */
+/* Find the line whose right side is header, and get its left side.  Search either the country
+ * lines or the others. */
 static bool find_line(const struct column_map *map, struct slice header, bool of_country,
                       char field[FIELD_NAME_MAX + 1])
 {

@@ -1,15 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* map.h - which column is which field, as the operator says it in a plain file:
+/* map.h - Read the column map, in which the user says which column holds which field.
+ *
+ * The map comes from `import --map FILE`, from the web UI or from an earlier import:
  *
  *     # field = column
  *     first_name = Nom de baptême
- *     phone = Tél. du matin
+ *     phone = Tél.  du matin
  *     nothing = Cotisation
  *     dates = dmy
  *     CD = Congo
  *
- * A column that the file does not name is understood as without a map.  The last lines are
- * for dates that could be read in two ways, and for what the list calls a country. */
+ * Columns that the map does not mention are recognized as usual.  The last two lines resolve
+ * ambiguous dates and give the code for a country name in the list. */
 #ifndef CHAPTERCTL_MAP_H
 #define CHAPTERCTL_MAP_H
 
@@ -27,16 +29,16 @@ struct column_map {
     char text[MAP_SIZE_MAX]; /* lines without comments, each ended by a newline */
 };
 
-/* INVALID if a line is no "field = column", with the reason in a sentence. */
+/* Parse a map.  Return INVALID, with a message in out_reason, if it is malformed. */
 enum status map_read(struct slice text, struct column_map *out_map,
                      char out_reason[MAP_REASON_SIZE]) MUST_CHECK;
 bool map_line_is_dates(struct slice line);
-/* Its lines as one, for people: "name = Wer, joined = Seit", cut if there are many.  Returns
- * out. */
+/* Format the map on one line, such as "name = Wer, joined = Seit".  A long map is truncated.
+ * Return out. */
 const char *map_summary(const struct column_map *map, char *out, size_t out_size);
-/* What the map says of a column; false if it says nothing. */
+/* Look up a column.  Return false if the map does not mention it. */
 bool map_find(const struct column_map *map, struct slice header, enum column_holds *out_holds);
-/* The same of a cell that holds a country.  map may be NULL. */
+/* Look up a country name.  Return false if the map does not mention it.  map may be NULL. */
 bool map_country(const struct column_map *map, struct slice cell,
                  char out_code[NAMES_CODE_SIZE]);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* names.c - looks a name up in the tables that names.py has made. */
+/* names.c - Look up names in the tables that names.py generates. */
 #include "client/import/values/names.h"
 
 #include <stdio.h>

@@ -1,19 +1,21 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* names.h - countries, languages and months by the names that people write.
- * In Arabic, Chinese, English, French, Russian, Spanish and some languages more; capitals,
- * accents and punctuation do not matter. */
+/* names.h - Recognize the names of countries, languages and months.
+ *
+ * Names may be in Arabic, Chinese, English, French, Russian, Spanish and some other languages.
+ * Case, accents and punctuation are ignored.  The import uses this module for cells, and
+ * commands/arguments.c for command-line values. */
 #ifndef CHAPTERCTL_NAMES_H
 #define CHAPTERCTL_NAMES_H
 
 #include "proto/mp.h"
 
 #define NAMES_CODE_SIZE 4
-/* ISO 3166-1 of two letters, by a code of two or three letters or by name.  False if it is
- * none. */
+/* Convert a country's name or its two- or three-letter code to the two-letter ISO 3166-1 code.
+ * Return false if it is unknown. */
 bool names_country(struct slice text, char out_code[NAMES_CODE_SIZE]);
-/* ISO 639-1, by a code of three letters or by name. */
+/* Convert a language's name or its three-letter code to the ISO 639-1 code. */
 bool names_language(struct slice text, char out_code[NAMES_CODE_SIZE]);
-/* 1 to 12, or 0. */
+/* Return the month's number from 1 to 12, or 0 if the name is unknown. */
 int names_month(struct slice text);
 
 #endif

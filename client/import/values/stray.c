@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* stray.c - a row with one filled cell may be a heading, or a member of whom only the name is
- * known.  The other rows decide: if they have more, and names of another form, it is a heading.
- * Each row that is left out is said, for nobody may be lost in silence. */
+/* stray.c - Distinguish headings from members by comparing a row with the other rows.
+ *
+ * A row with one filled cell may be a heading or a member who has only a name.  It is a heading
+ * if the other rows have more cells and their names look different.  Every skipped row gets a
+ * notice, so that no member is lost silently. */
 #include "client/import/values/stray.h"
 
 #include <string.h>
@@ -12,8 +14,8 @@
 #include "client/import/columns.h"
 #include "client/import/values/fold.h"
 
-#define ROWS_ENOUGH 4096 /* more tell nothing new */
-#define RARE 20          /* one in so many */
+#define ROWS_ENOUGH 4096 /* a large enough sample */
+#define RARE 20          /* rare means one in this many */
 
 /* --- texts -------------------------------------------------------------------------------- */
 
@@ -88,7 +90,7 @@ static bool repeats(const struct csv_row *header, const struct csv_row *row)
     return true;
 }
 
-/* "Total: 12", "Sous-total", or the word before a number. */
+/* Recognize "Total: 12", "Sous-total", or such a word followed by numbers. */
 static bool is_total(const struct stray_rows *rows, const struct survey *survey,
                      const struct csv_row *row, size_t first, size_t filled)
 {
@@ -111,13 +113,13 @@ static bool is_total(const struct stray_rows *rows, const struct survey *survey,
             (columns_cell(row, i).size > 0 && i < survey->count &&
              (survey->column[i].holds == HOLDS_PHONE ||
               survey->column[i].holds == HOLDS_EXTERNAL_ID)))
-            return false; /* only members have numbers of these sorts */
+            return false; /* only members have such numbers */
     look_at(text, &form);
     return filled > 1 || form.digits > 0 || end == text.size || text.data[end] == ':';
 }
 
-/* Of a row with no other cell.  A number may stand in a member's name, but "Page 1 of 3" has
- * words around it. */
+/* Check whether a row's only cell is a heading.  A member's name may contain a number, but
+ * "Page 1 of 3" has more words around it. */
 static bool is_heading(const struct stray_rows *rows, bool in_name, struct slice text)
 {
     struct form form = { 0, 0, false };
@@ -132,7 +134,7 @@ static bool is_heading(const struct stray_rows *rows, bool in_name, struct slice
                        (!form.small_letters && rows->capitals * RARE <= rows->fuller));
 }
 
-/* The first cell that has something; how many there are, but no more than two. */
+/* Find the first filled cell, and count the filled cells up to two. */
 static size_t first_filled(const struct csv_row *row, size_t *out_filled)
 {
     size_t first = COLUMN_NONE;

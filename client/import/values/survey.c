@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* survey.c - looks at each cell of the columns that need it, once. */
+/* survey.c - Examine each cell once, according to the presumed content of its column. */
 #include "client/import/values/survey.h"
 
 #include <stdio.h>
@@ -10,7 +10,7 @@
 #include "client/import/values/fold.h"
 #include "client/import/values/names.h"
 
-#define COUNTED 100 /* countries; more tell nothing new */
+#define COUNTED 100 /* enough valid countries to be sure */
 
 size_t survey_find(const struct survey *survey, enum column_holds holds)
 {
@@ -34,7 +34,7 @@ size_t survey_comma(struct slice name)
     return folded[0] == '\0' || fold_find(folded, behind) ? 0 : at;
 }
 
-/* Does the full name contain the part that stands beside it? */
+/* Check whether a full name contains the first or last name from another column. */
 static bool contains(struct slice name, struct slice part)
 {
     char whole[FOLD_SIZE];

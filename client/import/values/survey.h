@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* survey.h - what a column tells as a whole: its cells decide together what each of them means.
- */
+/* survey.h - Gather statistics about each column of an imported file.
+ *
+ * values.c passes every row to this module in the first pass.  The statistics then decide what
+ * a column really contains, and whether its dates have the day or the month first. */
 #ifndef CHAPTERCTL_SURVEY_H
 #define CHAPTERCTL_SURVEY_H
 
@@ -8,22 +10,22 @@
 #include "client/import/values/dates.h"
 #include "client/import/values/headers.h"
 
-/* A column of the file: what it may hold, and how many cells speak for what. */
+/* A column's presumed content, and counts of the cells that support each interpretation. */
 struct survey_column {
     enum column_holds holds;
-    enum column_holds spare; /* what it holds, too, if a better column has it; or HOLDS_OWN */
-    bool chosen;             /* by the operator's map */
+    enum column_holds spare; /* the field that it lost to a better column, or HOLDS_OWN */
+    bool chosen;             /* set by the user's map */
     uint64_t filled;
     uint64_t ids;        /* UUIDs */
-    uint64_t codes;      /* that may be a chapter's */
-    bool canonical;      /* called as the field is */
-    uint64_t good;       /* values of a status or a country */
+    uint64_t codes;      /* valid chapter codes */
+    bool canonical;      /* has the field's standard name */
+    uint64_t good;       /* valid statuses or countries */
     uint64_t addresses;  /* with an @ */
     uint64_t commas;     /* "Petit, Nora" */
     uint64_t whole;      /* names that contain the row's first or last name */
     uint64_t mail_words; /* "unsubscribed", "cleaned" */
     uint64_t dates[DATE_OPEN + 1];
-    char open_date[32]; /* the first of them */
+    char open_date[32]; /* the first ambiguous date */
 };
 
 struct survey {
@@ -33,10 +35,11 @@ struct survey {
     struct survey_column column[CSV_COLUMNS_MAX];
 };
 
-/* COLUMN_NONE if no column holds it. */
+/* Find the column with this content.  Return COLUMN_NONE if there is none. */
 size_t survey_find(const struct survey *survey, enum column_holds holds);
 void survey_row(struct survey *survey, const struct csv_row *row);
-/* "Petit, Nora", but not "Acme, Inc.": where the comma is, or 0. */
+/* Return the offset of the comma in a name such as "Petit, Nora".  Return 0 for other names,
+ * including "Acme, Inc.". */
 size_t survey_comma(struct slice name);
 
 #endif

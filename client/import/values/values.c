@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* values.c - makes each row anew, column by column, out of the cells of the file. */
+/* values.c - Build each canonical row, column by column, from the cells of the file. */
 #include "client/import/values/values.h"
 
 #include <stdio.h>
@@ -15,7 +15,7 @@
 #include "client/import/values/layout.h"
 #include "client/import/values/names.h"
 
-/* Cells that a list repeats: countries, statuses. */
+/* A cache for cells that repeat, such as countries and statuses. */
 #define KEPT_SIZE 24
 #define KEPT_COUNT 256
 struct kept {
@@ -34,18 +34,18 @@ struct values {
     struct stray_rows rows;
     uint64_t row_count;
     struct layout layout;
-    struct cell_rules rules; /* those of all columns */
-    enum date_order usual;   /* where the file does not tell */
+    struct cell_rules rules; /* common to all columns */
+    enum date_order usual;   /* used if the file does not reveal the order */
     enum date_order dates[CSV_COLUMNS_MAX];
-    uint64_t told;     /* up to this line everything was said */
-    bool telling;      /* something of the row under way */
-    enum stray stray;  /* what that row is */
-    bool said[26][26]; /* names of countries whose code was said */
+    uint64_t told;     /* notices were added up to this line */
+    bool telling;      /* add notices for the current row */
+    enum stray stray;  /* the type of the current row */
+    bool said[26][26]; /* country codes that already have a notice */
     struct kept kept[KEPT_COUNT];
     struct csv_row canonical_header;
     struct csv_row row;
     size_t texts_size;
-    uint8_t texts[2 * CSV_ROW_SIZE_MAX]; /* a value is longer than its cell by some letters */
+    uint8_t texts[2 * CSV_ROW_SIZE_MAX]; /* a value may be slightly longer than its cell */
 };
 
 enum status values_new(const struct csv_row *header, const struct column_map *map,
@@ -87,7 +87,8 @@ void values_look(struct values *values, const struct csv_row *row)
 
 /* --- what all rows decide ----------------------------------------------------------------- */
 
-/* By the column's own dates, else by the other column's. */
+/* Decide the order of day and month from this column's dates, or else from the other date
+ * column. */
 static bool decide_dates(struct values *values, size_t column, struct values_question *question)
 {
     const struct survey_column *own = &values->survey.column[column];
@@ -217,7 +218,7 @@ bool values_for_new(const struct values *values, size_t place)
     return values->layout.status_for_new && values->layout.column[place].holds == HOLDS_STATUS;
 }
 
-/* --- what is said of a row ---------------------------------------------------------------- */
+/* --- notices about a row ------------------------------------------------------------------ */
 
 static void note_loss(struct values *values, size_t column, struct slice text,
                       enum cell_loss loss)
@@ -253,7 +254,7 @@ static void note_country(struct values *values, struct slice text, struct slice 
     *said = true;
 }
 
-/* A year or a month was taken for a day. */
+/* Add a notice if a year or a month was converted to a day. */
 static void note_period(struct values *values, size_t column, struct slice text,
                         struct slice value)
 {
@@ -269,8 +270,8 @@ static void note_period(struct values *values, size_t column, struct slice text,
 
 /* --- cells -------------------------------------------------------------------------------- */
 
-/* Keeps a value for the row.  As every cell of a file, it is given back by csv_restore, so one
- * that looks like a formula needs a ' in front. */
+/* Store a value for the current row.  Readers pass every cell through csv_restore(), so a value
+ * that looks like a formula needs a leading '. */
 static struct slice keep(struct values *values, struct slice value)
 {
     uint8_t *begin = values->texts + values->texts_size;
@@ -296,7 +297,7 @@ static struct kept *kept_of(struct values *values, enum column_holds holds, stru
     return &values->kept[hash % KEPT_COUNT];
 }
 
-/* The value of a cell; it may stand in buffer. */
+/* Return the value of a cell, which may be stored in buffer. */
 static struct slice read_value(struct values *values, size_t column, struct slice text,
                                uint8_t buffer[CELL_SIZE])
 {
@@ -322,7 +323,7 @@ static struct slice read_value(struct values *values, size_t column, struct slic
     return value;
 }
 
-/* Has the field a form that such words never have? */
+/* Check for a word such as "n/a" in a field where it cannot be a real value. */
 static bool says_nothing(enum column_holds holds, struct slice text)
 {
     switch (holds) {
@@ -338,7 +339,8 @@ static bool says_nothing(enum column_holds holds, struct slice text)
     }
 }
 
-/* The words that a database writes for nothing may be a text in an export of ours. */
+/* Check for a placeholder and add a notice.  In a chapterctl export, a word such as NULL is
+ * real text. */
 static bool is_lost(struct values *values, size_t column, struct slice text)
 {
     enum cell_loss loss = cell_loss(text);
@@ -351,7 +353,8 @@ static bool is_lost(struct values *values, size_t column, struct slice text)
     return true;
 }
 
-/* The column that the field is read from, or one that holds the same, if that one is empty. */
+/* Return the field's column.  If its cell is empty, return another column for the same
+ * field. */
 static size_t filled_column(const struct values *values, const struct csv_row *row,
                             const struct layout_column *known)
 {
@@ -394,8 +397,8 @@ static struct slice read_cell(struct values *values, const struct csv_row *row, 
 
 /* --- remarks beside the table ------------------------------------------------------------- */
 
-/* In a row with a comma too many all cells after it are moved.  It is whole if the last cell
- * before `column` that can be checked is what it should be. */
+/* Check that the cells are not shifted by an extra comma.  They are in place if the last cell
+ * before `column` that can be validated is valid. */
 static bool is_in_place(const struct values *values, const struct csv_row *row, size_t column)
 {
     struct cell_rules rules = values->rules;
@@ -434,14 +437,14 @@ static bool is_digits(struct slice text)
     return text.size > 0;
 }
 
-/* A cell in a column without a name.  What may be a part of the row is for the import to
- * refuse. */
+/* Read a cell in a column without a name.  If it may be a shifted part of the row, keep it, so
+ * that the import rejects the row. */
 static struct slice read_remark(struct values *values, const struct csv_row *row, size_t from)
 {
     const struct slice text = columns_cell(row, from);
 
     if (values->survey.column[from].filled * 2 > values->row_count && is_digits(text))
-        return SLICE_NONE; /* rows that somebody has numbered */
+        return SLICE_NONE; /* a column of row numbers */
     if (text.size == 0 || !is_in_place(values, row, from))
         return row->cells[from];
     if (values->telling)
@@ -475,7 +478,7 @@ static struct slice join_name(struct values *values, const struct csv_row *row)
         if (part.size == 0 || cell_loss(part) != CELL_WHOLE)
             continue;
         if (size + 1 + part.size > sizeof joined)
-            return part; /* too long for a name, which will be said */
+            return part; /* too long for a name, which is reported later */
         if (size > 0)
             joined[size++] = ' ';
         memcpy(joined + size, part.data, part.size);
@@ -486,7 +489,7 @@ static struct slice join_name(struct values *values, const struct csv_row *row)
     return keep(values, cell_value(&rules, slice_of(joined, size), buffer));
 }
 
-/* Does any column of that sort say so? */
+/* Check whether any column of this type contains the given answer. */
 static bool says(const struct values *values, const struct csv_row *row,
                  enum column_holds holds, enum choice_answer answer)
 {
@@ -509,7 +512,7 @@ static bool has_unsubscribed(const struct values *values, const struct csv_row *
     return false;
 }
 
-/* Whoever unsubscribed anywhere wants no mail. */
+/* Check whether any column says that the member has unsubscribed. */
 static bool wants_no_mail(const struct values *values, const struct csv_row *row)
 {
     return has_unsubscribed(values, row) || says(values, row, HOLDS_OPT_OUT, ANSWER_YES) ||
@@ -517,7 +520,7 @@ static bool wants_no_mail(const struct values *values, const struct csv_row *row
            choice_mail(held(values, row, HOLDS_STATUS)) == MAIL_UNSUBSCRIBED;
 }
 
-/* The status that columns of yes and no give; "" if they give none. */
+/* Return the status that the yes/no columns imply, or "" if they imply none. */
 static const char *flagged_status(const struct values *values, const struct csv_row *row)
 {
     if (says(values, row, HOLDS_GONE, ANSWER_YES) ||
@@ -571,7 +574,7 @@ const struct csv_row *values_row(struct values *values, const struct csv_row *ro
         out->cells[i] = make_cell(values, row, i);
         size += out->cells[i].size;
     }
-    /* Cells beyond the header are for the import to judge. */
+    /* Pass on the cells beyond the header, so that the import can validate them. */
     for (size_t i = values->survey.count; i < row->count && out->count < CSV_COLUMNS_MAX; i++)
         out->cells[out->count++] = row->cells[i];
     if (size > CSV_ROW_SIZE_MAX && out->broken[0] == '\0')

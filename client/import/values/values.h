@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* values.h - the rows of any list of members as those of a canonical file.
- * A canonical file has the columns that columns.h names, with values as members have them.
- * First all rows are looked at, since only together they say what 03/04/2024 means.  Then each
- * row can be had with its values. */
+/* values.h - Convert the rows of any member list to the standard (canonical) format.
+ *
+ * A canonical row has the columns that columns.h names, with values as the daemon stores them.
+ * This is the entry point of values/. rows.c first shows it all rows, because only the whole
+ * file reveals what a date such as 03/04/2024 means.  Later passes then convert one row at a
+ * time. */
 #ifndef CHAPTERCTL_VALUES_H
 #define CHAPTERCTL_VALUES_H
 
@@ -15,7 +17,8 @@
 
 struct values;
 
-/* header and map must stay as they are; map may be NULL.  NO_MEMORY. */
+/* Create a converter.  header and map must stay valid and unchanged.  map may be NULL.  May
+ * return NO_MEMORY. */
 enum status values_new(const struct csv_row *header, const struct column_map *map,
                        enum date_order dates, struct notices *notices,
                        struct values **out_values) MUST_CHECK;
@@ -26,32 +29,34 @@ void values_look(struct values *values, const struct csv_row *row);
 struct values_question {
     char text[COLUMNS_REASON_SIZE];
     const char *remedy; /* static */
-    bool about_dates;   /* day first, or month? */
+    bool about_dates;   /* the question is about the order of day and month */
 };
-/* After all rows.  INVALID if only the operator can decide what the file means. */
+/* Decide how to read the file, after values_look() has seen all rows.  Return INVALID if only
+ * the user can decide. */
 enum status values_decide(struct values *values,
                           struct values_question *out_question) MUST_CHECK;
 
-/* The header of the canonical file. */
+/* Return the canonical header row. */
 const struct csv_row *values_header(const struct values *values);
-/* The row with its values, until the next call.  What is said of a row is said once. */
+/* Convert a row.  The result is valid until the next call.  A row's notices are added only the
+ * first time. */
 const struct csv_row *values_row(struct values *values, const struct csv_row *row);
-/* Nothing is said of rows while it is silent; afterwards they are new to it. */
+/* Turn the notices about rows off or on.  Once they are on again, every row counts as new. */
 void values_set_silent(struct values *values, bool silent);
-/* Rows that were looked at, without broken ones. */
+/* Return the number of rows seen, excluding broken ones. */
 uint64_t values_row_count(const struct values *values);
-/* What the row that was had last may be instead of a member. */
+/* Return whether the last converted row is a member, a repeated header or another stray row. */
 enum stray values_stray(const struct values *values);
-/* Is the file an export of chapterd's, or one that was made of it? */
+/* Check whether the file is a chapterctl export or was derived from one. */
 bool values_exported(const struct values *values);
-/* The file's column that the canonical one is read from; COLUMN_NONE if it is made of
- * others. */
+/* Return the file's column for a canonical column, or COLUMN_NONE if it is derived from
+ * several. */
 size_t values_source(const struct values *values, size_t place);
-/* What the file's column holds. */
+/* Return what a column of the file contains. */
 enum column_holds values_holds(const struct values *values, size_t column);
-/* Where the file's column stands in the canonical one; COLUMN_NONE if it does not. */
+/* Return the canonical column for a column of the file, or COLUMN_NONE if there is none. */
 size_t values_place(const struct values *values, size_t column);
-/* Is the column a guess, which may not change members that there are? */
+/* Check whether the column's values are guesses, which must not change existing members. */
 bool values_for_new(const struct values *values, size_t place);
 
 #endif
