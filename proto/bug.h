@@ -106,7 +106,7 @@
     X(COMPARED_BEYOND_HORIZON, "a tally is compared though removals since are forgotten")      \
     X(FORMER_KEYS_TALLY_PUT, "an offered tally of a former key is put again")                  \
     X(REVOKED_ADMITTED, "who was shut out is admitted")                                        \
-    X(TRANSFER_NOT_TOLD, "a new address is kept to oneself")
+    X(NEW_ADDRESS_NOT_TOLD, "a new address is kept to oneself")
 
 #ifdef CHAPTERD_BUGS
 #define BUG_ENUM(name, text) BUG_##name,

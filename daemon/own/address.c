@@ -119,7 +119,7 @@ void address_turn(struct node *node)
     const char *error;
     const char *remedy;
 
-    if (BUG(TRANSFER_NOT_TOLD) || entry == NULL ||
+    if (BUG(NEW_ADDRESS_NOT_TOLD) || entry == NULL ||
         turn_now(node) < node->announcement->due_ms || node->turn->failed)
         return;
     node->announcement->due_ms = turn_now(node) + LOOK_MS;
