@@ -26,7 +26,7 @@ export function remedyOf(remedy) {
     if (!remedy) {
         return null;
     }
-    const [, explained] = remedy.match(/^chapterctl explain ([a-z0-9-]+)$/) ?? [];
+    const [, explained] = remedy.match(/^(?:run )?chapterctl explain ([a-z0-9-]+)(?: to see why)?$/) ?? [];
 
     if (explained !== undefined) {
         return el("p", { class: "remedy" }, explanationOf(explained));
