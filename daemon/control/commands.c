@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* commands.c - the table of commands: a row each. */
+/* commands.c - Look up a control command in the table of commands.h. */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* commands.h - the table of commands: a row each. */
+/* commands.h - List the commands that the daemon accepts on its control socket.
+ *
+ * Each row of the table names a command, its handler and its arguments.  parse.c looks up every
+ * incoming request here.  The files that define the handlers include this header for their
+ * declarations. */
 #ifndef CHAPTERD_CONTROL_COMMANDS_H
 #define CHAPTERD_CONTROL_COMMANDS_H
 
@@ -7,9 +11,9 @@
 
 #define TAKES(name) ARGUMENT_BIT(name)
 
-/* X(name, handler, arguments, those that must be there, kind): a row declares its handler.
- * SHOWS is for what the socket's group may ask: nothing about persons.
- * CONTROL_TABLE of chapterd/control.h says what each command takes and gives. */
+/* X(name, handler, accepted arguments, required arguments, kind).  A row also declares its
+ * handler.  Users in the socket's group may run SHOWS commands, so those must not reveal
+ * personal data.  proto/CONTROL.md specifies the arguments and the result of each command. */
 #define COMMANDS(X)                                                                            \
     X("status", control_status, TAKES(chapter), 0, SHOWS)                                      \
     X("doctor", control_doctor, 0, 0, SHOWS)                                                   \
@@ -132,7 +136,7 @@
 COMMANDS(COMMAND_HANDLER)
 #undef COMMAND_HANDLER
 
-/* The command's row; NULL if there is none of that name. */
+/* Find a command by name.  Returns NULL if there is none. */
 const struct control_command *commands_find(struct slice name);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* form.c - the argument "fields", checked, and the errors of a write. */
+/* form.c - Validate the "fields" argument of a request, and report errors of a write. */
 #include "daemon/control/form.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
@@ -24,11 +24,11 @@ static enum status unknown(struct request *request, struct slice name, const cha
                            size_t count)
 {
     char quote[CONTROL_QUOTE_SIZE];
-    char text[CONTROL_TEXT_SIZE] = "is not known";
+    char text[CONTROL_TEXT_SIZE] = "is not a known field";
     const char *meant = words_nearest(request_quote(name, quote), names, count);
 
     if (meant != NULL)
-        (void)snprintf(text, sizeof text, "is not known; did you mean %s?", meant);
+        (void)snprintf(text, sizeof text, "is not a known field; did you mean %s?", meant);
     return form_wrong(request, quote, text);
 }
 
@@ -67,7 +67,7 @@ enum status form_text(struct request *request, const char *name, size_t size_max
 
     if (is_given(request, name) &&
         !mp_map_get_text(ARGUMENT(request, fields)->text, name, &text))
-        return form_wrong(request, name, "must be a text");
+        return form_wrong(request, name, "must be text");
     while (text.size != 0 && text.data[0] == ' ')
         text = slice_of(text.data + 1, text.size - 1);
     while (text.size != 0 && text.data[text.size - 1] == ' ')
@@ -88,7 +88,7 @@ enum status form_date(struct request *request, const char *name, int32_t *value)
         (mp_map_get_text(ARGUMENT(request, fields)->text, name, &text) &&
          date_parse(text, value)))
         return OK;
-    return form_wrong(request, name, "is not a real date written YYYY-MM-DD");
+    return form_wrong(request, name, "must be a valid date in the format YYYY-MM-DD");
 }
 
 enum status form_may_write(struct request *request, const char *hq_alone)
@@ -96,7 +96,7 @@ enum status form_may_write(struct request *request, const char *hq_alone)
     enum status status;
 
     if (hq_alone != NULL && !request->node->self->is_hq)
-        return request_error(request, REFUSED, "give this command at HQ", "only HQ %s",
+        return request_error(request, REFUSED, "run this command at HQ", "only HQ %s",
                              hq_alone);
     if ((status = server_may_write(request)) == OK)
         request->ops = 1;
@@ -108,9 +108,10 @@ enum status form_written(struct request *request, enum status status)
     if (status != TOO_LARGE)
         return status;
     return request_error(request, status,
-                         "remove old ones, or at HQ: chapterctl chapters edit CHAPTER "
-                         "--records-max N --bytes-max SIZE",
-                         "this feed is as large as HQ allows, or has %d records of this kind",
+                         "remove old records, or ask HQ to raise the limit: chapterctl "
+                         "chapters edit CHAPTER --records-max N --bytes-max SIZE",
+                         "this node has reached the size limit set by HQ, or the maximum of %d "
+                         "records of this kind",
                          TYPED_RECORDS_MAX);
 }
 
@@ -122,8 +123,8 @@ enum status form_remove(struct request *request, enum record_type type, const ch
     struct change record;
 
     if (!typed_records_get(node, node->feeds->own, type, id, &record))
-        return request_error(request, NOT_FOUND, lister, "no %s of %s has that id",
-                             record_type_name(type), node->self->code);
+        return request_error(request, NOT_FOUND, lister, "%s has no %s record with that id",
+                             node->self->code, record_type_name(type));
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);

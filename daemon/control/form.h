@@ -1,29 +1,33 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* form.h - what the commands for offices, income, rules and moves share: the argument "fields",
- * checked, and the errors of a write.  Each status but OK comes with the request's error. */
+/* form.h - Validate the "fields" argument of a request, and report errors of a write.
+ *
+ * The handlers for offices, income, health rules and transfers share these helpers.  A function
+ * that rejects a request also sets the request's error message. */
 #ifndef CHAPTERD_CONTROL_FORM_H
 #define CHAPTERD_CONTROL_FORM_H
 
 #include "daemon/control/request.h"
 #include "proto/record.h"
 
-/* USAGE for a field that is none of names, with the one that was probably meant. */
+/* Check that every field is one of `names`.  Otherwise return USAGE and suggest the closest
+ * name. */
 enum status form_known(struct request *request, const char *const *names,
                        size_t count) MUST_CHECK;
-/* *value is the default.  A text without one is required, unless optional. */
+/* Read a text field.  On entry, *value holds the default.  A field without a default is
+ * required unless `optional` is set. */
 enum status form_text(struct request *request, const char *name, size_t size_max, bool optional,
                       struct slice *value) MUST_CHECK;
 enum status form_date(struct request *request, const char *name, int32_t *value) MUST_CHECK;
-/* USAGE: "NAME objection". */
+/* Set the error '"NAME" objection' and return USAGE. */
 enum status form_wrong(struct request *request, const char *name, const char *objection);
 
-/* As server_may_write.  hq_alone: what only HQ does, for the error; NULL: chapters do it,
- * too. */
+/* Like server_may_write(), but can restrict the command to HQ.  hq_alone completes the error
+ * message "only HQ ...".  It is NULL if chapters may run the command too. */
 enum status form_may_write(struct request *request, const char *hq_alone) MUST_CHECK;
-/* Explains TOO_LARGE of own/typed_records.h; returns status. */
+/* Set the error message if status is TOO_LARGE (see own/typed_records.h).  Returns status. */
 enum status form_written(struct request *request, enum status status);
-/* Removes the own record of the argument "id", and answers.  lister: the command that shows
- * ids. */
+/* Remove this node's record named by the argument "id", and write the reply.  lister is the
+ * command that lists the ids.  It is suggested if the id is unknown. */
 enum status form_remove(struct request *request, enum record_type type, const char *lister,
                         struct mp_writer *writer) MUST_CHECK;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* listing.c - a list of an answer whose length is known only at its end. */
+/* listing.c - Build a list for a reply when the number of items is not known in advance. */
 #include "daemon/control/listing.h"
 #include "chapterd/limits.h"
 

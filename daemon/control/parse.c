@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* parse.c - requests in their strict form: what is not known, missing or of another kind is
- * refused by name. */
+/* parse.c - Parse control requests strictly.  An argument that is unknown, missing or of the
+ * wrong type is rejected with an error that names it. */
 #include "daemon/control/parse.h"
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
@@ -24,13 +24,13 @@ static const struct {
 #undef ARGUMENT_ROW
 
 static const char *const form_names[] = {
-    [FORM_TEXT] = "a text of at most 1024 bytes",
-    [FORM_CODE] = "a chapter's code: a letter, then up to 14 letters, digits or hyphens",
+    [FORM_TEXT] = "text of at most 1024 bytes",
+    [FORM_CODE] = "a chapter code (a letter followed by up to 14 letters, digits or hyphens)",
     [FORM_UINT] = "a number",
     [FORM_BOOL] = "true or false",
     [FORM_ID] = "a UUID",
-    [FORM_TIME] = "a time like 2026-01-31 or 2026-01-31T12:00:00Z",
-    [FORM_DATE] = "a date like 2027-07-01, from 1970 on",
+    [FORM_TIME] = "a time such as 2026-01-31 or 2026-01-31T12:00:00Z",
+    [FORM_DATE] = "a date such as 2027-07-01, in 1970 or later",
     [FORM_MAP] = "a map",
     [FORM_LIST] = "a list",
 };
@@ -102,7 +102,7 @@ static bool read_argument(enum argument_form form, struct slice raw, struct argu
     return false;
 }
 
-/* --- all of them -------------------------------------------------------------------------- */
+/* --- the whole request -------------------------------------------------------------------- */
 
 static enum status unknown_argument(struct request *request, struct slice name)
 {
@@ -121,8 +121,9 @@ static enum status unknown_argument(struct request *request, struct slice name)
         }
     (void)request_error(request, USAGE, "", "%s has no argument \"%s\"", request->command->name,
                         request_quote(name, quote));
-    (void)snprintf(request->remedy, sizeof request->remedy, "%s%s",
-                   used == 0 ? "it takes none" : "it takes ", known);
+    (void)snprintf(
+        request->remedy, sizeof request->remedy, "%s%s",
+        used == 0 ? "send it without arguments" : "use one of these arguments: ", known);
     return USAGE;
 }
 
@@ -151,14 +152,15 @@ static enum status parse_arguments(struct request *request, struct mp_reader *re
         return request_error(request, INVALID, "use the chapterctl that came with this daemon",
                              "the request is malformed");
     if (ARGUMENT(request, who)->given && !authors_name_valid(ARGUMENT(request, who)->text))
-        return request_error(
-            request, USAGE, "a shorter, plain name",
-            "\"who\" must be a name of 1 to %d bytes, and none of the daemon's own",
-            AUTHOR_SIZE - 1);
+        return request_error(request, USAGE, "use a shorter name without special characters",
+                             "\"who\" must be a name of 1 to %d bytes that the daemon does not "
+                             "reserve for itself",
+                             AUTHOR_SIZE - 1);
     for (size_t i = 0; i < ARGUMENT_COUNT; i++)
         if ((request->command->required & (1ull << i)) && !request->arguments[i].given)
-            return request_error(request, USAGE, "chapterctl help", "%s needs \"%s\"",
-                                 request->command->name, argument_rows[i].name);
+            return request_error(request, USAGE, "chapterctl help",
+                                 "%s requires the argument \"%s\"", request->command->name,
+                                 argument_rows[i].name);
     return OK;
 }
 
@@ -174,10 +176,10 @@ enum status parse_request(struct request *request)
     version = mp_read_uint(&reader, UINT64_MAX);
     request->id = mp_read_uint(&reader, UINT64_MAX);
     if (reader.status == OK && version != CONTROL_VERSION)
-        return request_error(request, UNSUPPORTED,
-                             "use the chapterctl that came with this daemon",
-                             "version %llu of the control protocol is not spoken here",
-                             (unsigned long long)version);
+        return request_error(
+            request, UNSUPPORTED, "use the chapterctl that came with this daemon",
+            "this daemon does not support version %llu of the control protocol",
+            (unsigned long long)version);
     name = mp_read_str(&reader, COMMAND_NAME_MAX);
     if (reader.status != OK)
         return request_error(request, INVALID, "use the chapterctl that came with this daemon",
@@ -185,6 +187,7 @@ enum status parse_request(struct request *request)
     request->command = commands_find(name);
     if (request->command == NULL)
         return request_error(request, USAGE, "use the chapterctl that came with this daemon",
-                             "there is no command \"%s\"", request_quote(name, quote));
+                             "this daemon does not know the command \"%s\"",
+                             request_quote(name, quote));
     return parse_arguments(request, &reader);
 }

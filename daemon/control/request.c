@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* request.c - what every command needs of its request: errors with a remedy, the store, the
- * chapter that it names, and who asks. */
+/* request.c - Help command handlers to report errors, read the store and resolve arguments. */
 #include "daemon/control/request.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -56,7 +55,8 @@ const char *request_quote(struct slice text, char out[CONTROL_QUOTE_SIZE])
 
 enum status request_store_error(struct request *request, enum status status)
 {
-    return request_error(request, status, "chapterctl verify --deep, and the daemon's log",
+    return request_error(request, status,
+                         "chapterctl verify --deep   (also check the daemon's log)",
                          "the store could not be read: %s", status_text(status));
 }
 
@@ -70,7 +70,7 @@ enum status request_read(struct request *request, struct store_txn **out_txn)
     return OK;
 }
 
-/* People think of a chapter by its name: "luxembourg" is meant for lu. */
+/* Find a chapter by part of its name, so that "luxembourg" can suggest the code lu. */
 static const char *code_of_name(const struct node *node, const char *word)
 {
     const char *code = NULL;
@@ -81,7 +81,7 @@ static const char *code_of_name(const struct node *node, const char *word)
         if (strcasestr(entry->name, word) == NULL)
             continue;
         if (code != NULL)
-            return NULL; /* more than one */
+            return NULL; /* ambiguous */
         code = entry->code;
     }
     return code;

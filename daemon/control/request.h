@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* request.h - one request: its arguments, and errors with their remedy. */
+/* request.h - Represent one request from a local program, such as chapterctl.
+ *
+ * server.c creates a request for each message on the control socket and passes it to the
+ * command's handler.  Handlers use this module to read arguments and to report an error with a
+ * suggested fix (the remedy).  A request that cannot be answered yet is "parked" and run again
+ * later. */
 #ifndef CHAPTERD_CONTROL_REQUEST_H
 #define CHAPTERD_CONTROL_REQUEST_H
 
@@ -11,16 +16,16 @@ struct node;
 struct store_txn;
 struct verify_result;
 
-#define CONTROL_PAGE_SIZE (1024 * 1024)         /* a page ends here */
-#define CONTROL_VISITS_MAX 20000                /* rows looked at for one page */
-#define CONTROL_TURN_OPS_MAX DELTA_ONE_TURN_MAX /* changes taken into one turn */
-#define CONTROL_TIME_MAX_MS 86400000            /* that a request may ask to wait */
-#define CONTROL_TEXT_SIZE 256                   /* error and remedy */
-#define CONTROL_QUOTE_SIZE 72                   /* of a client's word in them */
+#define CONTROL_PAGE_SIZE (1024 * 1024)         /* bytes after which a page of results ends */
+#define CONTROL_VISITS_MAX 20000                /* rows examined for one page */
+#define CONTROL_TURN_OPS_MAX DELTA_ONE_TURN_MAX /* changes accepted in one turn */
+#define CONTROL_TIME_MAX_MS 86400000            /* longest wait that a request may ask for */
+#define CONTROL_TEXT_SIZE 256                   /* buffer for an error or a remedy */
+#define CONTROL_QUOTE_SIZE 72                   /* buffer for client text quoted in an error */
 
 enum argument_form {
     FORM_TEXT,
-    FORM_CODE, /* a chapter's */
+    FORM_CODE, /* a chapter code */
     FORM_UINT,
     FORM_BOOL,
     FORM_ID,   /* UUID */
@@ -30,7 +35,7 @@ enum argument_form {
     FORM_LIST
 };
 
-/* X(name, form): a name means the same in every command. */
+/* X(name, type).  An argument has the same type in every command. */
 #define ARGUMENT_TABLE(X)                                                                      \
     X(address, FORM_TEXT)                                                                      \
     X(after, FORM_MAP)                                                                         \
@@ -104,10 +109,10 @@ struct argument {
     uint8_t id[ID_SIZE];
 };
 
-/* REQUEST_ANSWERED: the answer waits for the turn's commit. */
+/* In the stage REQUEST_ANSWERED, the reply is waiting for the turn's commit. */
 enum request_stage { REQUEST_NEW, REQUEST_PARKED, REQUEST_ANSWERED };
 
-/* A request, from its arrival until the turn of its answer is over. */
+/* A request.  It lives from its arrival until the end of the turn that answers it. */
 struct request {
     struct request *next;
     struct node *node;
@@ -120,38 +125,39 @@ struct request {
     size_t size;
     struct argument arguments[ARGUMENT_COUNT];
     int64_t arrived_ms;
-    int64_t due_ms;        /* parked: it is looked at again then, and in every turn before */
-    size_t ops;            /* changes that it brought into the turn */
-    bool removals_refused; /* those among them, because they are many */
-    struct import *import; /* that the changes come with; NULL: none */
+    /* if parked: the latest time to run it again (it also runs in every earlier turn) */
+    int64_t due_ms;
+    size_t ops;            /* changes that it added to the turn */
+    bool removals_refused; /* it has too many unconfirmed removals */
+    struct import *import; /* the import that the changes belong to, or NULL */
     char error[CONTROL_TEXT_SIZE];
     char remedy[CONTROL_TEXT_SIZE];
-    /* of those that wait for a job or a peer */
+    /* State of a request that waits for a background job or a peer. */
     bool job_asked;
     bool job_done;
     struct verify_result *verified;
     struct lapse_result lapsed;
-    int64_t greeted_ms; /* 0: not yet */
-    uint64_t hellos;    /* counted when it was greeted */
-    uint64_t asked;     /* compactions when this one was asked for */
+    int64_t greeted_ms; /* when a hello was sent to the peer; 0: not yet */
+    uint64_t hellos;    /* the hello counter at that time */
+    uint64_t asked;     /* the compaction counter when one was requested */
 };
 
-/* Writes the result and returns OK; or AGAIN to be parked until due_ms (which it sets); or
- * another status with request_error. */
+/* A command handler writes its result and returns OK.  To park the request, it sets due_ms and
+ * returns AGAIN.  To fail, it returns request_error(). */
 typedef enum status request_handler(struct request *request, struct mp_writer *writer);
 
 enum command_kind {
-    COMMAND_SHOWS,   /* reads, and is open to the socket's group */
-    COMMAND_READS,   /* answered anew if the turn is dropped: it was not about what failed */
-    COMMAND_FOLLOWS, /* the same, once the turn's own changes are signed */
-    COMMAND_WRITES,  /* in order of arrival: parked ones hold later ones back */
-    COMMAND_ACTS     /* in any order */
+    COMMAND_SHOWS,   /* only reads, and the socket's group may run it */
+    COMMAND_READS,   /* only reads, and runs again if the turn is rolled back */
+    COMMAND_FOLLOWS, /* like READS, but runs after the turn's changes are signed */
+    COMMAND_WRITES,  /* runs in order of arrival, so a parked one blocks later ones */
+    COMMAND_ACTS     /* has side effects, and runs in any order */
 };
 
 struct control_command {
     const char *name;
     request_handler *handle;
-    uint64_t arguments; /* bits of those it knows */
+    uint64_t arguments; /* bit mask of the accepted arguments */
     uint64_t required;
     enum command_kind kind;
 };
@@ -164,23 +170,27 @@ static inline const struct argument *request_argument(const struct request *requ
 
 #define ARGUMENT(request, name) request_argument((request), ARGUMENT_##name)
 
-/* Sets the error, with its remedy; returns status. */
+/* Set the error message and the remedy, and return status.  Each is cut to CONTROL_TEXT_SIZE.
+ * If a remedy starts with "chapterctl ", the client inserts its own -s option there. */
 enum status request_error(struct request *request, enum status status, const char *remedy,
                           const char *format, ...) __attribute__((format(printf, 4, 5)));
-/* The start of a client's text, cut between characters. */
+/* Copy the start of a client's text for use in a message, without splitting a character. */
 const char *request_quote(struct slice text, char out[CONTROL_QUOTE_SIZE]);
-/* NOT_FOUND, with the code that was probably meant. */
+/* Report an unknown chapter and suggest the closest code.  Returns NOT_FOUND. */
 enum status request_unknown_chapter(struct request *request, const char *code);
-/* The chapter argument's feed, NO_PEER if none was given; NOT_FOUND with an error. */
+/* Find the feed of a chapter argument, or NO_PEER if the argument was not given.  An unknown
+ * chapter sets the error and returns NOT_FOUND. */
 enum status request_feed(struct request *request, const struct argument *chapter,
                          uint32_t *out_feed) MUST_CHECK;
-/* The turn's transaction for reading; without one the turn has failed, and this is an error. */
+/* Get the turn's transaction for reading.  If there is none, the turn has failed, and the error
+ * is set. */
 enum status request_read(struct request *request, struct store_txn **out_txn) MUST_CHECK;
-/* A failure of the store while reading, told to the client. */
+/* Report to the client that the store could not be read.  Returns status. */
 enum status request_store_error(struct request *request, enum status status);
-/* Who asks, for the history: the name that it gives, or "uid 1000". */
+/* Name the requester for the history: the argument "who", or a text such as "uid 1000". */
 void request_name_writer(const struct request *request, char *out, size_t size);
-/* A job keeps the request: it must be parked before, which this sees to (then: AGAIN). */
+/* Return whether the request is parked, as it must be before a job keeps a pointer to it.  If
+ * not, make it due at once.  The handler must then return AGAIN. */
 bool request_is_parked(struct request *request);
 
 #endif

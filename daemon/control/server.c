@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* server.c - requests of local programs: taken, answered with the turn's commit, or parked
- * until they can be.  One list holds them in order of arrival. */
+/* server.c - Run control requests, and reply when the turn commits.
+ *
+ * One list holds all requests in order of arrival, including the parked ones that have to
+ * wait. */
 #include "daemon/control/server.h"
 #include "chapterd/control.h"
 #include "daemon/control/parse.h"
@@ -32,7 +34,7 @@ void server_settle(struct node *node)
 {
     struct request **at = &node->server->first;
 
-    if (node->turn->out_count != 0) /* the last turn was dropped: its errors are still to go */
+    if (node->turn->out_count != 0) /* the errors of a failed turn are still unsent */
         return;
     while (*at != NULL) {
         struct request *request = *at;
@@ -102,14 +104,14 @@ static bool only_reads(const struct request *request)
            request->command->kind != COMMAND_ACTS;
 }
 
-/* If the turn has failed by now, server_fail_all answers instead. */
+/* Queue the reply.  If the turn has already failed, server_fail_all() replies instead. */
 static void answer(struct node *node, struct request *request, enum status status,
                    const struct mp_writer *writer)
 {
     if (request->stage == REQUEST_PARKED)
         node->server->count--;
     request->stage = REQUEST_ANSWERED;
-    if (!only_reads(request)) { /* which is perhaps asked again */
+    if (!only_reads(request)) { /* a read may have to run again */
         free(request->bytes);
         request->bytes = NULL;
         request->size = 0;
@@ -138,7 +140,8 @@ static void run(struct node *node, struct request *request)
     const uint64_t seq = authors_seq(node);
     enum status status;
 
-    /* Writers and followers are not told how fresh a feed is: they wait for no signature. */
+    /* Replies to writers and followers do not report freshness, so they need not wait for
+     * heartbeat signatures to be verified. */
     if (request->command->kind != COMMAND_WRITES && request->command->kind != COMMAND_FOLLOWS)
         beats_take_all_waiting(node);
     mp_writer_init_heap(&writer, CONTROL_SIZE_MAX);
@@ -155,20 +158,21 @@ static void run(struct node *node, struct request *request)
             return;
         }
         status = request_error(request, AGAIN, "try again in three seconds",
-                               "too many requests are waiting");
+                               "the daemon is busy with too many waiting requests");
     }
-    /* A change whose answer cannot be given is not made: its turn is dropped. */
+    /* Roll the turn back if a change cannot be acknowledged. */
     if (status == OK &&
         (writer.status == NO_MEMORY || (writer.status != OK && request->ops != 0)))
         (void)turn_check(node, writer.status);
     if (status == OK && writer.status != OK)
-        status = request_error(request, writer.status, "ask for less at a time",
-                               "the answer cannot be given: %s", status_text(writer.status));
+        status = request_error(request, writer.status, "request less data at a time",
+                               "the daemon could not build its reply: %s",
+                               status_text(writer.status));
     answer(node, request, status, &writer);
 }
 
-/* The file system lets the owner, root and the socket's group connect.  The group may look, and
- * change nothing. */
+/* Check the caller's permission.  The file system lets the owner, root and the socket's group
+ * connect.  The group may run only SHOWS commands. */
 static enum status check_asker(struct request *request)
 {
     const struct self *self = request->node->self;
@@ -182,8 +186,9 @@ static enum status check_asker(struct request *request)
     (void)snprintf(remedy, sizeof remedy, "sudo chapterctl -s %s/" CONTROL_SOCKET_NAME " ...",
                    path);
     return request_error(request, DENIED, remedy,
-                         "only root and the user that runs chapterd may do that; the socket's"
-                         " group may ask for status, counts and explain");
+                         "only root and the user that runs chapterd may run this command. "
+                         "Users in the socket's group may run commands that show no personal "
+                         "data, such as status, counts and explain.");
 }
 
 void server_on_message(struct node *node, const struct transport_message *message)
@@ -192,14 +197,14 @@ void server_on_message(struct node *node, const struct transport_message *messag
     enum status status;
 
     if ((request = request_new(node, message)) == NULL)
-        return; /* its client waits in vain, and asks again */
+        return; /* the client times out and retries */
     if ((status = parse_request(request)) != OK || (status = check_asker(request)) != OK)
         answer(node, request, status, NULL);
     else
         run(node, request);
 }
 
-/* --- time --------------------------------------------------------------------------------- */
+/* --- parked requests ---------------------------------------------------------------------- */
 
 void server_turn(struct node *node)
 {
@@ -233,7 +238,7 @@ int64_t server_next_ms(const struct node *node)
     return due;
 }
 
-/* --- the end ------------------------------------------------------------------------------ */
+/* --- shutdown and failures ---------------------------------------------------------------- */
 
 void server_drop_all(struct node *node)
 {
@@ -246,25 +251,26 @@ void server_drop_all(struct node *node)
     node->server->count = 0;
 }
 
-/* An import, or its undo, is many requests: earlier ones may have been done. */
+/* Set the error of a failed write.  An import or its undo consists of many requests, and the
+ * earlier ones may have succeeded. */
 static void say_why(struct request *request, enum status status)
 {
     const enum full_cause cause = request->node->turn->full_cause;
-    const char *what =
-        request->command != NULL && ARGUMENT(request, import)->given
-            ? "it ends here, and what it did before stays (chapterctl import list)"
-            : "nothing of this was done";
+    const char *what = request->command != NULL && ARGUMENT(request, import)->given
+                           ? "the import stopped, but its earlier changes are saved (see "
+                             "chapterctl import list)"
+                           : "nothing was changed";
 
     if (status == NO_SPACE || status == STORE_DAMAGED)
-        (void)request_error(request, status, full_remedy(cause), "%s: %s", full_text(cause),
-                            what);
+        (void)request_error(request, status, full_remedy(cause), "%s. Reason: %s", what,
+                            full_text(cause));
     else if (status == REFUSED)
-        (void)request_error(request, status, "see: chapterctl status",
-                            "other nodes have just shown that this chapter must recover: %s",
-                            what);
+        (void)request_error(
+            request, status, "chapterctl status   (shows the progress of the recovery)",
+            "%s. Other nodes have just shown that this chapter must recover first.", what);
     else
-        (void)request_error(request, status, "see the daemon's log, then try again",
-                            "the store failed (%s): %s", status_text(status), what);
+        (void)request_error(request, status, "check the daemon's log, then try again",
+                            "%s. Reason: the store failed (%s)", what, status_text(status));
 }
 
 void server_fail_all(struct node *node, enum status status)
@@ -285,7 +291,8 @@ void server_fail_all(struct node *node, enum status status)
     }
 }
 
-/* Earlier ones go first, and a turn takes so many changes and no more. */
+/* Make a write wait if an earlier write is parked or the turn has reached its limit of
+ * changes. */
 static bool must_queue(struct request *request)
 {
     size_t ops = 0;
@@ -305,7 +312,7 @@ static bool must_queue(struct request *request)
     return true;
 }
 
-/* R23.6: a day that has begun is counted first. */
+/* R23.6: when a count date begins, writes wait until the members have been counted. */
 static enum status await_count(struct request *request)
 {
     struct node *node = request->node;
@@ -333,7 +340,7 @@ enum status server_may_write(struct request *request)
     status = signing_ready(node, &error, &remedy);
     if (status == OK)
         return await_count(request);
-    /* A start is waited for; HQ's roster may be long in coming. */
+    /* Wait only during startup.  After that, HQ's roster could take a long time to arrive. */
     if (status != AGAIN || turn_now(node) >= node->self->started_ms + SIGN_WAIT_MS)
         return request_error(request, REFUSED, remedy, "%s", error);
     request->due_ms = node->self->started_ms + SIGN_WAIT_MS;

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* server.h - requests of local programs, from their arrival to their answer. */
+/* server.h - Serve the requests that local programs send to the control socket.
+ *
+ * The server parses each request, checks the caller's permission and runs the command's
+ * handler.  The reply is sent when the current iteration of the event loop (the turn) commits.
+ * A request that has to wait is parked and run again later.  The event loop in node.c drives
+ * the server. */
 #ifndef CHAPTERD_CONTROL_SERVER_H
 #define CHAPTERD_CONTROL_SERVER_H
 
@@ -13,27 +18,29 @@ struct request;
 struct node;
 struct transport_message;
 
-#define CONTROL_PARKED_MAX 256                       /* requests that wait */
-#define CONTROL_PARKED_BYTES_MAX (64u * 1024 * 1024) /* of theirs, in all */
+#define CONTROL_PARKED_MAX 256                       /* limit on parked requests */
+#define CONTROL_PARKED_BYTES_MAX (64u * 1024 * 1024) /* limit on their total size */
 
 struct server {
     struct request *first;
     size_t count;
 };
 
-/* When a turn begins: forgets the requests whose answers left with the last one. */
+/* Free the requests that the previous turn answered.  Called at the start of a turn. */
 void server_settle(struct node *node);
 void server_on_message(struct node *node, const struct transport_message *message);
-/* Answers the requests that wait, as far as they are due or can be answered. */
+/* Run the parked requests again, and answer those that are ready or have timed out. */
 void server_turn(struct node *node);
-/* Answers the first of those that follow a feed and has news, since its list ends with a signed
- * head.  One in a turn, so that they hold nobody up; true: there may be others. */
+/* Answer the first parked "follow" or "heads" request that has new data.  Called after the
+ * turn's changes are signed, because such a reply ends with a signed head.  Only one is
+ * answered per turn, so that other work is not delayed.  Returns true if there may be more. */
 bool server_turn_signed(struct node *node);
 int64_t server_next_ms(const struct node *node);
 void server_drop_all(struct node *node);
-/* A turn was dropped: the requests that it held have no answer; their clients are told. */
+/* Handle a turn that was rolled back.  Its write requests get an error, and its read requests
+ * are run again. */
 void server_fail_all(struct node *node, enum status status);
-/* May this request write now?  AGAIN: park it. */
+/* Check whether the request may write now.  AGAIN means that the handler must park it. */
 enum status server_may_write(struct request *request) MUST_CHECK;
 
 #endif

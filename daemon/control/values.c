@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* values.c - values as control messages have them: times, hex, ids. */
+/* values.c - Convert times, dates, ids and binary data to the text used in control messages. */
 #include "daemon/control/values.h"
 #include "proto/date.h"
 #include "proto/record.h"
@@ -8,7 +8,8 @@
 #include <time.h>
 
 #define SECONDS_MAX 253402300799ull /* the end of year 9999 */
-#define VALUE_DEPTH_MAX 2 /* containers in a field; the reply around it takes the rest */
+/* nesting within a field; the enclosing reply uses the other levels */
+#define VALUE_DEPTH_MAX 2
 
 void value_write_time(struct mp_writer *writer, uint64_t seconds)
 {
@@ -24,7 +25,7 @@ void value_write_time(struct mp_writer *writer, uint64_t seconds)
     mp_write_text(writer, text);
 }
 
-/* Two digits below limit, then the separator. */
+/* Read a two-digit number below limit, followed by the separator. */
 static bool read_two(const uint8_t *at, unsigned limit, uint8_t separator, unsigned *out_number)
 {
     if (at[0] < '0' || at[0] > '9' || at[1] < '0' || at[1] > '9' || at[2] != separator)

@@ -1,23 +1,28 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* values.h - values as control messages have them: times, hex, ids. */
+/* values.h - Convert times, dates, ids and binary data to the text used in control messages.
+ *
+ * Control messages carry these values as text so that a client can print them as JSON.
+ * Command handlers call the writers, and parse.c calls the reader. */
 #ifndef CHAPTERD_CONTROL_VALUES_H
 #define CHAPTERD_CONTROL_VALUES_H
 
 #include "chapterd/limits.h"
 #include "proto/mp.h"
 
-/* RFC 3339, UTC; nil for a time that has no such form. */
+/* Write a time in RFC 3339 format (UTC), or nil if it is out of range. */
 void value_write_time(struct mp_writer *writer, uint64_t seconds);
 bool value_read_time(struct slice text, uint64_t *out_seconds);
 #define VERSION_TEXT_SIZE 24
-/* "0.1.0", of the number in a hello; NULL if it does not say. */
+/* Format the version number from a peer's hello as "0.1.0".  Returns NULL if the peer sent
+ * none. */
 const char *value_version(uint32_t software, char out[VERSION_TEXT_SIZE]);
 void value_write_hex(struct mp_writer *writer, const void *data, size_t size);
 void value_write_uuid(struct mp_writer *writer, const uint8_t id[ID_SIZE]);
 void value_write_date(struct mp_writer *writer, int32_t date);
-/* The key, and nil for an empty text. */
+/* Write a key and its text, or nil if the text is empty. */
 void value_write_key_text(struct mp_writer *writer, const char *key, struct slice text);
-/* A stored value in the form that control messages allow: binary as hex, not too deep. */
+/* Copy a stored value into a reply.  Binary data becomes hex, and containers that are nested
+ * too deeply become nil. */
 void value_write(struct mp_writer *writer, struct slice raw);
 
 #endif

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* counts.c - how many members there are, by what: from the counters of the census, at
- * a cost of the number of groups. */
+/* counts.c - Handle "counts": count members, in total or by group.
+ *
+ * Current figures come from stored counters (the census), so the cost depends on the number of
+ * groups and not on the number of members. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/past.h"
 #include "daemon/control/request.h"
@@ -56,16 +58,16 @@ static uint64_t sum_of(const struct kinds *kinds)
 
 /* --- the census --------------------------------------------------------------------------- */
 
-/* Active members of one value: of a country or a month, as it stands in a census key. */
+/* The active members of one country or month.  value is encoded as in a census key. */
 struct value_kinds {
     bool used;
     uint16_t value;
     struct kinds kinds;
 };
 
-/* A dimension of one number: active members by value, and by status whatever the value. */
+/* The counters of one dimension: active members by value, and all members by status. */
 struct dimension {
-    bool by_value;              /* wanted */
+    bool by_value;              /* whether to fill `values` */
     struct value_kinds *values; /* open addressing */
     size_t slots;
     size_t used;
@@ -86,7 +88,7 @@ static struct value_kinds *find_value(const struct dimension *dimension, uint16_
     return &dimension->values[i];
 }
 
-/* Twice as many slots; they are never more than half full. */
+/* Double the hash table, which is kept at most half full. */
 static enum status grow_values(struct dimension *dimension)
 {
     struct dimension grown = *dimension;
@@ -175,7 +177,7 @@ static void rows_done(struct rows *rows)
     free(rows->list);
 }
 
-/* past: by feed, in place of the census; or NULL. */
+/* past holds the figures of a past date by feed, or is NULL to use the census. */
 static enum status rows_by_chapter(struct request *request, const struct kinds *past,
                                    struct rows *rows)
 {
@@ -239,7 +241,7 @@ static enum status rows_by_kind(const struct dimension *dimension, struct rows *
     return status;
 }
 
-/* The one grouping whose rows are not of active members alone. */
+/* This is the only grouping that includes inactive members. */
 static enum status rows_by_status(const struct dimension *dimension, struct rows *rows)
 {
     enum status status = OK;
@@ -276,10 +278,10 @@ struct counts {
     uint64_t persons;
     uint64_t chapters_total;
     uint64_t chapters_current;
-    uint64_t revoked; /* memberships of such chapters */
+    uint64_t revoked; /* memberships of revoked chapters */
     uint64_t as_of;
     const char *source;
-    struct kinds by_feed[ORIGINS_MAX]; /* of a date */
+    struct kinds by_feed[ORIGINS_MAX]; /* only for a past date */
 };
 
 static void counts_done(struct counts *counts)
@@ -353,8 +355,9 @@ static enum status gather_past(struct request *request, struct counts *counts)
     enum status status;
 
     if (counts->by == BY_MONTH)
-        return request_error(request, USAGE, "count by chapter, country, kind or status",
-                             "a day's figures have no months of joining");
+        return request_error(
+            request, USAGE, "count by chapter, country, kind or status",
+            "the figures of a past date cannot be grouped by month of joining");
     if ((status = past_walk(request, visit_past, counts, &past)) != OK)
         return status;
     counts->as_of = past.as_of;
@@ -464,7 +467,7 @@ static enum status read_grouping(struct request *request, enum grouping *out_by)
             return OK;
         }
     return request_error(request, USAGE, "count by chapter, country, kind, status or month",
-                         "nothing is counted by \"%s\"", request_quote(by->text, quote));
+                         "members cannot be counted by \"%s\"", request_quote(by->text, quote));
 }
 
 enum status control_counts(struct request *request, struct mp_writer *writer)
@@ -483,7 +486,7 @@ enum status control_counts(struct request *request, struct mp_writer *writer)
     }
     if ((status = request_read(request, &txn)) != OK)
         return status;
-    /* What this turn has applied is not in the counters yet. */
+    /* The counters do not include this turn's changes until they are flushed. */
     if (txn->writing && turn_check(node, census_flush(node)) != OK)
         return node->turn->error;
     status = ARGUMENT(request, date)->given ? gather_past(request, &counts)

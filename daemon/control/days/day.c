@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day.c - days.list and days.show: each chapter's figures, compared or not, and who is
- * missing. */
+/* day.c - Handle "days.list" and "days.show".
+ *
+ * For a count date, they report each chapter's figures, whether this node could verify them,
+ * and which chapters are missing. */
 #include "daemon/control/days/day.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -63,34 +65,37 @@ enum status day_of_request(struct request *request, enum day_stage stage,
     if (!out->opened && calendar_find(node->calendar, date) == NULL) {
         if (date != date_of_month(date_month(date)))
             return request_error(request, NOT_FOUND, "chapterctl days list",
-                                 "%s is no day that counts: those are the first of each month, "
-                                 "and what HQ declares",
+                                 "%s is not a count date. Members are counted on the first of "
+                                 "each month and on dates that HQ declares.",
                                  text);
         if (date < day_start_coming(node))
             return request_error(request, NOT_FOUND, "chapterctl days list",
-                                 "nobody counted on %s: HQ's daemon did not keep days then",
+                                 "there is no count for %s because HQ's daemon was not "
+                                 "recording counts at that time",
                                  text);
     }
     if (stage >= DAY_OPENED && !out->opened)
-        return request_error(request, NOT_FOUND, "chapterctl days list",
-                             "HQ has not opened %s yet, as far as this node has heard", text);
+        return request_error(
+            request, NOT_FOUND, "chapterctl days list",
+            "as far as this node knows, HQ has not started the count for %s yet", text);
     if (stage < DAY_CLOSED || out->day.closed)
         return OK;
     (void)snprintf(remedy, sizeof remedy, "%schapterctl days close %s",
                    node->self->is_hq ? "" : "at hq: ", text);
     return request_error(request, REFUSED, remedy,
-                         "%s is not closed yet: its figures may still change", text);
+                         "the count for %s is not closed yet, so its figures may still change",
+                         text);
 }
 
 /* --- a chapter ---------------------------------------------------------------------------- */
 
 struct line {
     const char *code;
-    bool held; /* the tally that counts; else entry is the chapter's own, if there is one */
+    bool held; /* entry is the tally in effect; otherwise it is the chapter's own, if any */
     enum ledger_slot slot;
     struct ledger_entry entry;
     bool has_own, has_second;
-    struct comparison own; /* of the chapter's first */
+    struct comparison own; /* the check of the chapter's first tally */
     uint64_t came_s;
 };
 
@@ -119,7 +124,7 @@ static bool is_signed(const struct line *line)
     return line->held && !ledger_is_hqs(line->slot);
 }
 
-/* Why the chapter's own tally is not the one that counts; NULL: it is. */
+/* Return why the chapter's own tally is not in effect, or NULL if it is. */
 static const char *problem_of(struct node *node, const struct day *day, const struct line *line)
 {
     static const char *const faults[VERDICT_COUNT] = { [VERDICT_DIFFERENT] = "different",
@@ -171,7 +176,7 @@ static void write_time(struct mp_writer *writer, const char *key, uint64_t secon
     value_write_time(writer, seconds != 0 ? seconds : UINT64_MAX);
 }
 
-/* When its last sign of life came, since this daemon started; 0: none did. */
+/* Return when the chapter's last heartbeat arrived, or 0 if none has since startup. */
 static uint64_t heard_s(const struct node *node, const char *code)
 {
     const uint32_t feed = feeds_find(node, code);
@@ -201,7 +206,7 @@ static void write_line(struct request *request, const struct line *line, const c
     const struct tally_record *record = &line->entry.record;
     const struct tally *tally = &record->tally;
     const bool by_hq = line->held && !is_signed(line);
-    /* Of HQ's count it is worth telling only what speaks against it, or against the chapter. */
+    /* If HQ counted for the chapter, report only a mismatch in either tally. */
     const bool different = line->entry.comparison.verdict == VERDICT_DIFFERENT ||
                            (by_hq && line->own.verdict == VERDICT_DIFFERENT);
     const enum verdict verdict = by_hq ? VERDICT_NOT_HELD : line->entry.comparison.verdict;
@@ -239,11 +244,11 @@ static void write_line(struct request *request, const struct line *line, const c
     mp_map_end(writer, map);
 }
 
-/* --- a day -------------------------------------------------------------------------------- */
+/* --- a count date ------------------------------------------------------------------------- */
 
 struct sum {
     uint64_t active[KINDS];
-    size_t lines; /* that have figures */
+    size_t lines; /* chapters that have figures */
     size_t missing;
     const char *problems[ORIGINS_MAX];
 };
@@ -285,7 +290,7 @@ static void write_rates(struct mp_writer *writer, const struct day_terms *terms)
     }
 }
 
-/* Those whose names come after "chapters". */
+/* Write the keys that sort after "chapters". */
 static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
                           const struct sum *sum)
 {

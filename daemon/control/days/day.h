@@ -1,18 +1,23 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day.h - what the commands about days share: the day that a request names, and its forms. */
+/* day.h - Look up and report the count date that a request names.
+ *
+ * A count date is a date on which every chapter signs its number of members.  The handlers for
+ * count dates, dues, voter rolls and trends share these helpers. */
 #ifndef CHAPTERD_CONTROL_DAYS_DAY_H
 #define CHAPTERD_CONTROL_DAYS_DAY_H
 
 #include "daemon/control/request.h"
 #include "daemon/days/ledger.h"
 
-/* Opens the turn's transaction.  AGAIN: tallies that have arrived are being looked at. */
+/* Open the turn's transaction.  Returns AGAIN while newly arrived tallies are being
+ * processed. */
 enum status day_await_ledger(struct request *request) MUST_CHECK;
 enum day_stage { DAY_ANY, DAY_OPENED, DAY_CLOSED };
-/* The day of the argument date; an error with its remedy unless it has reached stage. */
+/* Load the count date named by the argument "date".  If it has not reached `stage`, set the
+ * request's error and fail. */
 enum status day_of_request(struct request *request, enum day_stage stage,
                            struct ledger_day *out) MUST_CHECK;
-/* The answer of days.show. */
+/* Write the reply of "days.show". */
 enum status day_show(struct request *request, struct mp_writer *writer) MUST_CHECK;
 
 void day_write_date(struct mp_writer *writer, const char *key, int32_t date);

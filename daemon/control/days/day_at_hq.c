@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_at_hq.c - days.declare, days.open and days.close. */
+/* day_at_hq.c - Handle "days.declare", "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
@@ -21,13 +21,14 @@
 #include <string.h>
 
 #define OPEN_WAIT_MS 120000
-#define AHEAD_YEARS_MAX 5 /* a day cannot be taken back; a later one is mistyped */
+#define AHEAD_YEARS_MAX 5 /* catches typos, since a count date cannot be withdrawn */
 
 static enum status may_act(struct request *request)
 {
     if (!request->node->self->is_hq)
-        return request_error(request, REFUSED, "ask HQ; what it has said: chapterctl days list",
-                             "only HQ declares, opens and closes days");
+        return request_error(request, REFUSED,
+                             "ask HQ. To see the existing count dates: chapterctl days list",
+                             "only HQ can declare, open and close count dates");
     return server_may_write(request);
 }
 
@@ -36,7 +37,7 @@ static enum status answer(struct request *request, enum status status, struct mp
     if (status == TOO_LARGE)
         return request_error(request, status,
                              "chapterctl chapters edit hq --records-max N --bytes-max SIZE",
-                             "HQ's feed is as large as the roster allows");
+                             "HQ's own data has reached its size limit");
     return status == OK ? day_show(request, writer) : status;
 }
 
@@ -61,7 +62,8 @@ static enum status read_rates(struct request *request, struct day_terms *out)
         memset(out->rates, 0, sizeof out->rates);
     if (!slice_copy_text(currency->text, out->currency, sizeof out->currency) ||
         strspn(out->currency, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 3)
-        return request_error(request, USAGE, remedy, "\"%s\" is not the code of a currency",
+        return request_error(request, USAGE, remedy,
+                             "\"%s\" is not a three-letter currency code",
                              request_quote(currency->text, quote));
     mp_reader_init(&reader, rates->text);
     for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
@@ -72,11 +74,11 @@ static enum status read_rates(struct request *request, struct day_terms *out)
         if (kind == KIND_NONE)
             return request_error(
                 request, USAGE, remedy,
-                "\"%s\" is no kind of member: individual, organization or affiliate",
+                "\"%s\" is not a kind of member (individual, organization or affiliate)",
                 request_quote(name, quote));
         if (reader.status != OK || rate < -INT32_MAX || rate > INT32_MAX)
             return request_error(request, USAGE, remedy,
-                                 "a rate is at most %d of the currency's smallest unit",
+                                 "a rate can be at most %d in the currency's smallest unit",
                                  INT32_MAX);
         out->rates[kind - 1] = (int32_t)rate;
     }
@@ -85,7 +87,8 @@ static enum status read_rates(struct request *request, struct day_terms *out)
     return OK;
 }
 
-/* What is not named stays as it was declared: who corrects a rate calls off no election. */
+/* Keep the declared terms that the request omits, so that correcting a rate does not cancel an
+ * election. */
 static enum status read_terms(struct request *request, struct day_terms *out)
 {
     const int32_t date = (int32_t)ARGUMENT(request, date)->number;
@@ -99,7 +102,7 @@ static enum status read_terms(struct request *request, struct day_terms *out)
     out->date = date;
     if (purpose->given && (out->purpose = day_purpose_of(purpose->text)) == FOR_COUNT)
         return request_error(request, USAGE, "chapterctl help days declare",
-                             "a day is for dues, election or report");
+                             "the purpose of a count date must be dues, election or report");
     return read_rates(request, out);
 }
 
@@ -118,23 +121,26 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
     if ((status = read_terms(request, &terms)) != OK || (status = may_act(request)) != OK)
         return status;
     if (today == 0)
-        return request_error(request, REFUSED, "set the clock of this computer",
-                             "the clock says that it is before 2024");
+        return request_error(request, REFUSED, "set this machine's clock",
+                             "this machine's clock shows a date before 2024");
     if (terms.date < earliest) {
-        (void)snprintf(remedy, sizeof remedy, "take %s or a later date",
+        (void)snprintf(remedy, sizeof remedy, "choose %s or a later date",
                        date_format(earliest, text));
-        return request_error(request, REFUSED, remedy,
-                             "a day is declared or changed at least %d days before, so that a "
-                             "chapter that is away for a week knows of it",
-                             DAY_NOTICE_DAYS);
+        return request_error(
+            request, REFUSED, remedy,
+            "a count date must be declared or changed at least %d days in advance, so that a "
+            "chapter that is offline for a week still learns of it",
+            DAY_NOTICE_DAYS);
     }
     if (terms.date > today + AHEAD_YEARS_MAX * 366)
-        return request_error(request, REFUSED, "look at the year, and at this computer's clock",
-                             "%s is more than %d years ahead", date_format(terms.date, text),
-                             AHEAD_YEARS_MAX);
+        return request_error(request, REFUSED, "check the year and this machine's clock",
+                             "%s is more than %d years in the future",
+                             date_format(terms.date, text), AHEAD_YEARS_MAX);
     if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, terms.date) == NULL)
-        return request_error(request, REFUSED, "the first of each month counts without it",
-                             "no more days can be declared: there are %zu", calendar->count);
+        return request_error(
+            request, REFUSED, "use the first of a month, which is always a count date",
+            "no more count dates can be declared because there are already %zu",
+            calendar->count);
     return answer(request, result_declare(request->node, &terms), writer);
 }
 
@@ -153,10 +159,11 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
     if (node->self->is_hq && calendar_is_opened(node->calendar, date))
         return day_show(request, writer);
     if (node->self->is_hq && date > day_start_today())
-        return request_error(
-            request, REFUSED,
-            "wait: it opens by itself at 00:00 UTC; or set the clock of this computer",
-            "%s has not begun by HQ's clock", date_format(date, text));
+        return request_error(request, REFUSED,
+                             "wait for the count to start automatically at 00:00 UTC, or "
+                             "correct this machine's clock",
+                             "%s has not begun yet according to HQ's clock",
+                             date_format(date, text));
     if (node->self->is_hq)
         day_start_confirm(node, date);
     if ((status = may_act(request)) != OK)
@@ -165,7 +172,7 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
         return answer(request, TOO_LARGE, writer);
     if (turn_now(node) >= request->arrived_ms + OPEN_WAIT_MS)
         return request_error(request, TIMEOUT, "chapterctl status",
-                             "the day could not be opened yet");
+                             "the count could not be started yet");
     request->due_ms = turn_now(node) + 1000;
     return AGAIN;
 }
@@ -190,15 +197,15 @@ static enum status read_without(struct request *request, const struct day *day,
             i++;
         if (i == day->result.count)
             return request_error(request, NOT_FOUND, "chapterctl chapters list",
-                                 "no chapter \"%s\" is in that day",
+                                 "\"%s\" is not one of the chapters counted on that date",
                                  request_quote(code, quote));
         out[i] = true;
     }
     return OK;
 }
 
-/* R23.15: the operator names all who have no good tally, and none whose tally HQ's rows bear
- * out. */
+/* R23.15: the operator must name every chapter that has no valid tally, and must not name one
+ * whose tally matches HQ's rows. */
 static enum status check_without(struct request *request, const struct day *day,
                                  bool without[ORIGINS_MAX])
 {
@@ -210,7 +217,7 @@ static enum status check_without(struct request *request, const struct day *day,
     enum status status = read_without(request, day, without);
 
     (void)snprintf(remedy, sizeof remedy,
-                   "chapterctl days show %s   says why, and how to close it",
+                   "chapterctl days show %s   (shows why, and how to close the count)",
                    date_format(day->result.terms.date, text));
     for (size_t i = 0; i < day->result.count && status == OK; i++) {
         const char *code = day->tallies[i].code;
@@ -219,15 +226,16 @@ static enum status check_without(struct request *request, const struct day *day,
 
         if (ledger_get_counting(request->node, day, i, &entry, &slot) != OK ||
             (strcmp(code, "hq") == 0 && !hq_keys_have(request->node, entry.record.tally.key)))
-            return request_error(request, REFUSED, "declare another day",
-                                 "HQ has neither a good tally nor a count of its own of %s",
-                                 code);
+            return request_error(
+                request, REFUSED, "declare another count date",
+                "HQ has no valid signed figures from %s and no count of its own to use instead",
+                code);
         if (slot == LEDGER_FIRST && without[i] &&
             (entry.comparison.verdict != VERDICT_NOT_HELD ||
              ledger_get(request->node, day->result.terms.date, code, LEDGER_HQ_DRAFT, &entry) !=
                  OK))
             return request_error(request, REFUSED, remedy,
-                                 "%s has signed its figures: it can't be left out", code);
+                                 "%s has signed its figures and cannot be left out", code);
         named &= slot == LEDGER_FIRST || without[i];
         if (slot != LEDGER_FIRST && used < sizeof codes)
             used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
@@ -236,12 +244,12 @@ static enum status check_without(struct request *request, const struct day *day,
     if (status != OK || named)
         return status;
     if (used < sizeof codes)
-        (void)snprintf(
-            remedy, sizeof remedy,
-            "chapterctl days close %s --without %s   takes HQ's own count, for good; or wait",
-            text, codes);
-    return request_error(request, REFUSED, remedy, "there is no good tally of %s%s", codes,
-                         used < sizeof codes ? "" : "...");
+        (void)snprintf(remedy, sizeof remedy,
+                       "chapterctl days close %s --without %s   (permanently uses HQ's own "
+                       "count instead; you can also wait)",
+                       text, codes);
+    return request_error(request, REFUSED, remedy, "valid signed figures are missing from %s%s",
+                         codes, used < sizeof codes ? "" : "...");
 }
 
 enum status control_days_close(struct request *request, struct mp_writer *writer)
@@ -256,16 +264,18 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
         (status = day_of_request(request, DAY_OPENED, &held)) != OK)
         return status;
     if (held.day.closed)
-        return request_error(request, EXISTS,
-                             "a wrong day is mended by another: chapterctl help days declare",
-                             "that day is closed, and closed is final");
+        return request_error(
+            request, EXISTS,
+            "to correct the figures, declare a new count date: chapterctl help days declare",
+            "that count is already closed and cannot be changed");
     if (days_await_surplus(node))
         return request_error(request, REFUSED, "try again in a minute",
-                             "HQ has just recovered: a chapter may still bring back a result");
+                             "HQ has just recovered, and a chapter may still send back an "
+                             "earlier result of this count");
     if (memcmp(hq_keys_at(node, mine->epoch, mine->seq), node->self->identity.sign.public_key,
                KEY_SIZE) != 0)
         return request_error(request, REFUSED, "try again in a second",
-                             "the signing key is just being changed");
+                             "HQ's signing key is being replaced");
     if ((status = check_without(request, &held.day, without)) != OK)
         return status;
     return answer(request, result_close(node, &held.day, without), writer);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_closed.c - what follows from a closed day, alike on every node: certificate and dues. */
+/* day_closed.c - Handle "days.certificate" and "dues".  Both derive from a closed count date
+ * and give the same result on every node. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
@@ -26,11 +27,13 @@ static enum status lacks(struct request *request, enum status status, const char
 {
     if (status != NOT_FOUND)
         return request_store_error(request, status);
-    return request_error(request, status, "chapterctl wait   and again; or ask HQ",
-                         "the tally of %s that HQ took is not here", code);
+    return request_error(request, status, "chapterctl wait   (then try again, or ask HQ)",
+                         "this node does not have the figures of %s that HQ used for the count",
+                         code);
 }
 
-/* R23.16: an HQ that lost its disk now might close the day otherwise. */
+/* R23.16: check whether only HQ has the result.  If HQ lost its disk now, it could close the
+ * count again with different figures. */
 static bool is_at_hq_alone(const struct node *node, const struct day_result *result)
 {
     bool alone = false;
@@ -79,9 +82,10 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
         request->due_ms = request->arrived_ms + ELSEWHERE_WAIT_MS;
         if (turn_now(request->node) < request->due_ms)
             return AGAIN;
-        return request_error(
-            request, REFUSED, "chapterctl status   and again when a chapter is connected",
-            "no chapter is seen to hold the result: it could still be lost with HQ's disk");
+        return request_error(request, REFUSED,
+                             "chapterctl status   (try again when a chapter is connected)",
+                             "no chapter has confirmed receiving the result yet, so it would "
+                             "be lost if HQ's disk failed");
     }
     mp_writer_init_heap(&file, CERTIFICATE_SIZE_MAX);
     if ((status = result_write_certificate(request->node, &held.day, &file, &lacking)) != OK)
@@ -138,7 +142,7 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     struct ledger_day held;
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
-    uint64_t total = 0; /* wraps, should a result not be the sum of its tallies */
+    uint64_t total = 0; /* unsigned, so that inconsistent tallies wrap safely */
     size_t rows = 0;
     enum status status = day_of_request(request, DAY_CLOSED, &held);
 
@@ -146,13 +150,13 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
         return status;
     if (terms->currency[0] == '\0')
         return request_error(request, NOT_FOUND, "chapterctl help days declare",
-                             "HQ declared no rates for that day");
+                             "HQ declared no dues rates for that count date");
     for (size_t i = 0; i < day->result.count; i++)
         rows += is_billed(request, day->tallies[i].code);
     if (rows == 0 && ARGUMENT(request, chapter)->given)
-        return request_error(request, NOT_FOUND, "the same without a chapter",
-                             "no chapter %s is billed for that day",
-                             ARGUMENT(request, chapter)->code);
+        return request_error(
+            request, NOT_FOUND, "run the command without a chapter to see all dues",
+            "there are no dues for %s on that count date", ARGUMENT(request, chapter)->code);
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "currency", terms->currency);
     day_write_date(writer, "date", terms->date);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* past.c - the members of a date. */
+/* past.c - Count the members of a past date. */
 #include "daemon/control/days/past.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* past.h - the members of a date, for `counts`: by its tallies, or before the first of all by
- * the months of joining. */
+/* past.h - Count the members of a past date.
+ *
+ * The figures come from the counts that the chapters signed on that date (tallies).  For a date
+ * before the first signed count, they are estimated from the months in which today's members
+ * joined.  counts.c calls this for a "counts" request with a date. */
 #ifndef CHAPTERD_CONTROL_DAYS_PAST_H
 #define CHAPTERD_CONTROL_DAYS_PAST_H
 
@@ -8,12 +11,12 @@
 #include "daemon/days/joined.h"
 
 struct past {
-    uint64_t as_of; /* an estimate is of the first of the month */
+    uint64_t as_of; /* an estimate is as of the first of the month */
     bool estimated;
-    uint64_t chapters, chapters_signed; /* of a day; HQ is not among them */
+    uint64_t chapters, chapters_signed; /* on a count date, excluding HQ */
 };
 
-/* Of the request's date.  Only active members have a country. */
+/* Visit each group of members on the request's date.  Only active members have a country. */
 enum status past_walk(struct request *request, joined_visit *visit, void *context,
                       struct past *out) MUST_CHECK;
 

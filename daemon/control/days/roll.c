@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.c - roll.list and roll.prove: the own members who were eligible on a day. */
+/* roll.c - Handle "roll.list" and "roll.prove" for this chapter's eligible voters on a count
+ * date. */
 #include "proto/roll.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
@@ -18,7 +19,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The own tally that counts on the request's day, and with an id that member's line. */
+/* Open this chapter's roll for the request's date.  If id is given, build that member's
+ * proof. */
 static enum status open_roll(struct request *request, const uint8_t *id, struct roll_line *out)
 {
     struct node *node = request->node;
@@ -32,8 +34,9 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
     if (status != OK)
         return status;
     if (held.day.result.terms.purpose != FOR_ELECTION)
-        return request_error(request, NOT_FOUND, "chapterctl days list",
-                             "that day has no roll: HQ did not declare it for an election");
+        return request_error(
+            request, NOT_FOUND, "chapterctl days list",
+            "that count date has no voter roll because HQ did not declare it for an election");
     while (index < held.day.result.count &&
            strcmp(held.day.tallies[index].code, node->self->code) != 0)
         index++;
@@ -41,20 +44,21 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
         ledger_get_counting(node, &held.day, index, &entry, &slot) != OK ||
         !entry.record.tally.has_roll)
         return request_error(request, NOT_FOUND, "chapterctl days show DATE",
-                             "no roll of this chapter counts on that day: it has signed none, "
-                             "or HQ closed the day without it");
+                             "this chapter has no valid voter roll for that date. Either it "
+                             "did not sign one, or HQ closed the count without it.");
     status = rolls_prove(node, &entry.record.tally, id, out);
     if (status == MISMATCH)
-        return request_error(
-            request, NOT_FOUND,
-            "lines that were handed out still prove; a backup from after that day has the roll",
-            "the roll is not here: it is kept for %d days, and by the directory alone that "
-            "counted",
-            ROLL_KEPT_DAYS);
+        return request_error(request, NOT_FOUND,
+                             "restore a backup made after that date to get the roll. Proofs "
+                             "that were already handed out remain valid.",
+                             "this node does not have the voter roll. A roll is kept for %d "
+                             "days, and only in the node directory that made the count.",
+                             ROLL_KEPT_DAYS);
     if (status == NOT_FOUND)
-        return request_error(request, NOT_FOUND, "chapterctl roll export DATE",
-                             "that id is not on the roll: it was no active member of this "
-                             "chapter when the day began, or was erased");
+        return request_error(
+            request, NOT_FOUND, "chapterctl roll export DATE",
+            "that id is not on the voter roll. The person was not an active member of this "
+            "chapter when the count date began, or has been erased.");
     return status == OK ? OK : request_store_error(request, status);
 }
 
@@ -88,7 +92,8 @@ static void write_field(struct mp_writer *writer, const struct slice values[TIER
         mp_write_nil(writer);
 }
 
-/* With today's name and address; who was removed since is a number alone. */
+/* Write a voter with their current name and e-mail address.  A voter who has since been removed
+ * appears as a number only. */
 static enum status write_place(struct node *node, const struct roll_place *place, size_t number,
                                struct mp_writer *writer)
 {
@@ -129,8 +134,8 @@ enum status control_roll_list(struct request *request, struct mp_writer *writer)
         return status;
     if (cursor->given &&
         (!slice_copy_text(cursor->text, text, 9) || text[strspn(text, "0123456789")] != '\0'))
-        return request_error(request, USAGE, "begin without one",
-                             "that is no cursor of a roll");
+        return request_error(request, USAGE, "start again without a cursor",
+                             "the cursor is not valid for this command");
     index = strtoul(text, NULL, 10);
     status =
         rolls_get_block(request->node, (int32_t)ARGUMENT(request, date)->number, index, &block);

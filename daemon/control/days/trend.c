@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trend.c - members over time: a point for each day that was opened, and before the first of
- * those for each month, by when today's members joined. */
+/* trend.c - Handle "trend": report the number of members over time.
+ *
+ * Each opened count date gives one point.  Before the first of them, there is one point per
+ * month, estimated from when today's members joined. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
@@ -19,9 +21,9 @@
 #include <stdlib.h>
 
 #define MONTHS_MAX 480   /* before the first tally */
-#define DAYS_MAX 600     /* the newest */
-#define SPAN_DAYS 365    /* over which growth is measured, */
-#define SPAN_DAYS_MIN 28 /* or at least */
+#define DAYS_MAX 600     /* only the latest count dates are shown */
+#define SPAN_DAYS 365    /* the period over which growth is measured */
+#define SPAN_DAYS_MIN 28 /* the shortest such period */
 
 enum trend_by { TREND_ALL, TREND_CHAPTER, TREND_COUNTRY, TREND_KIND, TREND_BY_COUNT };
 static const char *const by_names[TREND_BY_COUNT] = { "", "chapter", "country", "kind" };
@@ -33,16 +35,17 @@ static const char *const by_names[TREND_BY_COUNT] = { "", "chapter", "country", 
 struct point {
     int32_t date;
     bool closed;
-    uint32_t missing; /* chapters whose figures are those of an earlier day, or none */
+    /* chapters whose figures are missing or carried over from an earlier date */
+    uint32_t missing;
 };
 
 struct trend {
     enum trend_by by;
     struct point points[MONTHS_MAX + 1 + DAYS_MAX];
     size_t count;
-    size_t estimated; /* the first ones, by the months of joining */
-    bool until_now;   /* the last of those is today, with all who are there */
-    size_t first;     /* that is worth showing */
+    size_t estimated; /* leading points that are estimated from joining dates */
+    bool until_now;   /* the last estimated point is today and includes all members */
+    size_t first;     /* the first point worth showing */
     size_t lines;
     uint32_t *values; /* [line][point] */
 };
@@ -81,11 +84,12 @@ static void lay_out(const struct calendar *calendar, struct trend *trend)
     for (size_t i = from; i < calendar->count; i++)
         if (calendar->list[i].opened)
             trend->points[trend->count++].date = calendar->list[i].date;
-    if (trend->count == 0) /* all the newest days are declared, and yet to come */
+    if (trend->count == 0) /* all the latest count dates are in the future */
         trend->points[trend->count++].date = calendar->newest;
 }
 
-/* At the first point that has them; the later ones add it up. */
+/* Add members at the first point after they joined.  estimate() accumulates the later
+ * points. */
 static enum status add_joined(void *context, uint32_t feed, const struct member_facts *facts,
                               uint64_t count)
 {
@@ -115,7 +119,7 @@ static enum status estimate(struct node *node, struct trend *trend)
     return status;
 }
 
-/* Where the ledger has a chapter's newest figures: a silent one has not lost its members. */
+/* The location of a chapter's latest figures.  They are carried over while it is silent. */
 struct newest {
     int32_t date;
     enum ledger_slot slot;
@@ -153,7 +157,8 @@ static enum status add_day(struct node *node, struct trend *trend, size_t point,
 
 /* --- the answer --------------------------------------------------------------------------- */
 
-/* The point from which growth is measured: a year back, among tallies alone if they suffice. */
+/* Choose the point from which growth is measured.  It is a year back, but not before the first
+ * tally if the tallies span enough time. */
 static size_t base_of(const struct trend *trend)
 {
     const int32_t end = trend->points[trend->count - 1].date;
@@ -272,8 +277,8 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
            !slice_is_text(ARGUMENT(request, by)->text, by_names[trend.by]))
         trend.by++;
     if (trend.by == TREND_BY_COUNT)
-        return request_error(request, USAGE, "by chapter, country or kind",
-                             "there is no trend by \"%s\"",
+        return request_error(request, USAGE, "group by chapter, country or kind",
+                             "the trend cannot be grouped by \"%s\"",
                              request_quote(ARGUMENT(request, by)->text, quote));
     if ((status = day_await_ledger(request)) != OK)
         return status;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* alarms.c - what an operator must know or do, each with its next step. */
+/* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/finding.h"
@@ -28,20 +28,21 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/words.h"
 
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
 
 #define STORE_FULL_PERCENT 90
-#define HQ_AWAY_TOLD_MS 5000 /* a restart takes less */
+#define HQ_AWAY_TOLD_MS 5000 /* longer than a restart of HQ takes */
 #define RECOVERED_TOLD_S (7 * 24 * 3600)
 
-/* What it means to who watches from afar. */
+/* The severity of an alarm, for monitoring systems. */
 enum alarm_level {
-    ALARM_WARNING,  /* somebody must look */
-    ALARM_CRITICAL, /* this node does not do its work */
-    ALARM_PASSING   /* may end by itself: it matters once it has lasted */
+    ALARM_WARNING,  /* needs attention */
+    ALARM_CRITICAL, /* this node cannot do its work */
+    ALARM_PASSING   /* may clear by itself, and matters only if it lasts */
 };
 
 struct alarms {
@@ -62,7 +63,7 @@ static void alarm_add_as(struct alarms *alarms, enum alarm_level level, const ch
                          const char *format, ...)
 {
     static const char *const levels[] = { "warning", "critical", "passing" };
-    char text[2 * CONTROL_TEXT_SIZE + RECOVERED_IDS_MAX * UUID_TEXT_SIZE];
+    char text[2 * CONTROL_TEXT_SIZE + RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
     va_list arguments;
 
     va_start(arguments, format);
@@ -78,7 +79,7 @@ static void alarm_add_as(struct alarms *alarms, enum alarm_level level, const ch
 
 /* --- this node ---------------------------------------------------------------------------- */
 
-/* Where a recovery stands: what is wrong, how far it came, who must do something. */
+/* Report the reason for a recovery, its progress, and anything that blocks it. */
 static void about_recovery(struct node *node, struct alarms *alarms)
 {
     const struct feed_mark *mine = feeds_own_mark(node);
@@ -91,25 +92,27 @@ static void about_recovery(struct node *node, struct alarms *alarms)
     signing_explain(node, &error, &remedy);
     if (node->signing->phase == EPOCH_ASKING && node->signing->proven_seq > mine->seq)
         alarm_add(alarms, remedy,
-                  "%s (changes up to %llu are here, others hold %llu; members can be looked at"
-                  " meanwhile)",
-                  error, (unsigned long long)mine->seq,
-                  (unsigned long long)node->signing->proven_seq);
+                  "this node is recovering and has changes up to number %llu of %llu. You can "
+                  "still view members. Reason: %s",
+                  (unsigned long long)mine->seq, (unsigned long long)node->signing->proven_seq,
+                  error);
     else if (node->signing->phase == EPOCH_ASKING)
         alarm_add(alarms, remedy,
-                  "%s (changes up to %llu are here; members can be looked at meanwhile)", error,
-                  (unsigned long long)mine->seq);
+                  "this node is recovering and has changes up to number %llu. You can still "
+                  "view members. Reason: %s",
+                  (unsigned long long)mine->seq, error);
     else
         alarm_add(alarms, remedy,
-                  "HQ has opened epoch %llu for %s: its changes up to %llu are being fetched"
-                  " back, %llu are here",
-                  (unsigned long long)place->entry.epoch, node->self->code,
-                  (unsigned long long)place->entry.closed_seq, (unsigned long long)mine->seq);
+                  "HQ has approved the recovery of %s (epoch %llu). This node is fetching its "
+                  "changes back and has reached number %llu of %llu.",
+                  node->self->code, (unsigned long long)place->entry.epoch,
+                  (unsigned long long)mine->seq, (unsigned long long)place->entry.closed_seq);
     if (epoch_waits(node, &error, &remedy))
-        alarm_add(alarms, remedy, "the recovery of %s waits: %s", node->self->code, error);
+        alarm_add(alarms, remedy, "the recovery of %s cannot continue yet: %s",
+                  node->self->code, error);
 }
 
-/* What a recovery could not bring back: told for a week. */
+/* Get the report of what the last recovery could not restore.  It is shown for a week. */
 static bool recovery_report(struct store_txn *txn, struct slice *out_report)
 {
     uint64_t time = 0;
@@ -133,7 +136,7 @@ bool alarms_erased_unknown(struct node *node)
     return recovery_report(turn_read(node), &report) && erased_unknown(report);
 }
 
-/* Those that the report names under that key, as text; returns how many. */
+/* Format the ids that the report lists under `key`.  Returns their number. */
 static size_t list_ids(struct slice report, const char *key,
                        char out[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)])
 {
@@ -156,25 +159,27 @@ static size_t list_ids(struct slice report, const char *key,
     return count;
 }
 
-/* What never leaves this node is lost of members that changed since the copy was made. */
+/* Warn that local-only fields may be outdated for members that changed after the backup. */
 static void about_own_fields(struct slice report, uint64_t unsure, struct alarms *alarms)
 {
     char ids[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
     const size_t count = list_ids(report, "ids", ids);
 
     alarm_add(
-        alarms, "chapterctl tiers list, and set again what is not as it should be",
-        "which field of a member goes how far is as it was chosen when the restored copy"
-        " was made (in a new directory: the default); what was chosen after that is known"
-        " only of fields that HQ holds alone, or that no member has who was fetched back");
+        alarms,
+        "chapterctl tiers list   (check who can see each field, and correct it with tiers set)",
+        "the settings for who can see each member field are those of the restored backup, or "
+        "the defaults if there was no backup. Later choices were recovered only for fields "
+        "that only HQ holds or that no recovered member has.");
     alarm_add(
         alarms,
-        "compare them with your papers, or import your last spreadsheet with --mode fill;"
-        " tiers set since then are forgotten, too: chapterctl tiers list",
-        "members changed after the restored copy was made, or all where there was none: %llu;"
-        " their city, phone, notes and own columns, which never leave this node, are those of"
-        " the copy, or gone: %s%s",
-        (unsigned long long)unsure, ids, unsure > count ? " ..." : "");
+        "compare these members with your own records, or import your latest spreadsheet with "
+        "--mode fill. Newer tier settings were also lost, so check them: chapterctl tiers list",
+        "%llu %s may have an outdated or missing city, phone, notes or custom fields. These "
+        "fields never leave this node, so changes after the restored backup are lost (all "
+        "values, if there was no backup). Affected: %s%s",
+        (unsigned long long)unsure, words_plural(unsure, "member", "members"), ids,
+        unsure > count ? " ..." : "");
 }
 
 static void about_recovered(struct request *request, struct alarms *alarms)
@@ -193,29 +198,34 @@ static void about_recovered(struct request *request, struct alarms *alarms)
         const size_t count = list_ids(report, "refilled_ids", ids);
 
         alarm_add(alarms,
-                  "look at them (chapterctl members show ID), and enter again what is missing",
-                  "records that had lost their fields of tier hq (name, e-mail, language) in"
-                  " the recovery: %llu; the last ones known were put back: %s%s",
-                  (unsigned long long)refilled, ids, refilled > count ? " ..." : "");
+                  "chapterctl members show ID   (check each record, and enter any missing "
+                  "details again)",
+                  "the recovery could not find the latest name, e-mail and language (the "
+                  "fields shared only with HQ) of %llu %s. The last known values were "
+                  "restored. Affected: %s%s",
+                  (unsigned long long)refilled, words_plural(refilled, "record", "records"),
+                  ids, refilled > count ? " ..." : "");
     }
     if (store_get_meta_uint(txn, META_PRESUMED, &presumed) == OK && presumed != 0)
-        alarm_add(
-            alarms, "nothing to do; who joined again is entered with: members add --again",
-            "%llu members of the restored copy were erased, or removed, after it was made:"
-            " what this node had of them is deleted again",
-            (unsigned long long)presumed);
+        alarm_add(alarms,
+                  "no action is needed. To add a person who has rejoined: chapterctl members "
+                  "add --again",
+                  "%llu %s erased or removed after the restored backup was made. Their "
+                  "restored data has been deleted again.",
+                  (unsigned long long)presumed,
+                  words_plural(presumed, "member was", "members were"));
     if (erased_unknown(report))
         alarm_add(alarms,
-                  "before an import, take out of the file whom you have erased; or export the"
-                  " members that are here, and go on from that file",
-                  "whoever came after the restored copy was made (in a new directory: anybody),"
-                  " and was erased since, is not known here any more: an import would enter"
-                  " them as new");
+                  "delete erased people from your spreadsheet before you import it, or export "
+                  "the current members and work from that file",
+                  "an import could add erased people again. This node no longer recognizes "
+                  "people who joined after the restored backup was made and were then erased. "
+                  "Without a backup, it recognizes no erased person.");
     if (unsure != 0)
         about_own_fields(report, unsure, alarms);
 }
 
-/* Fields whose tier follows what came back, until the chapter has set each once. */
+/* Report the fields whose tier was inferred from recovered data and is not confirmed yet. */
 static void about_followed(const struct node *node, struct alarms *alarms)
 {
     const struct tier_config *tier_config = node->tier_config;
@@ -236,24 +246,24 @@ static void about_followed(const struct node *node, struct alarms *alarms)
         count++;
     }
     if (count != 0)
-        alarm_add(
-            alarms,
-            "say how far each goes, also if that is right: chapterctl tiers set FIELD=TIER"
-            " (FIELD= is its default; chapterctl tiers list)",
-            "fields that go no further than in the members that were fetched back (hq: HQ"
-            " alone had them; chapter: no member has them), since they may have been"
-            " withdrawn before: %zu: %s",
-            count, names);
+        alarm_add(alarms,
+                  "chapterctl tiers set FIELD=TIER   (confirm or change each field. FIELD= "
+                  "selects the default, and tiers list shows the current settings.)",
+                  "the recovery limited who can see %zu %s, because you may have stopped "
+                  "sharing %s earlier: %s. Tier hq means that only HQ had the field. Tier "
+                  "chapter means that no recovered member has it.",
+                  count, words_plural(count, "field", "fields"),
+                  words_plural(count, "it", "them"), names);
 }
 
 static void about_surplus(struct node *node, struct alarms *alarms)
 {
     if (reissue_waits(node))
-        alarm_add(
-            alarms, "chapterctl surplus list",
-            "a state of this chapter from before a recovery has members that are not here,"
-            " or otherwise: erased or changed since, or never told to anybody; you must"
-            " decide");
+        alarm_add(alarms,
+                  "chapterctl surplus list   (then use surplus adopt or surplus discard)",
+                  "a recovery left out some member records, and you must decide whether to "
+                  "keep them. They are missing or different here because they were later "
+                  "erased or changed, or never reached another node.");
 }
 
 /* R16.6 */
@@ -269,15 +279,14 @@ static void about_tokens(struct node *node, struct alarms *alarms)
 
         hex_format(uses[i].first_key, KEY_SIZE, first);
         hex_format(uses[i].other_key, KEY_SIZE, other);
-        (void)snprintf(
-            remedy, sizeof remedy,
-            "ask %s whether its own chapterd join was refused; if so, somebody else is in"
-            " its place: chapterctl chapters rekey %s",
-            uses[i].code, uses[i].code);
-        alarm_add(
-            alarms, remedy,
-            "somebody else has the token of %s, too: %s joined with it, and %s was refused",
-            uses[i].code, first, other);
+        (void)snprintf(remedy, sizeof remedy,
+                       "ask %s whether its chapterd join was refused. If so, someone else has "
+                       "taken its place. Replace the keys: chapterctl chapters rekey %s",
+                       uses[i].code, uses[i].code);
+        alarm_add(alarms, remedy,
+                  "two nodes used the invitation token of %s. The node with key %s joined, and "
+                  "the node with key %s was refused.",
+                  uses[i].code, first, other);
     }
 }
 
@@ -291,28 +300,34 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
     if (!signing_own_key_in_force(node) && !signing_waits(node) &&
         (!node->signing->recovering || node->self->is_hq)) {
         signing_explain_former(node, &error, &remedy);
-        alarm_add_as(alarms, ALARM_CRITICAL, remedy, "%s: nothing is signed here", error);
+        alarm_add_as(alarms, ALARM_CRITICAL, remedy,
+                     "this node cannot sign or save changes: %s", error);
     }
     if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
         alarm_add_as(alarms, ALARM_CRITICAL,
-                     "ask HQ; the members of this chapter stay readable here",
+                     "contact HQ. You can still view this chapter's members here.",
                      "HQ has %s this chapter",
                      place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
     if (node->enrolment->waiting != 0)
-        alarm_add(alarms, "chapterctl invite list",
-                  "chapters that asked to join and wait to be approved: %zu",
-                  node->enrolment->waiting);
+        alarm_add(alarms, "chapterctl invite list   (check the key, then use invite approve)",
+                  "%zu %s waiting for approval to join", node->enrolment->waiting,
+                  words_plural(node->enrolment->waiting, "chapter is", "chapters are"));
     if (node->lapse->asked != 0)
-        alarm_add(
-            alarms, "chapterctl members lapse --confirm",
-            "%llu members have expired, more than %d %% of the active ones: none was lapsed",
-            (unsigned long long)node->lapse->asked, LAPSE_PERCENT_MAX);
+        alarm_add(alarms, "chapterctl members lapse --confirm   (marks them as lapsed)",
+                  "%llu %s expired. That is more than %d%% of the active members, so none is "
+                  "marked as lapsed until you confirm.",
+                  (unsigned long long)node->lapse->asked,
+                  words_plural(node->lapse->asked, "membership has", "memberships have"),
+                  LAPSE_PERCENT_MAX);
     if (node->removals->refused != 0)
         alarm_add(alarms,
-                  "if they are meant: chapterctl members remove ID --confirm, or members apply"
-                  " --confirm -",
-                  "%llu removals were refused: more than %d %% of the members within a day",
-                  (unsigned long long)node->removals->refused, REMOVALS_PERCENT_MAX);
+                  "chapterctl members remove ID --confirm   (if the removals are intended. In "
+                  "a script, use members apply --confirm -)",
+                  "%llu %s refused because more than %d%% of the members would have been "
+                  "removed within a day",
+                  (unsigned long long)node->removals->refused,
+                  words_plural(node->removals->refused, "removal was", "removals were"),
+                  REMOVALS_PERCENT_MAX);
 }
 
 static void about_days(struct node *node, struct alarms *alarms)
@@ -327,14 +342,18 @@ static void about_days(struct node *node, struct alarms *alarms)
         while (calendar_next(node->calendar, date) <= today)
             date = calendar_next(node->calendar, date);
         (void)snprintf(remedy, sizeof remedy,
-                       "chapterctl days open %s   if that day has begun; else set the clock",
+                       "chapterctl days open %s   (if that date has really begun; otherwise "
+                       "correct the clock)",
                        date_format(date, text));
-        alarm_add(alarms, remedy, "HQ does not open %s by itself: %s", text, doubt);
+        alarm_add(alarms, remedy, "HQ did not start the count for %s automatically: %s", text,
+                  doubt);
     }
     if (node->day_start->no_room)
         alarm_add(alarms,
-                  "at HQ: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE",
-                  "the feed of %s is as large as HQ allows: its tally of a day waits",
+                  "at hq: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE   "
+                  "(raises the limit)",
+                  "%s cannot publish its member count for a count date because it has reached "
+                  "the size limit set by HQ",
                   node->self->code);
 }
 
@@ -342,8 +361,9 @@ static void about_compaction(const struct node *node, struct alarms *alarms)
 {
     if (node->compaction->compactions != 0 && node->compaction->status != OK)
         alarm_add(alarms,
-                  "free as much space on the disk as the store takes; it is tried again",
-                  "the store could not be compacted: what was erased is still in its file");
+                  "free at least as much disk space as the store uses. The daemon retries "
+                  "automatically.",
+                  "the store could not be compacted, so erased data is still in its file");
 }
 
 static void about_store(const struct node *node, struct alarms *alarms)
@@ -356,14 +376,15 @@ static void about_store(const struct node *node, struct alarms *alarms)
 
     if (node->turn->full_since_ms != 0)
         alarm_add_as(alarms, ALARM_CRITICAL, full_remedy(cause),
-                     "%s: nothing can be written, neither here nor what others changed",
+                     "this node cannot save any changes, including those from other nodes: %s",
                      full_text(cause));
     else if (used >= size / 100 * STORE_FULL_PERCENT)
         alarm_add(alarms,
-                  size < STORE_SIZE_MAX ? "raise store_size and restart the daemon"
-                                        : STORE_SIZE_MAX_REMEDY,
-                  "the store is nearly full: %llu of %llu bytes", (unsigned long long)used,
-                  (unsigned long long)size);
+                  size < STORE_SIZE_MAX
+                      ? "increase store_size in chapterd.conf and restart the daemon"
+                      : STORE_SIZE_MAX_REMEDY,
+                  "the store is nearly full (%llu of %llu bytes used)",
+                  (unsigned long long)used, (unsigned long long)size);
 }
 
 static void about_delivery(const struct node *node, struct alarms *alarms)
@@ -374,9 +395,9 @@ static void about_delivery(const struct node *node, struct alarms *alarms)
         alarm_add_as(alarms, ALARM_PASSING, finding.remedy, "%s", finding.text);
 }
 
-/* --- the others --------------------------------------------------------------------------- */
+/* --- other nodes -------------------------------------------------------------------------- */
 
-/* One of two ports is closed, or HQ is not reached: what is wrong, and where. */
+/* Report that a peer's second port is blocked, or that HQ is unreachable. */
 static void about_trouble(const struct node *node, const struct link *link,
                           struct alarms *alarms)
 {
@@ -396,7 +417,7 @@ static void about_trouble(const struct node *node, const struct link *link,
         return;
     trouble_explain(trouble.kind, &trouble.place, text, remedy);
     alarm_add_as(alarms, level, remedy, "%s%s",
-                 trouble.place.second ? "" : "HQ is not reached: ", text);
+                 trouble.place.second ? "" : "HQ is unreachable: ", text);
 }
 
 static void about_links(const struct node *node, struct alarms *alarms)
@@ -413,18 +434,22 @@ static void about_links(const struct node *node, struct alarms *alarms)
             continue;
         code = node->feeds->peers[link->peer]->code;
         if (strcmp(code, "hq") == 0)
-            alarm_add_as(alarms, ALARM_PASSING,
-                         "ask HQ whether this chapter was suspended, revoked or joined anew"
-                         " elsewhere",
-                         "HQ does not know this node's key and refuses it");
+            alarm_add_as(
+                alarms, ALARM_PASSING,
+                "ask HQ whether this chapter was suspended or revoked, or has joined again "
+                "from another machine",
+                "HQ refuses the connection because it does not recognize this node's key");
         else
-            alarm_add_as(alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
-                         "the node of %s does not know this node's key and refuses it", code);
+            alarm_add_as(
+                alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
+                "%s refuses the connection because it does not recognize this node's key",
+                code);
     }
     if (!node->self->is_hq && now - node->self->started_ms >= BEAT_FRESH_MS &&
         !freshness_hq_heard(&node->feeds->hq_beats, now))
         alarm_add_as(alarms, ALARM_PASSING, "chapterctl explain hq",
-                     "HQ was not heard for %d seconds: current means by arrival only",
+                     "HQ has not been heard from for at least %d seconds. Chapters shown as "
+                     "current may have newer changes that have not arrived.",
                      BEAT_FRESH_MS / 1000);
 }
 
@@ -452,8 +477,10 @@ static void about_databases(struct node *node, struct alarms *alarms)
     while (txn != NULL && databases_next(txn, &database) == OK)
         if (databases_is_awaited(txn, node->self->code, &database))
             alarm_add(alarms,
-                      "chapterd-pg status; if it is gone for good: chapterd-pg leave NAME",
-                      "erasures wait for the database %s", database.name);
+                      "chapterd-pg status   (if the database is permanently gone, run "
+                      "chapterd-pg leave NAME)",
+                      "erasures cannot finish until the database %s confirms them",
+                      database.name);
 }
 
 static void about_frozen(const struct node_feed *feed, struct alarms *alarms)
@@ -461,40 +488,42 @@ static void about_frozen(const struct node_feed *feed, struct alarms *alarms)
     const char *code = feed->replica.feed.origin;
 
     if (strcmp(code, "hq") == 0)
-        alarm_add(alarms,
-                  "tell HQ's operator: HQ's next epoch is begun with the recovery key (chapterd"
-                  " recover)",
-                  "HQ's own feed contradicts itself and is frozen here: the last good roster"
-                  " stays in force, nobody joins or leaves, all other feeds go on");
+        alarm_add(alarms, "tell HQ's operator to run chapterd recover with the recovery key",
+                  "HQ's data is inconsistent, so this node has stopped accepting updates from "
+                  "HQ. The last valid list of chapters still applies, and no chapter can join "
+                  "or leave. Updates from the chapters continue.");
     else if (feed->replica.feed.freeze == FREEZE_FORKED)
         alarm_add(alarms,
-                  "its operator must stop one of the two daemons; HQ opens a new epoch for it "
-                  "by itself",
-                  "%s signed two histories: its feed is frozen here, the proof is kept, all"
-                  " others go on",
+                  "ask that chapter's operator to stop one of its two daemons. The chapter "
+                  "then recovers automatically through HQ.",
+                  "%s signed two conflicting histories, so this node has stopped accepting its "
+                  "updates and has saved the evidence. Other chapters are not affected.",
                   code);
     else
-        alarm_add(alarms, "tell that chapter: HQ opens a new epoch for it when its daemon asks",
-                  "%s signed a state that does not follow from its former one: its feed is"
-                  " frozen here",
-                  code);
+        alarm_add(
+            alarms,
+            "tell that chapter's operator. HQ approves its recovery when its daemon asks.",
+            "%s signed data that contradicts its earlier data, so this node has stopped "
+            "accepting its updates",
+            code);
 }
 
 static void about_removals(const struct node *node, uint32_t index, struct alarms *alarms)
 {
     const char *code = node->feeds->list[index]->replica.feed.origin;
-    char remedy[128];
+    char remedy[CONTROL_TEXT_SIZE];
     uint64_t records;
     uint64_t removed;
 
     if (!removals_told(node, index, &removed, &records))
         return;
     (void)snprintf(remedy, sizeof remedy,
-                   "ask its operator whether that was meant; chapterctl log --chapter %s shows"
-                   " which",
+                   "ask its operator whether this was intended. To see the removals: "
+                   "chapterctl log --chapter %s",
                    code);
-    alarm_add(alarms, remedy, "%s removed %llu of its %llu members within a day", code,
-              (unsigned long long)removed, (unsigned long long)records);
+    alarm_add(alarms, remedy, "%s removed %llu of its %llu %s within a day", code,
+              (unsigned long long)removed, (unsigned long long)records,
+              words_plural(records, "member", "members"));
 }
 
 static void about_feed(const struct node *node, uint32_t index, struct alarms *alarms)
@@ -510,17 +539,18 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
     about_removals(node, index, alarms);
     if (feed->over_quota)
         alarm_add(alarms,
-                  "at HQ: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE; or"
-                  " the chapter removes records",
-                  "the feed of %s is larger than the roster allows: it is paused", code);
+                  "at hq: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE   "
+                  "(or ask the chapter to remove records)",
+                  "updates from %s are paused because it exceeds the size limit set by HQ",
+                  code);
     if (feed->replica.tier[TIER_FEDERATION].damaged || feed->replica.tier[TIER_HQ].damaged)
-        alarm_add(alarms, "nothing to do but to check the disk: it is fetched again",
-                  "this node's copy of %s is damaged", code);
+        alarm_add(alarms, "check this machine's disk. The data is fetched again automatically.",
+                  "this node's copy of the data of %s is damaged", code);
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
         !somebody_has_more(node, index))
         alarm_add_as(alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
-                     "%s has changes that no connected node holds", code);
+                     "%s has newer changes, but no connected node has them yet", code);
 }
 
 enum status alarms_write(struct request *request, struct mp_writer *writer)

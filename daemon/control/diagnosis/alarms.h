@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* alarms.h - what an operator must know or do, each with its next step. */
+/* alarms.h - List the problems that need the operator's attention.
+ *
+ * Each alarm has a level, a description and a suggested next step.  Alarms are not stored.
+ * status.c computes them from the node's state for every "status" request. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_ALARMS_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_ALARMS_H
 
@@ -11,10 +14,11 @@ struct request;
 struct mp_writer;
 struct node;
 
-/* The list of {remedy, text}. */
+/* Write the alarms as a list of {level, remedy, text}. */
 enum status alarms_write(struct request *request, struct mp_writer *writer);
-/* For a week after a restore: this node may not know of somebody who joined after that copy was
- * made, and was erased since. */
+/* Return whether this node may have lost track of an erased person.  That can happen if the
+ * person joined after the restored backup was made and was then erased.  The warning lasts for
+ * a week after the recovery. */
 bool alarms_erased_unknown(struct node *node);
 
 #endif

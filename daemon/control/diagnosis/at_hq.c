@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* at_hq.c - which changes of this chapter HQ lacks, since when and why. */
+/* at_hq.c - Report the changes of this chapter that HQ has not received, and why. */
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/path.h"
@@ -15,10 +15,11 @@
 
 #include <string.h>
 
-/* HQ says every VECTOR_INTERVAL_MS what it has: to lack something for less is no trouble. */
+/* HQ confirms what it has every VECTOR_INTERVAL_MS, so a shorter delay is normal. */
 #define LATE_MS (VECTOR_INTERVAL_MS + 5000)
 
-/* How many changes; 0 if HQ stands in another epoch, where nobody can tell. */
+/* Count the changes that HQ is missing.  Returns 0 if HQ is in another epoch, where they cannot
+ * be counted. */
 static uint64_t count_missing(const struct node *node)
 {
     const struct feed_mark *mine = feeds_own_mark(node);
@@ -35,13 +36,17 @@ static void say_what(const struct node *node, struct finding *out)
 
     (void)finding_span(turn_now(node) - delivery_late_ms(node), span);
     if (missing == 1)
-        finding_adds(out, "HQ lacks 1 change of %s, for %s: ", node->self->code, span);
+        finding_adds(out, "1 change has been waiting for %s to reach HQ. It is saved here. ",
+                     span);
     else if (missing != 0)
-        finding_adds(out,
-                     "HQ lacks %llu changes of %s, some for %s: ", (unsigned long long)missing,
-                     node->self->code, span);
+        finding_adds(
+            out,
+            "%llu changes have been waiting for up to %s to reach HQ. They are saved here. ",
+            (unsigned long long)missing, span);
     else
-        finding_adds(out, "HQ lacks changes of %s, some for %s: ", node->self->code, span);
+        finding_adds(
+            out, "changes have been waiting for up to %s to reach HQ. They are saved here. ",
+            span);
 }
 
 static bool is_over_limit(const struct node *node)
@@ -63,27 +68,29 @@ static void say_why(const struct node *node, struct finding *out)
     path_direct(node, "hq", &hq);
     if (hq.dialled != NULL && hq.dialled->denied) {
         finding_remedy(out, "at hq: chapterctl chapters show %s", node->self->code);
-        (void)finding_is(out, CAUSE_REFUSED, "it refuses this node's key");
+        (void)finding_is(out, CAUSE_REFUSED, "HQ refuses this node's key.");
     } else if (hq.lost_ms != 0 || !hq.met) {
         finding_remedy(out, "chapterctl explain hq");
-        (void)finding_is(out, CAUSE_HQ_AWAY,
-                         "it is not reached; it gets them when it is, and until then over other"
-                         " chapters at most, without names and e-mail addresses");
+        (void)finding_is(
+            out, CAUSE_HQ_AWAY,
+            "HQ is offline and will catch up when it is back. Until then, other chapters may "
+            "relay changes to HQ, but without names and e-mail addresses.");
     } else if (is_over_limit(node)) {
-        finding_remedy(out,
-                       "at hq: chapterctl chapters edit %s --records-max N   (or remove"
-                       " members here)",
-                       node->self->code);
+        finding_remedy(
+            out,
+            "at hq: chapterctl chapters edit %s --records-max N   (or remove members here)",
+            node->self->code);
         (void)finding_is(out, CAUSE_OVER_LIMIT,
-                         "this chapter has more members than HQ allows it");
+                         "This chapter has more members than HQ allows.");
     } else if (now - node->delivery->moved_ms < LATE_MS) {
-        finding_remedy(out, "chapterctl status   (again in a minute)");
-        (void)finding_is(out, CAUSE_BEHIND, "it is taking them");
+        finding_remedy(out, "chapterctl status   (check again in a minute)");
+        (void)finding_is(out, CAUSE_BEHIND, "HQ is catching up.");
     } else {
-        finding_remedy(out, "at hq: chapterctl status   (is its disk or its store full?)");
+        finding_remedy(out,
+                       "at hq: chapterctl status   (check whether its disk or store is full)");
         (void)finding_is(out, CAUSE_NOT_TAKEN,
-                         "it is connected, but has taken nothing after change %llu for %s; most"
-                         " likely it has no room for them",
+                         "HQ is connected but has accepted nothing after change %llu for %s. "
+                         "It has probably run out of disk space.",
                          (unsigned long long)node->delivery->stored.seq,
                          finding_span(now - node->delivery->moved_ms, span));
     }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* at_hq.h - which changes of this chapter HQ lacks, since when and why. */
+/* at_hq.h - Report the changes of this chapter that headquarters (HQ) has not received.
+ *
+ * The report says how many changes are missing, for how long and why.  The "status" command,
+ * its alarms and the "explain" command use it. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_AT_HQ_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_AT_HQ_H
 
@@ -9,9 +12,10 @@ struct finding;
 struct mp_writer;
 struct node;
 
-/* Does HQ lack changes for longer than news of them take?  If so, why. */
+/* Return whether HQ has been missing changes for longer than a confirmation normally takes.  If
+ * so, *out holds the cause and the remedy. */
 bool at_hq_find(const struct node *node, struct finding *out);
-/* For `status`: a map, or nil at HQ. */
+/* Write the "at_hq" value of "status": a map, or nil if this node is HQ. */
 void at_hq_write(struct mp_writer *writer, const struct node *node);
 
 #endif

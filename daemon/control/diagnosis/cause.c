@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cause.c - why another chapter's feed is as it is here.  Questions are asked in order: the
- * first yes is the cause.  What is wrong with this node itself is in cause_own.c. */
+/* cause.c - Find out why this node's copy of another chapter's feed is out of date.
+ *
+ * The checks run in a fixed order, and the first that finds a problem gives the cause.  The
+ * checks for this node itself are in cause_own.c. */
 #include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/finding.h"
@@ -13,20 +15,23 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/words.h"
 
 #include <string.h>
 
-/* --- words -------------------------------------------------------------------------------- */
+/* --- remedies ----------------------------------------------------------------------------- */
 
 static void remedy_there(const struct subject *subject, struct finding *out)
 {
-    finding_remedy(out, "at %s: chapterctl status   (no answer: chapterd run --dir DIR)",
+    finding_remedy(out,
+                   "at %s: chapterctl status   (if the daemon does not answer, start it with "
+                   "chapterd run --dir DIR)",
                    subject->code);
 }
 
-/* --- whatever is connected ---------------------------------------------------------------- */
+/* --- problems that do not depend on connections ------------------------------------------- */
 
-/* Says where to type a command that only HQ has. */
+/* Return the prefix for a command that must be run at HQ. */
 static const char *at_hq(const struct subject *subject)
 {
     return subject->node->self->is_hq ? "" : "at hq: ";
@@ -42,11 +47,12 @@ static bool by_roster(const struct subject *subject, struct finding *out)
         finding_remedy(out, "%schapterctl chapters resume %s", at_hq(subject), subject->code);
     if (subject->place->entry.state == CHAPTER_REVOKED)
         return finding_is(out, CAUSE_REVOKED,
-                          "HQ has revoked %s: nothing is taken from it any more",
+                          "HQ has revoked %s, so its changes are no longer accepted",
                           subject->code);
-    return finding_is(out, CAUSE_QUARANTINED,
-                      "HQ has suspended %s: nothing is taken from it until HQ lets it in again",
-                      subject->code);
+    return finding_is(
+        out, CAUSE_QUARANTINED,
+        "HQ has suspended %s, so its changes are not accepted until HQ ends the suspension",
+        subject->code);
 }
 
 static bool by_freeze(const struct subject *subject, struct finding *out)
@@ -55,31 +61,35 @@ static bool by_freeze(const struct subject *subject, struct finding *out)
 
     if (!feed_frozen(&subject->feed->replica.feed, subject->mine->epoch))
         return false;
-    finding_remedy(
-        out, "at %s: stop one of the two daemons   (HQ opens a new epoch for it by itself)",
-        subject->code);
+    finding_remedy(out,
+                   "at %s: stop one of the two daemons   (the chapter then recovers "
+                   "automatically through HQ)",
+                   subject->code);
     if (subject->feed->replica.feed.freeze == FREEZE_FORKED)
-        return finding_is(out, CAUSE_FORKED,
-                          "two daemons signed with the key of %s, which happens when its"
-                          " directory was copied and both run: its feed stays as it was at"
-                          " change %llu, the proof is kept, all other chapters go on",
-                          subject->code, (unsigned long long)seq);
+        return finding_is(
+            out, CAUSE_FORKED,
+            "two daemons signed with the key of %s. This happens when a node's directory is "
+            "copied and both copies run. Its data is frozen at change %llu, and the evidence "
+            "is saved. Other chapters are not affected.",
+            subject->code, (unsigned long long)seq);
     return finding_is(out, CAUSE_DIVERGED,
-                      "%s signed a state that does not follow from its former one: its feed"
-                      " stays as it was at change %llu, all other chapters go on",
+                      "%s signed data that contradicts its earlier data. Its data is frozen at "
+                      "change %llu. Other chapters are not affected.",
                       subject->code, (unsigned long long)seq);
 }
 
-/* HQ has opened an epoch of which nothing was signed yet. */
+/* Check for an epoch that HQ has opened but in which nothing has been signed yet. */
 static bool by_new_epoch(const struct subject *subject, struct finding *out)
 {
     if (subject->place == NULL || subject->mine->seq == 0 ||
         subject->place->entry.epoch <= subject->mine->epoch)
         return false;
-    finding_remedy(out, "at %s: chapterctl status   (it fetches its feed back)", subject->code);
+    finding_remedy(out, "at %s: chapterctl status   (shows the progress of the recovery)",
+                   subject->code);
     return finding_is(out, CAUSE_RECOVERING,
-                      "the directory of %s was restored, copied or lost: HQ closed its epoch at"
-                      " change %llu and opened the next, in which it has signed nothing yet",
+                      "%s is recovering because its directory was restored, copied or lost. HQ "
+                      "has approved a restart from change %llu (a new epoch), but the chapter "
+                      "has not signed anything since.",
                       subject->code, (unsigned long long)subject->place->entry.closed_seq);
 }
 
@@ -88,13 +98,13 @@ static bool by_quota(const struct subject *subject, struct finding *out)
     if (!subject->feed->over_quota || subject->place == NULL)
         return false;
     finding_remedy(out,
-                   "%schapterctl chapters edit %s --records-max N --bytes-max SIZE   (or %s"
-                   " removes records)",
+                   "%schapterctl chapters edit %s --records-max N --bytes-max SIZE   (or ask "
+                   "%s to remove records)",
                    at_hq(subject), subject->code, subject->code);
     return finding_is(
         out, CAUSE_OVER_LIMIT,
-        "%s is larger than the roster allows (%llu records, %llu bytes): it is paused"
-        " at change %llu, so that it cannot fill the others' disks",
+        "%s exceeds the size limit set by HQ (records: %llu, bytes: %llu). Its updates are "
+        "paused at change %llu so that it cannot fill the disks of other nodes.",
         subject->code, (unsigned long long)subject->place->entry.records_max,
         (unsigned long long)subject->place->entry.bytes_max,
         (unsigned long long)subject->mine->seq);
@@ -105,10 +115,11 @@ static bool by_damage(const struct subject *subject, struct finding *out)
     if (!subject->feed->replica.tier[TIER_FEDERATION].damaged &&
         !subject->feed->replica.tier[TIER_HQ].damaged)
         return false;
-    finding_remedy(out, "chapterctl verify --deep   (and check this machine's disk)");
-    return finding_is(out, CAUSE_DAMAGED,
-                      "this node's copy of %s is damaged: it is fetched again by itself",
-                      subject->code);
+    finding_remedy(out, "chapterctl verify --deep   (also check this machine's disk)");
+    return finding_is(
+        out, CAUSE_DAMAGED,
+        "this node's copy of the data of %s is damaged and will be fetched again automatically",
+        subject->code);
 }
 
 /* --- connections -------------------------------------------------------------------------- */
@@ -122,16 +133,17 @@ static bool by_refusal(const struct subject *subject, struct finding *out)
         return false;
     if (strcmp(subject->code, "hq") == 0)
         finding_remedy(out,
-                       "at hq: chapterctl chapters show %s   (is it suspended, or joined"
-                       " anew elsewhere?)",
+                       "at hq: chapterctl chapters show %s   (check whether it was suspended "
+                       "or has joined again from another machine)",
                        subject->node->self->code);
     else
-        finding_remedy(out, "at %s: chapterctl explain hq   (it lacks HQ's newest roster)",
+        finding_remedy(out,
+                       "at %s: chapterctl explain hq   (that node is missing HQ's latest list "
+                       "of chapters)",
                        subject->code);
-    return finding_is(out, CAUSE_REFUSED,
-                      "the node of %s at %s answers, but has refused this node's key for %s",
-                      subject->code, link->address,
-                      finding_span(subject->now_ms - link->since_ms, span));
+    return finding_is(
+        out, CAUSE_REFUSED, "%s answers at %s but has been refusing this node's key for %s",
+        subject->code, link->address, finding_span(subject->now_ms - link->since_ms, span));
 }
 
 static size_t dialled_count(const struct node *node)
@@ -143,8 +155,8 @@ static size_t dialled_count(const struct node *node)
     return count;
 }
 
-/* No link is up.  If there is only one other node to hear from, it may be that one which is
- * gone: then this question says no. */
+/* Check whether all connections are down.  With only one other node, that node may be the one
+ * that is offline, so this check does not apply. */
 static bool by_loneliness(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
@@ -153,13 +165,13 @@ static bool by_loneliness(const struct subject *subject, struct finding *out)
         (node->self->is_hq && node->roster->count <= 2))
         return false;
     cause_own_alone(node, out);
-    finding_adds(out, ". What it shows of %s is as of then", subject->code);
+    finding_adds(out, " The data shown for %s dates from the last connection.", subject->code);
     return true;
 }
 
 /* --- changes ------------------------------------------------------------------------------ */
 
-/* A connected peer that says it holds more of the feed than this node does. */
+/* Find a connected peer that claims to have more of the feed than this node. */
 static const char *who_has_more(const struct subject *subject)
 {
     const struct node *node = subject->node;
@@ -182,14 +194,15 @@ static void add_missing(const struct subject *subject, struct finding *out)
     char span[SPAN_SIZE];
 
     if (tier->target.epoch == subject->mine->epoch && tier->target.seq > subject->mine->seq)
-        (void)finding_is(out, CAUSE_BEHIND, "%s has %llu changes that are not here yet",
-                         subject->code,
-                         (unsigned long long)(tier->target.seq - subject->mine->seq));
+        (void)finding_is(
+            out, CAUSE_BEHIND, "this node is %llu %s behind %s",
+            (unsigned long long)(tier->target.seq - subject->mine->seq),
+            words_plural(tier->target.seq - subject->mine->seq, "change", "changes"),
+            subject->code);
     else
-        (void)finding_is(out, CAUSE_BEHIND, "%s has changes that are not here yet",
-                         subject->code);
+        (void)finding_is(out, CAUSE_BEHIND, "this node is behind %s", subject->code);
     if (tier->behind_since_ms != 0)
-        finding_adds(out, ", for %s",
+        finding_adds(out, " and has been behind for %s",
                      finding_span(subject->now_ms - tier->behind_since_ms, span));
 }
 
@@ -203,23 +216,25 @@ static bool by_lag(const struct subject *subject, struct finding *out)
     add_missing(subject, out);
     if (pull->active || subject->feed->building) {
         finding_remedy(out, "chapterctl wait --chapter %s", subject->code);
-        finding_adds(out, ": they are being fetched from %s",
+        finding_adds(out, ". It is fetching the missing data from %s.",
                      pull->active ? subject->node->feeds->peers[pull->peer]->code
                                   : "another node");
     } else if (holder != NULL) {
         finding_remedy(out, "chapterctl wait --chapter %s", subject->code);
-        finding_adds(out, ": %s has them, and is asked again in a moment", holder);
+        finding_adds(out,
+                     ". %s has the missing data, and this node will ask for it again shortly.",
+                     holder);
     } else {
         remedy_there(subject, out);
         finding_adds(out,
-                     ": no node that is connected now has them; they come as soon as %s, or"
-                     " another one that has them, can be reached",
+                     ". No connected node has the missing data. It will arrive as soon as %s, "
+                     "or another node that has it, is reachable.",
                      subject->code);
     }
     return true;
 }
 
-/* At HQ: a relay hands on the federation tier alone. */
+/* At HQ, check for missing HQ-only fields.  Relays forward only the federation tier. */
 static bool by_hq_tier(const struct subject *subject, struct finding *out)
 {
     const struct feed_mark *mine = &subject->feed->replica.feed.tier[TIER_HQ];
@@ -228,11 +243,11 @@ static bool by_hq_tier(const struct subject *subject, struct finding *out)
         feed_compare(mine->epoch, mine->seq, subject->mine->epoch, subject->mine->seq) >= 0)
         return false;
     remedy_there(subject, out);
-    return finding_is(
-        out, CAUSE_BEHIND,
-        "the newest changes of %s came over others, who see neither names nor"
-        " e-mail addresses: those, from change %llu on, come over its own link alone",
-        subject->code, (unsigned long long)mine->seq + 1);
+    return finding_is(out, CAUSE_BEHIND,
+                      "the latest changes of %s were relayed by other chapters, which cannot "
+                      "see names and e-mail addresses. Those fields, from change %llu on, will "
+                      "arrive when the chapter connects to HQ directly.",
+                      subject->code, (unsigned long long)mine->seq + 1);
 }
 
 /* --- silence ------------------------------------------------------------------------------ */
@@ -243,8 +258,8 @@ static bool by_never(const struct subject *subject, struct finding *out)
         return false;
     finding_remedy(out, "at %s: chapterd run --dir DIR", subject->code);
     return finding_is(out, CAUSE_NEVER_MET,
-                      "%s has joined, but nothing of it was ever here: its daemon has not run"
-                      " yet, or has reached nobody",
+                      "%s has joined, but none of its data has ever arrived here. Its daemon "
+                      "has not been started yet or cannot reach any other node.",
                       subject->code);
 }
 
@@ -259,13 +274,13 @@ static bool by_start(const struct subject *subject, struct finding *out)
         return false;
     finding_remedy(out, "chapterctl wait --chapter %s", subject->code);
     return finding_is(out, CAUSE_STARTING,
-                      "this daemon started %s ago and has not heard of %s yet; one that runs is"
-                      " heard within %s",
+                      "this daemon started %s ago and has not heard from %s yet. A running "
+                      "node is normally heard from within %s.",
                       finding_span(up_ms, up), subject->code,
                       finding_span(BEAT_INTERVAL_MS, most));
 }
 
-/* From when on nobody hears it; 0 if that cannot be said. */
+/* Return when the chapter fell silent, or 0 if it is not known to be silent. */
 static int64_t silent_since(const struct subject *subject)
 {
     const int64_t lost_ms = subject->direct.lost_ms;
@@ -284,20 +299,18 @@ static void add_silence(const struct subject *subject, int64_t since_ms, struct 
 
     (void)finding_span(subject->now_ms - since_ms, span);
     if (direct->dialled != NULL && !direct->dialled->up)
-        (void)finding_is(out, CAUSE_UNREACHABLE,
-                         "the node of %s has not answered at %s for %s, nor is it heard over"
-                         " others",
-                         subject->code, direct->dialled->address, span);
+        (void)finding_is(
+            out, CAUSE_UNREACHABLE,
+            "%s has not answered at %s for %s, and no other node has relayed news of it",
+            subject->code, direct->dialled->address, span);
     else if (direct->lost_ms != 0)
         (void)finding_is(out, CAUSE_UNREACHABLE,
-                         "the node of %s, which was connected to this one, has been silent for"
-                         " %s",
+                         "%s was connected to this node but has been silent for %s",
                          subject->code, span);
     else
-        (void)finding_is(out, CAUSE_UNREACHABLE,
-                         "no node that this one hears has heard %s for %s", subject->code,
-                         span);
-    finding_adds(out, ": its daemon has stopped, or the network between is down");
+        (void)finding_is(out, CAUSE_UNREACHABLE, "no connected node has heard from %s for %s",
+                         subject->code, span);
+    finding_adds(out, ". Its daemon has stopped, or the network is down.");
 }
 
 static void add_verdict(const struct subject *subject, struct finding *out)
@@ -309,12 +322,13 @@ static void add_verdict(const struct subject *subject, struct finding *out)
     char span[SPAN_SIZE];
 
     if (left_ms > 0)
-        finding_adds(out, ". It counts as stale in %s", finding_span(left_ms, span));
+        finding_adds(out, " Its data will be marked as stale in %s.",
+                     finding_span(left_ms, span));
     else
-        finding_adds(out, ". What is here is as of change %llu",
+        finding_adds(out, " This node has its data up to change %llu.",
                      (unsigned long long)subject->mine->seq);
     if (strcmp(subject->code, "hq") == 0)
-        finding_adds(out, "; the chapters go on without HQ");
+        finding_adds(out, " The chapters keep working without HQ.");
 }
 
 static bool by_silence(const struct subject *subject, struct finding *out)
@@ -327,10 +341,11 @@ static bool by_silence(const struct subject *subject, struct finding *out)
         return false;
     remedy_there(subject, out);
     if (direct->met && direct->lost_ms == 0) {
-        (void)finding_is(out, CAUSE_NOT_SIGNING,
-                         "the node of %s is connected, but has signed nothing for %s: its"
-                         " directory may be an older copy, or its feed is frozen",
-                         subject->code, finding_span(subject->now_ms - since_ms, span));
+        (void)finding_is(
+            out, CAUSE_NOT_SIGNING,
+            "%s is connected but has not signed anything for %s. It may be running from an old "
+            "copy of its directory, or its updates may be frozen.",
+            subject->code, finding_span(subject->now_ms - since_ms, span));
     } else {
         add_silence(subject, since_ms, out);
     }
@@ -345,11 +360,12 @@ static bool by_delay(const struct subject *subject, struct finding *out)
     if (subject->state != STATE_STALE)
         return false;
     finding_remedy(out, "at %s: chapterctl explain hq", subject->code);
-    return finding_is(out, CAUSE_DELAYED,
-                      "%s was heard %s ago, but what it said is older than %d s: it does not"
-                      " hear HQ, or somebody on the way holds messages back",
-                      subject->code, finding_span(subject->now_ms - subject->heard_ms, span),
-                      BEAT_FRESH_MS / 1000);
+    return finding_is(
+        out, CAUSE_DELAYED,
+        "a heartbeat from %s arrived %s ago, but it was more than %d s old. Either that "
+        "chapter is not hearing from HQ, or a node in between is delaying messages.",
+        subject->code, finding_span(subject->now_ms - subject->heard_ms, span),
+        BEAT_FRESH_MS / 1000);
 }
 
 static bool by_absent_hq(const struct subject *subject, struct finding *out)
@@ -365,18 +381,19 @@ static bool by_absent_hq(const struct subject *subject, struct finding *out)
     path_direct(subject->node, "hq", &hq);
     finding_remedy(out, "chapterctl explain hq");
     (void)finding_is(out, CAUSE_HQ_AWAY,
-                     "%s was heard %s ago and all that it told is here; but HQ is not heard",
+                     "%s was heard from %s ago, and all the changes that it announced are "
+                     "here. However, HQ has been silent",
                      subject->code, finding_span(subject->now_ms - subject->heard_ms, span));
     if (hq.lost_ms != 0)
-        finding_adds(out, " (not for %s)", finding_span(subject->now_ms - hq.lost_ms, span));
-    finding_adds(out,
-                 ", so that nothing proves that a node on the way withholds no newer change");
+        finding_adds(out, " for %s", finding_span(subject->now_ms - hq.lost_ms, span));
+    finding_adds(out, ". Without HQ, this node cannot confirm that no relaying node is "
+                      "withholding newer changes.");
     return true;
 }
 
-/* --- all well ----------------------------------------------------------------------------- */
+/* --- in sync ------------------------------------------------------------------------------ */
 
-/* All is well, but for what it would take if the second port worked. */
+/* Check for a blocked second port.  The feed is in sync despite it. */
 static bool by_one_port(const struct subject *subject, struct finding *out)
 {
     const struct direct_path *direct = &subject->direct;
@@ -399,10 +416,10 @@ static bool by_nothing(const struct subject *subject, struct finding *out)
     char span[SPAN_SIZE];
 
     (void)finding_is(out, CAUSE_NONE,
-                     "all is well: %s was heard %s ago, and its newest change is here",
+                     "all is well: %s was heard from %s ago, and its latest change is here",
                      subject->code, finding_span(subject->now_ms - subject->heard_ms, span));
     if (lost_ms != 0 && over != NO_PEER && over != subject->direct.peer)
-        finding_adds(out, ". Its own node is not connected; it is heard over %s",
+        finding_adds(out, ". It is not connected directly, so its data arrives through %s.",
                      subject->node->feeds->peers[over]->code);
     return true;
 }

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cause.h - why a chapter's feed is as it is here. */
+/* cause.h - Find out why this node's copy of a chapter's data is out of date.
+ *
+ * The module runs a series of checks and reports the first problem that it finds.  explain.c
+ * calls it for every "explain" request. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_CAUSE_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_CAUSE_H
 
@@ -9,7 +12,8 @@
 struct finding;
 struct node;
 
-/* The cause, its text and the remedy ("" if there is nothing to do). */
+/* Diagnose the feed with that index.  *out receives the cause, its description and the remedy.
+ * The remedy is empty if there is nothing to do. */
 enum status cause_find(struct node *node, uint32_t index, struct finding *out) MUST_CHECK;
 
 #endif

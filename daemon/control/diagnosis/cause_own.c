@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cause_own.c - what is wrong with this node itself: its directory, its disk, its
- * connections, its clock. */
+/* cause_own.c - Diagnose this node's own directory, disk, connections and clock. */
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/finding.h"
@@ -15,10 +14,11 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/words.h"
 
 #include <string.h>
 
-#define WALL_2024_S 1704067200 /* before that a clock was never set */
+#define WALL_2024_S 1704067200 /* an earlier time means that the clock was never set */
 
 /* --- disk --------------------------------------------------------------------------------- */
 
@@ -33,16 +33,16 @@ bool by_full_disk(const struct subject *subject, struct finding *out)
     cause = node->turn->full_cause;
     finding_remedy(out, "df -h %s   (%s)", node->self->dir, full_remedy(cause));
     return finding_is(out, CAUSE_FULL_DISK,
-                      "%s (last tried %s ago): nothing can be written, neither here nor what"
-                      " others changed",
-                      full_text(cause),
-                      finding_span(subject->now_ms - node->turn->full_since_ms, span));
+                      "this node cannot save any changes, including those from other nodes "
+                      "(last attempt %s ago): %s",
+                      finding_span(subject->now_ms - node->turn->full_since_ms, span),
+                      full_text(cause));
 }
 
 /* --- clock -------------------------------------------------------------------------------- */
 
-/* How far the newest change of a feed lies ahead of this node's clock, by its origin's; 0 if it
- * does not, or has no time. */
+/* Return by how many seconds the timestamp of a feed's latest change is ahead of this node's
+ * clock.  Returns 0 if it is within the tolerance or has no timestamp. */
 static int64_t ahead_s(struct node *node, const struct node_feed *feed)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -62,10 +62,10 @@ static int64_t ahead_s(struct node *node, const struct node_feed *feed)
     return (int64_t)updated - now_s > CLOCKS_APART_S ? (int64_t)updated - now_s : 0;
 }
 
-/* What the other nodes' clocks say of this one's. */
+/* How the other nodes' clocks compare with this node's clock. */
 struct clocks {
-    size_t ahead; /* their newest change bears a time that is yet to come here */
-    size_t agree; /* the newest change bore this node's time when it came */
+    size_t ahead; /* feeds whose latest change is dated in the future */
+    size_t agree; /* feeds whose latest change matched this clock on arrival */
     const struct node_feed *first_ahead;
 };
 
@@ -88,7 +88,7 @@ static struct clocks hear_clocks(struct node *node)
     return clocks;
 }
 
-/* The majority is right.  A single one proves nothing: then either may be wrong. */
+/* Trust the majority.  If only one node disagrees, either clock may be wrong. */
 static bool mine_is_wrong(const struct clocks *clocks)
 {
     return clocks->ahead > 1 && clocks->ahead > clocks->agree;
@@ -103,28 +103,30 @@ bool by_clock(const struct subject *subject, struct finding *out)
     if (ahead == 0)
         return false;
     clocks = hear_clocks(subject->node);
-    (void)finding_is(out, CAUSE_CLOCK,
-                     "the newest change of %s bears a time that is still %s ahead here",
+    (void)finding_is(out, CAUSE_CLOCK, "the latest change of %s is dated %s in the future",
                      subject->code, finding_span(ahead * 1000, span));
     if (mine_is_wrong(&clocks)) {
-        finding_remedy(out, "timedatectl   (this machine's clock; then chapterctl explain %s)",
-                       subject->node->self->code);
+        finding_remedy(
+            out, "timedatectl   (check this machine's clock, then run chapterctl explain %s)",
+            subject->node->self->code);
         finding_adds(out,
-                     ", and so do those of %zu others: it is this node's clock that is wrong",
-                     clocks.ahead - 1);
+                     ". The same is true of %zu other %s, so this machine's clock is wrong",
+                     clocks.ahead - 1, words_plural(clocks.ahead - 1, "node", "nodes"));
     } else if (clocks.agree > clocks.ahead) {
-        finding_remedy(out,
-                       "at %s: timedatectl   (then set the clock: timedatectl set-ntp true)",
-                       subject->code);
+        finding_remedy(
+            out, "at %s: timedatectl   (then correct the clock with timedatectl set-ntp true)",
+            subject->code);
         finding_adds(out,
-                     ", and %zu others have the time that it is here: the clock of %s is wrong",
-                     clocks.agree, subject->code);
+                     ". %zu other %s with this machine's clock, so the clock of %s is wrong",
+                     clocks.agree, words_plural(clocks.agree, "node agrees", "nodes agree"),
+                     subject->code);
     } else {
-        finding_remedy(out, "at %s: timedatectl   (if it is right there, then here)",
-                       subject->code);
-        finding_adds(out, ": one of the two clocks is wrong");
+        finding_remedy(
+            out, "at %s: timedatectl   (if that clock is right, check this machine's clock)",
+            subject->code);
+        finding_adds(out, ". Either its clock or this machine's clock is wrong");
     }
-    finding_adds(out, ". Nothing is lost by it; times are shown wrong");
+    finding_adds(out, ". No data is lost, but some times are shown incorrectly.");
     return true;
 }
 
@@ -136,15 +138,15 @@ bool cause_own_clock(struct node *node, struct finding *out)
 
     if (!never_set && !mine_is_wrong(&clocks))
         return false;
-    finding_remedy(out, "timedatectl   (then set the clock: timedatectl set-ntp true)");
+    finding_remedy(out, "timedatectl   (then correct the clock with timedatectl set-ntp true)");
     if (never_set)
         return finding_is(out, CAUSE_CLOCK, "this machine's clock was never set");
-    return finding_is(out, CAUSE_CLOCK,
-                      "changes of %s and others bear times that are still ahead here, by %s:"
-                      " this machine's clock is wrong. Nothing is lost by it; new changes bear"
-                      " wrong times",
-                      clocks.first_ahead->replica.feed.origin,
-                      finding_span(ahead_s(node, clocks.first_ahead) * 1000, span));
+    return finding_is(
+        out, CAUSE_CLOCK,
+        "this machine's clock is wrong: changes from %s and other nodes are dated %s in the "
+        "future. No data is lost, but new changes get the wrong time.",
+        clocks.first_ahead->replica.feed.origin,
+        finding_span(ahead_s(node, clocks.first_ahead) * 1000, span));
 }
 
 static bool by_own_clock(const struct subject *subject, struct finding *out)
@@ -186,18 +188,20 @@ void cause_own_alone(const struct node *node, struct finding *out)
     const size_t count = count_links(node, &dialled);
     char span[SPAN_SIZE];
 
-    (void)finding_is(out, CAUSE_ALONE, "this node has had no connection to anybody for %s",
+    (void)finding_is(out, CAUSE_ALONE,
+                     "this node has not been connected to any other node for %s.",
                      finding_span(turn_now(node) - alone_since(node), span));
     if (dialled != NULL) {
-        finding_adds(out, ": none of the %zu that it dials answers", count);
+        finding_adds(out, " It has tried %zu %s without an answer.", count,
+                     words_plural(count, "address", "addresses"));
         finding_remedy(out,
-                       "ping -c 3 %.*s   (no answer: this machine's network; an answer:"
-                       " a firewall, or that daemon is down)",
+                       "ping -c 3 %.*s   (if there is no reply, check this machine's network. "
+                       "If there is, a firewall is in the way or that daemon is down.)",
                        (int)strcspn(dialled->address, ":"), dialled->address);
     } else {
-        finding_adds(out, ": no chapter dials it");
-        finding_remedy(out, "chapterctl config show   (can its address be reached from outside?"
-                            " router, firewall)");
+        finding_adds(out, " No chapter is connecting to it.");
+        finding_remedy(out, "chapterctl config show   (check that the router and firewall let "
+                            "other nodes reach this address)");
     }
 }
 
@@ -207,7 +211,8 @@ static bool by_own_loneliness(const struct subject *subject, struct finding *out
         (subject->node->self->is_hq && subject->node->roster->count <= 1))
         return false;
     cause_own_alone(subject->node, out);
-    finding_adds(out, ". Edits are kept, and leave as soon as somebody is reached");
+    finding_adds(
+        out, " Your edits are saved here and will be sent as soon as a connection is back.");
     return true;
 }
 
@@ -221,14 +226,12 @@ static bool by_own_refusal(const struct subject *subject, struct finding *out)
     if (hq.dialled == NULL || !hq.dialled->denied)
         return false;
     finding_remedy(out,
-                   "at hq: chapterctl chapters show %s   (is it suspended, or joined anew"
-                   " elsewhere?)",
+                   "at hq: chapterctl chapters show %s   (check whether it was suspended or "
+                   "has joined again from another machine)",
                    node->self->code);
-    return finding_is(out, CAUSE_REFUSED,
-                      "HQ at %s answers, but has refused this node's key"
-                      " for %s",
-                      hq.dialled->address,
-                      finding_span(turn_now(node) - hq.dialled->since_ms, span));
+    return finding_is(
+        out, CAUSE_REFUSED, "HQ answers at %s but has been refusing this node's key for %s",
+        hq.dialled->address, finding_span(turn_now(node) - hq.dialled->since_ms, span));
 }
 
 static bool by_delivery(const struct subject *subject, struct finding *out)
@@ -247,12 +250,12 @@ static bool by_own_hq_away(const struct subject *subject, struct finding *out)
         return false;
     finding_remedy(out, "chapterctl explain hq");
     return finding_is(out, CAUSE_HQ_AWAY,
-                      "HQ has not answered for %s. Edits made here still reach the chapters; HQ"
-                      " gets them when it is back",
+                      "HQ has not answered for %s. Edits made here still reach the other "
+                      "chapters, and HQ will receive them when it is back.",
                       finding_span(turn_now(node) - hq.lost_ms, span));
 }
 
-/* --- the own feed ------------------------------------------------------------------------- */
+/* --- this node's feed --------------------------------------------------------------------- */
 
 static bool by_lock_out(const struct subject *subject, struct finding *out)
 {
@@ -263,7 +266,9 @@ static bool by_lock_out(const struct subject *subject, struct finding *out)
         return false;
     signing_explain(subject->node, &error, &remedy);
     finding_remedy(out, "%s", remedy);
-    return finding_is(out, CAUSE_QUARANTINED, "%s: what was written here reaches it over HQ",
+    return finding_is(out, CAUSE_QUARANTINED,
+                      "this node is locked out. Changes made here reach the other daemon "
+                      "through HQ. Reason: %s",
                       error);
 }
 
@@ -278,20 +283,31 @@ static bool by_own_freeze(const struct subject *subject, struct finding *out)
     finding_remedy(out, "%s", remedy);
     if (subject->feed->replica.feed.freeze == FREEZE_FORKED)
         return finding_is(out, CAUSE_FORKED,
-                          "two daemons signed with the key of %s, which happens when a"
-                          " directory was copied and both run: its feed is frozen everywhere at"
-                          " change %llu, the proof is kept; it goes on in a new epoch, which HQ"
-                          " opens for one of the two",
+                          "two daemons signed with the key of %s. This happens when a node's "
+                          "directory is copied and both copies run. Its data is frozen on all "
+                          "nodes at change %llu, and the evidence is saved. Updates resume "
+                          "when HQ approves one of the two daemons (in a new epoch).",
                           subject->code, (unsigned long long)subject->mine->seq);
     return finding_is(out, CAUSE_DIVERGED,
-                      "the feed of %s contradicts itself: it is frozen, and goes on in a new"
-                      " epoch, which HQ opens",
+                      "the data of %s is inconsistent and has been frozen. Updates resume when "
+                      "HQ approves a recovery (a new epoch).",
                       subject->code);
+}
+
+/* Copy a message and make sure that it ends with a period. */
+static const char *as_sentence(const char *text, char out[FINDING_TEXT_SIZE])
+{
+    const size_t length = strlen(text);
+
+    (void)snprintf(out, FINDING_TEXT_SIZE, "%s%s", text,
+                   length > 0 && text[length - 1] == '.' ? "" : ".");
+    return out;
 }
 
 static bool by_recovery(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
+    char sentence[FINDING_TEXT_SIZE];
     const char *error;
     const char *remedy;
 
@@ -299,18 +315,21 @@ static bool by_recovery(const struct subject *subject, struct finding *out)
         return false;
     signing_explain(node, &error, &remedy);
     finding_remedy(out, "%s", remedy);
-    (void)finding_is(out, CAUSE_RECOVERING, "%s. Changes up to %llu are here", error,
-                     (unsigned long long)subject->mine->seq);
+    (void)finding_is(out, CAUSE_RECOVERING, "%s This node has changes up to number %llu.",
+                     as_sentence(error, sentence), (unsigned long long)subject->mine->seq);
     if (node->signing->proven_seq > subject->mine->seq)
-        finding_adds(out, ", other nodes hold change %llu of %s",
+        finding_adds(out, " Other nodes have change %llu of %s.",
                      (unsigned long long)node->signing->proven_seq, node->self->code);
     if (node->signing->phase != EPOCH_ASKING && subject->place != NULL)
-        finding_adds(out, ". HQ has opened epoch %llu: it begins when change %llu is here",
+        finding_adds(out,
+                     " HQ has approved the recovery (epoch %llu), which completes when change "
+                     "%llu has arrived.",
                      (unsigned long long)subject->place->entry.epoch,
                      (unsigned long long)subject->place->entry.closed_seq);
     if (epoch_waits(subject->node, &error, &remedy)) {
         finding_remedy(out, "%s", remedy);
-        finding_adds(out, ". It waits: %s", error);
+        finding_adds(out, " The recovery cannot continue yet: %s",
+                     as_sentence(error, sentence));
     }
     return true;
 }
@@ -319,12 +338,13 @@ static bool by_own_surplus(const struct subject *subject, struct finding *out)
 {
     if (!reissue_waits(subject->node))
         return false;
-    finding_remedy(out, "chapterctl surplus list   (then surplus adopt ID, or discard ID)");
+    finding_remedy(
+        out, "chapterctl surplus list   (then use surplus adopt ID or surplus discard ID)");
     return finding_is(
         out, CAUSE_SURPLUS,
-        "a state of %s from before a recovery has members that are not here, or"
-        " otherwise: erased or changed since, or never told to anybody. They wait for"
-        " your decision; all else goes on",
+        "a recovery of %s left out some member records, and you must decide whether to keep "
+        "them. They are missing or different here because they were later erased or changed, "
+        "or never reached another node. Everything else works normally.",
         subject->code);
 }
 
@@ -335,12 +355,12 @@ static bool by_own_place(const struct subject *subject, struct finding *out)
     finding_remedy(out, "at hq: chapterctl chapters show %s", subject->code);
     return finding_is(
         out, subject->place->entry.state == CHAPTER_REVOKED ? CAUSE_REVOKED : CAUSE_QUARANTINED,
-        "HQ has %s this chapter: its members stay readable here, nothing of it is"
-        " taken elsewhere",
+        "HQ has %s this chapter. You can still view its members here, but other nodes do not "
+        "accept its changes.",
         subject->place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
 }
 
-/* Connected peers, and those of them that say they have this node's newest change. */
+/* Report that all is well, and how many connected peers have this node's latest change. */
 static bool by_own_nothing(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
@@ -357,10 +377,11 @@ static bool by_own_nothing(const struct subject *subject, struct finding *out)
         holding += feed_compare(claim->epoch, claim->seq, subject->mine->epoch,
                                 subject->mine->seq) >= 0;
     }
-    return finding_is(out, CAUSE_NONE,
-                      "all is well: this is %s itself; other nodes connected: %zu, with its"
-                      " newest change: %zu",
-                      subject->code, connected, holding);
+    return finding_is(
+        out, CAUSE_NONE,
+        "all is well: this node is %s, and %zu of %zu connected %s %s its latest change",
+        subject->code, holding, connected, words_plural(connected, "peer", "peers"),
+        words_plural(holding, "has", "have"));
 }
 
 void cause_own_find(const struct subject *subject, struct finding *out)

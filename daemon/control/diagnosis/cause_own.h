@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cause_own.h - what is wrong with this node itself. */
+/* cause_own.h - Diagnose problems of this node itself, such as a full disk or a wrong clock.
+ *
+ * cause.c calls these checks for "explain" requests, and doctor.c calls the clock check. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_CAUSE_OWN_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_CAUSE_OWN_H
 
@@ -11,9 +13,10 @@ finding_question by_full_disk;
 
 finding_question by_clock;
 
-/* This machine's clock is wrong, as far as changes of others show it. */
+/* Return whether this machine's clock was never set or disagrees with the timestamps of other
+ * nodes' changes.  If so, *out describes the problem. */
 bool cause_own_clock(struct node *node, struct finding *out);
-/* This node reaches nobody: since when, and what to look at. */
+/* Describe in *out how long this node has had no connection, and what to check. */
 void cause_own_alone(const struct node *node, struct finding *out);
 void cause_own_find(const struct subject *subject, struct finding *out);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* doctor.c - doctor: what stands in this node's way, or soon will, with the mend for each.
- * `status` and `explain` tell of feeds; this is about the machine. */
+/* doctor.c - Handle "doctor": look for current and upcoming problems, and suggest fixes.
+ *
+ * The checks cover the machine and its network.  "status" and "explain" cover the feeds. */
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/cause_own.h"
@@ -25,12 +26,12 @@
 
 #define MEBIBYTE (1024ull * 1024)
 #define ROOM_LEAST (64 * MEBIBYTE)
-#define STORE_FULL_PERCENT 80 /* before the alarm comes */
+#define STORE_FULL_PERCENT 80 /* lower than the threshold of the alarm */
 #define TEXT_SIZE (PATH_MAX + FINDING_TEXT_SIZE)
 
 struct diagnosis {
     struct node *node;
-    char dir[PATH_MAX]; /* the node's, from '/' */
+    char dir[PATH_MAX]; /* the node's directory, as an absolute path */
     struct mp_writer list;
     size_t count;
 };
@@ -40,7 +41,7 @@ static void diagnosis_done(struct diagnosis *diagnosis)
     mp_writer_done(&diagnosis->list);
 }
 
-/* remedy "": all is well. */
+/* Add a finding.  An empty remedy means that the check passed. */
 static void tell(struct diagnosis *diagnosis, const char *check, const char *remedy,
                  const char *format, ...) __attribute__((format(printf, 4, 5)));
 
@@ -71,10 +72,11 @@ static void look_clock(struct diagnosis *diagnosis)
     if (cause_own_clock(diagnosis->node, &finding))
         tell(diagnosis, "clock", finding.remedy, "%s", finding.text);
     else
-        tell(diagnosis, "clock", "", "nothing that others wrote says that it is wrong");
+        tell(diagnosis, "clock", "",
+             "the timestamps from other nodes show no problem with this clock");
 }
 
-/* Keys, and members' data. */
+/* Check the owner and permissions of the keys and the member data. */
 static void look_files(struct diagnosis *diagnosis)
 {
     static const char *const names[] = { "keys", "db" };
@@ -90,26 +92,28 @@ static void look_files(struct diagnosis *diagnosis)
 
         if (fault == PLACE_OPEN) {
             (void)snprintf(remedy, sizeof remedy, "sudo chmod -R go= %s/%s", quoted, names[i]);
-            tell(diagnosis, "files", remedy, "other users have rights to %s", path);
+            tell(diagnosis, "files", remedy, "other users have access to %s", path);
         } else if (fault == PLACE_FOREIGN) {
             (void)snprintf(remedy, sizeof remedy, "sudo chown -R %u:%u %s/%s",
                            (unsigned)geteuid(), (unsigned)getegid(), quoted, names[i]);
             tell(diagnosis, "files", remedy,
-                 "%s belongs to another user: the daemon may not open it at its next start",
+                 "%s belongs to another user, so the daemon may be unable to open it at its "
+                 "next start",
                  path);
         }
         well &= fault == PLACE_FINE;
     }
     if (place_others_write(dir)) {
         (void)snprintf(remedy, sizeof remedy, "sudo chmod go-w %s", quoted);
-        tell(diagnosis, "files", remedy, "other users may put files into %s", dir);
+        tell(diagnosis, "files", remedy, "other users can create files in %s", dir);
         well = false;
     }
     if (well)
-        tell(diagnosis, "files", "", "keys and members' data are for this daemon's user alone");
+        tell(diagnosis, "files", "",
+             "only the daemon's user can access the keys and member data");
 }
 
-/* An erasure ends with a copy of the store: there must be room for both. */
+/* Check the free disk space.  An erasure ends by copying the store, so the copy must fit. */
 static void look_disk(struct diagnosis *diagnosis, uint64_t used)
 {
     const struct node *node = diagnosis->node;
@@ -119,7 +123,7 @@ static void look_disk(struct diagnosis *diagnosis, uint64_t used)
     char remedy[sizeof quoted + 128];
 
     if (left >= used + ROOM_LEAST) {
-        tell(diagnosis, "room", "", "%llu MiB are free on the disk, the store takes %llu",
+        tell(diagnosis, "room", "", "the disk has %llu MiB free, and the store uses %llu MiB",
              (unsigned long long)(left / MEBIBYTE), (unsigned long long)(used / MEBIBYTE));
         return;
     }
@@ -127,14 +131,13 @@ static void look_disk(struct diagnosis *diagnosis, uint64_t used)
     if (left > used && file > used + ROOM_LEAST)
         (void)snprintf(remedy, sizeof remedy, "chapterctl compact");
     else
-        (void)snprintf(remedy, sizeof remedy, "df -h %s   (free %llu MiB more there)", quoted,
-                       (unsigned long long)((used + ROOM_LEAST - left) / MEBIBYTE + 1));
-    tell(
-        diagnosis, "room", remedy,
-        "only %llu MiB are free on the disk: an erasure needs room for a copy of the store, and"
-        " that takes %llu",
-        (unsigned long long)(left / MEBIBYTE),
-        (unsigned long long)((used + ROOM_LEAST) / MEBIBYTE));
+        (void)snprintf(remedy, sizeof remedy, "df -h %s   (free another %llu MiB on that disk)",
+                       quoted, (unsigned long long)((used + ROOM_LEAST - left) / MEBIBYTE + 1));
+    tell(diagnosis, "room", remedy,
+         "the disk has only %llu MiB free. Erasing a member needs %llu MiB for a temporary "
+         "copy of the store.",
+         (unsigned long long)(left / MEBIBYTE),
+         (unsigned long long)((used + ROOM_LEAST) / MEBIBYTE));
 }
 
 static void look_room(struct diagnosis *diagnosis)
@@ -155,8 +158,9 @@ static void look_room(struct diagnosis *diagnosis)
                        diagnosis->dir, (unsigned long long)(larger / MEBIBYTE));
     else
         (void)snprintf(remedy, sizeof remedy, "%s", STORE_SIZE_MAX_REMEDY);
-    tell(diagnosis, "room", remedy, "the store may grow to %llu MiB (store_size), and has %llu",
-         (unsigned long long)(size / MEBIBYTE), (unsigned long long)(used / MEBIBYTE));
+    tell(diagnosis, "room", remedy,
+         "the store uses %llu MiB of its limit of %llu MiB (store_size)",
+         (unsigned long long)(used / MEBIBYTE), (unsigned long long)(size / MEBIBYTE));
 }
 
 static void look_readers(struct diagnosis *diagnosis)
@@ -165,19 +169,21 @@ static void look_readers(struct diagnosis *diagnosis)
     char remedy[64];
 
     if (!store_find_reader(diagnosis->node->turn->store, &reader)) {
-        tell(diagnosis, "readers", "", "no other program keeps an old state of the store");
+        tell(diagnosis, "readers", "",
+             "no other program is holding an old snapshot of the store open");
         return;
     }
     (void)snprintf(remedy, sizeof remedy, "sudo kill %d", reader.pid);
     tell(diagnosis, "readers", remedy,
-         "process %d reads the store as it was %llu commits ago: as long as it does, the file"
-         " grows",
-         reader.pid, (unsigned long long)reader.commits_since);
+         "process %d is holding open a snapshot of the store that is %llu %s old. The store's "
+         "file keeps growing until the process releases it.",
+         reader.pid, (unsigned long long)reader.commits_since,
+         words_plural(reader.commits_since, "commit", "commits"));
 }
 
-/* --- the others --------------------------------------------------------------------------- */
+/* --- other nodes -------------------------------------------------------------------------- */
 
-/* Where a node that this one dials cannot be reached, or it cannot reach this one. */
+/* Report connection problems between this node and its peers, in either direction. */
 static void look_links(struct diagnosis *diagnosis)
 {
     const struct node *node = diagnosis->node;
@@ -201,31 +207,31 @@ static void look_links(struct diagnosis *diagnosis)
         ports += !name;
     }
     if (names == 0)
-        tell(diagnosis, "names", "", "all that this node dials are found: %zu", dialled);
+        tell(diagnosis, "names", "", "no peer's host name fails to resolve (%zu %s checked)",
+             dialled, words_plural(dialled, "address", "addresses"));
     if (ports == 0)
-        tell(diagnosis, "ports", "", "nobody whom this node dials or hears lacks one");
+        tell(diagnosis, "ports", "", "no peer has a blocked port");
 }
 
 /* --- this node from outside --------------------------------------------------------------- */
 
 #define ADVERTISE_REMEDY                                                                       \
-    "in %s/chapterd.conf: advertise = HOST   (where others find this machine; then restart "   \
-    "the"                                                                                      \
-    " daemon)"
+    "in %s/chapterd.conf: advertise = HOST   (use this machine's public name or address, "     \
+    "then restart the daemon)"
 
 static const char *reached_text(uint64_t reached)
 {
     switch (reached) {
     case REACHED_NO_NAME:
-        return "the name is not resolved there";
+        return "it cannot resolve the host name";
     case REACHED_NO_ROUTE:
-        return "it finds no way";
+        return "it has no route to that address";
     case REACHED_SILENT:
         return "nothing answers";
     case REACHED_CLOSED:
-        return "nothing listens";
+        return "nothing is listening there";
     default:
-        return "nobody there proves this node's key";
+        return "the program that answers does not have this node's key";
     }
 }
 
@@ -241,15 +247,16 @@ static void tell_unreached(struct diagnosis *diagnosis, const char *peer, uint64
         port = 0;
     if (reached == REACHED_SILENT || reached == REACHED_CLOSED || reached == REACHED_NO_ROUTE)
         (void)snprintf(remedy, sizeof remedy,
-                       "ss -ltn 'sport = :%u'   (a line with LISTEN: let ports %u and %u in, in"
-                       " this machine's firewall and in the router that forwards them)",
+                       "ss -ltn 'sport = :%u'   (if this shows LISTEN, open ports %u and %u in "
+                       "this machine's firewall and forward them in the router)",
                        port, port, port + 1u);
     else
         (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
     tell(
         diagnosis, "outside", remedy,
-        "%s does not reach this node at %s: %s (tried %s ago, again after a minute)", peer,
-        self->advertise, reached_text(reached),
+        "%s cannot reach this node at %s: %s (tested %s ago; you can test again after a "
+        "minute)",
+        peer, self->advertise, reached_text(reached),
         finding_span(turn_now(diagnosis->node) - diagnosis->node->reach_probe->asked_ms, span));
 }
 
@@ -262,18 +269,20 @@ static void look_from_outside(struct diagnosis *diagnosis)
     const char *peer;
 
     if (node->self->listen[0] == '\0') {
-        tell(diagnosis, "outside", "", "this node only dials out: it needs no open port");
+        tell(diagnosis, "outside", "",
+             "this node makes only outgoing connections and needs no open port");
         return;
     }
     if (probe->answered && outcome->port[0] == REACHED_NO_ADDRESS) {
         (void)snprintf(remedy, sizeof remedy, ADVERTISE_REMEDY, diagnosis->dir);
         tell(diagnosis, "outside", remedy,
-             "this node listens, but the roster has no address of it: nobody dials it");
+             "this node accepts connections, but its address is not in the list of chapters, "
+             "so no other node connects to it");
         return;
     }
     if (probe->asked_ms == 0 || !probe->answered || outcome->port[0] == REACHED_NOT_TRIED) {
         tell(diagnosis, "outside", "",
-             "no connected node has tried this one's ports just now; ask again in a minute");
+             "no peer has tested this node's ports yet; run doctor again in a minute");
         return;
     }
     peer = node->feeds->peers[probe->asked]->code;
@@ -289,12 +298,13 @@ static void look_from_outside(struct diagnosis *diagnosis)
         trouble_explain(TROUBLE_ONE_PORT, &place, text, mend);
         tell(diagnosis, "outside", mend, "%s", text);
     } else {
-        tell(diagnosis, "outside", "", "%s reaches both ports of this node at %s", peer,
+        tell(diagnosis, "outside", "", "%s can reach both ports of this node at %s", peer,
              node->self->advertise);
     }
 }
 
-/* A peer may claim any version: the newest is HQ's, or one that two others have reached. */
+/* Find the newest version in use.  A peer can claim any version, so only HQ's version and a
+ * version that two peers have reached are believed. */
 static uint32_t find_newest(const struct node *node)
 {
     uint32_t newest = CHAPTERD_VERSION_NUMBER;
@@ -315,7 +325,8 @@ static uint32_t find_newest(const struct node *node)
     return newest;
 }
 
-/* All versions get on; a newer one may know more commands and mends. */
+/* Suggest an upgrade.  All versions work together, but a newer one may have more commands and
+ * fixes. */
 static void look_versions(struct diagnosis *diagnosis)
 {
     const struct node *node = diagnosis->node;
@@ -335,15 +346,18 @@ static void look_versions(struct diagnosis *diagnosis)
     }
     if (newest == CHAPTERD_VERSION_NUMBER) {
         tell(diagnosis, "versions", "",
-             "this node has %s; of those connected %zu have the same, %zu an older one",
+             "this node runs version %s (connected peers: %zu with the same version, %zu with "
+             "an older one)",
              CHAPTERD_VERSION, same, older);
         return;
     }
     (void)value_version(newest, version);
-    (void)snprintf(remedy, sizeof remedy,
-                   "install chapterd %s here, then: sudo systemctl restart chapterd", version);
-    tell(diagnosis, "versions", remedy, "others have %s, which is newer than %s here", version,
-         CHAPTERD_VERSION);
+    (void)snprintf(
+        remedy, sizeof remedy,
+        "install chapterd %s on this machine, then run: sudo systemctl restart chapterd",
+        version);
+    tell(diagnosis, "versions", remedy,
+         "other nodes run version %s, but this node still runs %s", version, CHAPTERD_VERSION);
 }
 
 enum status control_doctor(struct request *request, struct mp_writer *writer)
@@ -356,8 +370,8 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
         return AGAIN;
     }
     if (realpath(request->node->self->dir, diagnosis.dir) == NULL)
-        return request_error(request, IO, "ls -ld DIR   (the daemon's --dir)",
-                             "the node's directory has gone");
+        return request_error(request, IO, "ls -ld DIR   (DIR is the daemon's --dir option)",
+                             "the node's directory is missing or cannot be accessed");
     mp_writer_init_heap(&diagnosis.list, CONTROL_SIZE_MAX);
     look_clock(&diagnosis);
     look_files(&diagnosis);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* explain.c - the answer of `explain`: last head, paths, cause, text and remedy. */
+/* explain.c - Handle "explain": report a feed's last head, its paths, and any problem. */
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/cause.h"
 #include "daemon/control/diagnosis/finding.h"
@@ -14,7 +14,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-/* At HQ: a chapter that was invited and has not come is what is asked about most. */
+/* Report an unknown chapter.  At HQ, it is often one that was invited but has not joined. */
 static enum status not_found(struct request *request, const char *code)
 {
     struct invitation invitation;
@@ -24,14 +24,15 @@ static enum status not_found(struct request *request, const char *code)
         return request_unknown_chapter(request, code);
     if (invitation.waiting)
         return request_error(request, NOT_FOUND,
-                             "compare the keys, then: chapterctl invite list, invite approve",
-                             "%s has asked to join and waits to be approved", code);
+                             "chapterctl invite list   (compare the key with the chapter's, "
+                             "then use invite approve)",
+                             "%s has asked to join and is waiting for approval", code);
     (void)snprintf(remedy, sizeof remedy,
-                   "at %s: chapterd join TOKEN --dir DIR   (token lost: chapterctl invite %s)",
+                   "at %s: chapterd join TOKEN --dir DIR   (if the token is lost, run "
+                   "chapterctl invite %s here)",
                    code, code);
     return request_error(request, NOT_FOUND, remedy,
-                         "%s was invited, but has not joined yet; its invitation is open",
-                         code);
+                         "%s has an open invitation but has not joined yet", code);
 }
 
 static void write_head(struct mp_writer *writer, const struct node *node,
@@ -47,7 +48,8 @@ static void write_head(struct mp_writer *writer, const struct node *node,
     mp_map_end(writer, map);
 }
 
-/* For how long it stays current if nothing more is heard; nil where that has no meaning. */
+/* Write how long the feed stays current without further heartbeats.  It is nil for this node's
+ * feed and for a feed that is not current. */
 static void write_fresh(struct mp_writer *writer, const struct node *node,
                         const struct node_feed *feed)
 {
@@ -73,8 +75,9 @@ static void write_heard(struct mp_writer *writer, const struct node *node,
         mp_write_uint(writer, (uint64_t)(turn_now(node) - feed->replica.beat_at_ms) / 1000);
 }
 
-/* Why the link is down that matters: the chapter's own, or where nobody is connected or HQ is
- * missing, HQ's.  A refusal has its own text. */
+/* Write why the relevant connection is down.  That is the connection to the chapter, or the one
+ * to HQ if this node is isolated or HQ is offline.  A refused key is already covered by the
+ * cause. */
 static void write_trouble(struct mp_writer *writer, const struct node *node, const char *code,
                           enum cause cause)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* finding.c - what a question found, in words. */
+/* finding.c - Build the description and the remedy of a diagnosis. */
 #include "daemon/control/diagnosis/finding.h"
 
 #include <stdarg.h>
@@ -37,7 +37,7 @@ const char *finding_span(int64_t ms, char out[SPAN_SIZE])
     return out;
 }
 
-/* Appends; what does not fit is left out, but never half a character. */
+/* Append a piece of text, or nothing if it does not fit.  This never splits a character. */
 __attribute__((format(printf, 2, 0))) static void append(char text[FINDING_TEXT_SIZE],
                                                          const char *format, va_list arguments)
 {

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* finding.h - what a question found: the cause, in words, with its remedy. */
+/* finding.h - Build the result of a diagnosis: a cause, a description and a remedy.
+ *
+ * The checks behind the "explain", "status" and "doctor" commands fill in a finding piece by
+ * piece.  A piece that does not fit is left out. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_FINDING_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_FINDING_H
 
@@ -23,31 +26,31 @@ struct finding {
     char remedy[FINDING_TEXT_SIZE];
 };
 
-/* Whom it is about, and what is known before any question. */
+/* The chapter being diagnosed, with the facts that all checks share. */
 struct subject {
     struct node *node;
     uint32_t index;
     const struct node_feed *feed;
     const char *code;
-    const struct roster_node *place; /* NULL: not in the roster */
-    const struct feed_mark *mine;    /* the federation tier's head here */
+    const struct roster_node *place; /* NULL if it is not in the roster */
+    const struct feed_mark *mine;    /* this node's position in the federation tier */
     enum feed_state state;
     int64_t now_ms;
-    int64_t heard_ms; /* its newest beat came; 0: none since the start */
+    int64_t heard_ms; /* arrival of its latest heartbeat; 0: none since startup */
     struct direct_path direct;
 };
 
-/* Yes: the cause, text and remedy are in *out. */
+/* A check.  It returns true if it found a problem, and then *out describes that problem. */
 typedef bool finding_question(const struct subject *subject, struct finding *out);
 
-/* As CAUSE_TABLE has it. */
+/* Return the name of a cause, as listed in CAUSE_TABLE. */
 const char *finding_cause_word(enum cause cause);
 
 #define SPAN_SIZE 32
 
-/* "12 s", "5 min", "3 h", "4 days" */
+/* Format a duration as "12 s", "5 min", "3 h" or "4 days". */
 const char *finding_span(int64_t ms, char out[SPAN_SIZE]);
-/* Sets the cause and begins its text; true. */
+/* Set the cause and append to the description.  Always returns true. */
 bool finding_is(struct finding *out, enum cause cause, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 void finding_adds(struct finding *out, const char *format, ...)

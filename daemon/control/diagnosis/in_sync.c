@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* in_sync.c - is a feed in step, and if not, how far behind? */
+/* in_sync.c - Tell whether a feed is in sync and, if not, how far behind it is. */
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
@@ -78,7 +78,7 @@ int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed)
     return beat_ms > node->self->started_ms ? beat_ms : node->self->started_ms;
 }
 
-static bool tier_in_step(const struct node_feed *feed, int tier, uint64_t lag)
+static bool tier_in_sync(const struct node_feed *feed, int tier, uint64_t lag)
 {
     const struct replica_claim *target = &feed->replica.tier[tier].target;
     const struct feed_mark *mine = &feed->replica.feed.tier[tier];
@@ -98,7 +98,7 @@ bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t 
     if (feed->replica.ended)
         return !replica_end_missed(&feed->replica, TIER_FEDERATION);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
-        if (!tier_in_step(feed, tier, lag))
+        if (!tier_in_sync(feed, tier, lag))
             return false;
     return true;
 }

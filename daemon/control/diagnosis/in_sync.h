@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* in_sync.h - is a feed in step, and if not, how far behind? */
+/* in_sync.h - Tell whether this node's copy of a chapter's data is up to date.
+ *
+ * The functions also report how far behind the copy of that data (the chapter's feed) is.  The
+ * "status", "explain", "wait" and "verify" commands share them. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_IN_SYNC_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_IN_SYNC_H
 
@@ -11,21 +14,24 @@ struct node_feed;
 #define EXPLAIN_COMMAND_SIZE (sizeof "chapterctl explain " + CODE_SIZE)
 
 enum feed_state in_sync_state(const struct node *node, const struct node_feed *feed);
-/* Writes behind_changes and behind_seconds.  The first is nil if the newer head is of another
- * epoch: then nobody can tell how many changes are missing. */
+/* Write the keys behind_changes and behind_seconds.  behind_changes is nil if the newer head
+ * belongs to another epoch, because the missing changes cannot be counted then. */
 void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
                           const struct node_feed *feed);
-/* When the newest beat said that this head is still the newest; nil if there was none.  Heads
- * themselves carry no time. */
+/* Write the time at which a heartbeat last confirmed the feed's head, or nil if there was no
+ * heartbeat.  Heads carry no timestamp of their own. */
 void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
                              const struct node_feed *feed);
-/* The remedy that sends the operator to look at a chapter's feed. */
+/* Format the remedy "chapterctl explain CODE".  The web UI turns exactly this text into a
+ * link. */
 const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE]);
-/* Another node has said what it knows: a hello came since the start. */
+/* Return whether any peer has reported its state (sent a hello) since startup. */
 bool in_sync_met_anybody(const struct node *node);
-/* From when on nothing signed was heard of another chapter, at the earliest the start. */
+/* Return when another chapter's last signed heartbeat arrived, or the startup time if that is
+ * later. */
 int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed);
-/* Does this feed matter to "in step", and is it (within lag changes)? */
+/* Return whether the feed is at most `lag` changes behind.  Frozen feeds and feeds that cannot
+ * be fetched count as in sync. */
 bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t lag);
 
 #endif

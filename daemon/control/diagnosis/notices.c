@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notices.c - terms and memberships that end, and moves that wait or went wrong. */
+/* notices.c - Report terms and memberships that are ending, and pending or failed transfers. */
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/listing.h"
 #include "daemon/governance/offices.h"
@@ -7,11 +7,12 @@
 #include "daemon/members/lapse.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
+#include "proto/words.h"
 
 #include <stdio.h>
 
 #define TEXT_SIZE (3 * SEAT_TEXT_MAX + 256)
-#define TOLD_MAX 20 /* of one kind */
+#define TOLD_MAX 20 /* notices of each kind */
 #define UNANSWERED_TOLD_S (7 * 86400)
 #define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
 #define TRANSFERS "chapterctl members transfers"
@@ -35,11 +36,13 @@ static void about_term(const struct office *office, int32_t today, struct listin
 
     date_format(office->ends, date);
     (void)slice_copy_text(office->appointed_by, by, sizeof by);
-    (void)snprintf(
-        text, sizeof text, "the term of %.*s (%.*s) %s on %s; %s%s", (int)office->seat.size,
-        (const char *)office->seat.data, (int)office->body.size,
-        (const char *)office->body.data, office_has_ended(office, today) ? "ended" : "ends",
-        date, by[0] != '\0' ? "a successor is appointed by " : "no successor is entered", by);
+    (void)snprintf(text, sizeof text, "the term of %.*s (%.*s) %s on %s; %s%s",
+                   (int)office->seat.size, (const char *)office->seat.data,
+                   (int)office->body.size, (const char *)office->body.data,
+                   office_has_ended(office, today) ? "ended" : "ends", date,
+                   by[0] != '\0' ? "the successor is to be appointed by "
+                                 : "no successor has been recorded",
+                   by);
     (void)snprintf(remedy, sizeof remedy, "chapterctl offices list --expiring %.4s", date);
     add(notices, text, remedy);
 }
@@ -74,11 +77,12 @@ static void count_transfer(void *context, const struct transfer_view *view)
         transfer_waits(view) && view->now_ms / 1000 >= view->old.since + UNANSWERED_TOLD_S;
 }
 
-static void about_transfers(const char *what, size_t count, struct listing *notices)
+static void about_transfers(const char *one, const char *many, size_t count,
+                            struct listing *notices)
 {
     char text[TEXT_SIZE];
 
-    (void)snprintf(text, sizeof text, "%s: %zu", what, count);
+    (void)snprintf(text, sizeof text, "%zu %s", count, words_plural(count, one, many));
     if (count != 0)
         add(notices, text, TRANSFERS);
 }
@@ -90,13 +94,16 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
 
     if (lapse->foreseen == 0)
         return;
-    (void)snprintf(text, sizeof text,
-                   "%llu members expire before %s, a day that counts: more than %d %% at once "
-                   "are not lapsed without your word, and would count as active",
-                   (unsigned long long)lapse->foreseen, date_format(lapse->foreseen_date, date),
-                   LAPSE_PERCENT_MAX);
+    (void)snprintf(
+        text, sizeof text,
+        "%llu %s before the count date %s and would still be counted as active. If more than "
+        "%d%% expire at once, they are not marked as lapsed until you confirm.",
+        (unsigned long long)lapse->foreseen,
+        words_plural(lapse->foreseen, "membership expires", "memberships expire"),
+        date_format(lapse->foreseen_date, date), LAPSE_PERCENT_MAX);
     add(notices, text,
-        "renew those who have paid; for the others: chapterctl members edit ID status=lapsed");
+        "renew the members who have paid. For the others: chapterctl members edit ID "
+        "status=lapsed");
 }
 
 enum status notices_write(struct node *node, struct mp_writer *writer)
@@ -107,13 +114,14 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
 
     listing_init(&notices);
     transfer_view_each(node, count_transfer, &counts);
-    about_transfers("members who would move here, and wait for your answer", counts.waiting,
-                    &notices);
-    about_transfers("members who stay here, since their transfer was refused", counts.refused,
-                    &notices);
-    about_transfers(
-        "transfers without an answer for a week (a node of an older version gives none)",
-        counts.unanswered, &notices);
+    about_transfers("incoming transfer is waiting for your answer",
+                    "incoming transfers are waiting for your answer", counts.waiting, &notices);
+    about_transfers("transfer was refused, so the member stays in this chapter",
+                    "transfers were refused, so the members stay in this chapter",
+                    counts.refused, &notices);
+    about_transfers("transfer has had no answer for a week (older versions cannot answer)",
+                    "transfers have had no answer for a week (older versions cannot answer)",
+                    counts.unanswered, &notices);
     about_lapses(node->lapse, &notices);
     status = about_terms(node, &notices);
     listing_write(writer, "notices", &notices);
@@ -141,11 +149,11 @@ size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
             continue;
         uuid_format(view.old.id, id);
         (void)snprintf(text, sizeof text,
-                       "the member of transfer %s from %s to %s is counted %s", id,
+                       "the member in transfer %s from %s to %s is counted %s", id,
                        view.old.from, view.old.to,
-                       twice ? "in both: one of the two must remove them"
-                             : "in neither, until the new chapter is heard again or the old "
-                               "one withdraws it");
+                       twice ? "in both chapters, so one of them must remove the member"
+                             : "in neither chapter until the new chapter is back online or the "
+                               "old chapter withdraws the transfer");
         const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "level", "warning");
         mp_write_key_text(writer, "remedy", TRANSFERS);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notices.h - for `status`: what waits for the association's people, and is no trouble of the
- * node.  The socket's group may read it, so no person is named. */
+/* notices.h - List reminders for a chapter's officers, such as terms of office that end soon.
+ *
+ * Unlike an alarm, a notice is about the association's business and not about a fault of the
+ * node.  Notices are computed for every "status" request.  They name no person, because all
+ * users in the control socket's group may run that command. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_NOTICES_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_NOTICES_H
 
@@ -8,9 +11,10 @@
 
 struct node;
 
-/* The key "notices" and its list of {remedy, text}. */
+/* Write the key "notices" and its list of {remedy, text}. */
 enum status notices_write(struct node *node, struct mp_writer *writer) MUST_CHECK;
-/* Alarms of moves that left somebody in no chapter or in two; returns how many. */
+/* Write an alarm for each transfer that left a member in two chapters or in none.  Returns the
+ * number of alarms. */
 size_t notices_write_alarms(struct node *node, struct mp_writer *writer);
 
 #endif

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* path.c - over which links this node hears of a chapter: its own node's, and those of
- * the nodes that this one dials, who pass on what they hear. */
+/* path.c - Describe the connections over which a chapter's feed reaches this node.
+ *
+ * A path is either a direct connection to the chapter's node or a connection to a peer that
+ * relays the feed. */
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -26,7 +28,7 @@ static const char *link_state(const struct node *node, const struct link *link)
     return path_is_silent(node, link) ? "silent" : "up";
 }
 
-/* Since when nothing comes over a link; 0: it does. */
+/* Return when a connection went down or fell silent, or 0 if it is working. */
 static int64_t link_lost_ms(const struct node *node, const struct link *link)
 {
     if (link->dialled && !link->up)
@@ -67,7 +69,7 @@ void path_direct(const struct node *node, const char *code, struct direct_path *
     out->lost_ms = heard ? 0 : lost_ms;
 }
 
-/* --- troubles ----------------------------------------------------------------------------- */
+/* --- connection problems ------------------------------------------------------------------ */
 
 struct path_trouble path_trouble_of(const struct node *node, const struct link *link)
 {
@@ -104,7 +106,7 @@ void path_write_trouble(struct mp_writer *writer, const struct node *node,
     mp_map_end(writer, map);
 }
 
-/* --- as an answer ------------------------------------------------------------------------- */
+/* --- the reply ---------------------------------------------------------------------------- */
 
 static void write_seconds_since(struct mp_writer *writer, const struct node *node,
                                 const char *key, int64_t moment_ms)
@@ -116,7 +118,7 @@ static void write_seconds_since(struct mp_writer *writer, const struct node *nod
         mp_write_nil(writer);
 }
 
-/* link NULL: there is none any more. */
+/* Write one path.  link is NULL if the connection no longer exists. */
 static void write_path(struct mp_writer *writer, const struct node *node, uint32_t feed,
                        uint32_t peer, const struct link *link)
 {
@@ -147,8 +149,8 @@ static void write_path(struct mp_writer *writer, const struct node *node, uint32
     mp_map_end(writer, map);
 }
 
-/* A peer that dials this node hands on nobody's beats but its own: it is a path to others only
- * where the newest beat came from it. */
+/* A peer with an incoming connection sends only its own heartbeats.  It counts as a path to
+ * another chapter only if that chapter's latest heartbeat came through it. */
 static bool is_path(const struct node *node, uint32_t feed, const struct direct_path *direct,
                     const struct link *link)
 {
@@ -159,7 +161,8 @@ static bool is_path(const struct node *node, uint32_t feed, const struct direct_
     return link->dialled || link->peer == node->feeds->list[feed]->beat_peer;
 }
 
-/* Every link of the own node: its changes leave over all of them. */
+/* Every connection is a path for this node's feed, because changes are sent over all of
+ * them. */
 static bool is_own_path(const struct link *link)
 {
     return link->peer != NO_PEER;
@@ -167,12 +170,12 @@ static bool is_own_path(const struct link *link)
 
 struct path_list {
     const struct node *node;
-    uint32_t direct; /* peer, NO_PEER: none */
+    uint32_t direct; /* peer index, or NO_PEER */
     const struct link *links[LINKS_MAX];
     size_t count;
 };
 
-/* Direct ones lead; then by code, dialled before incoming. */
+/* Sort direct paths first, then by chapter code, then outgoing before incoming. */
 static int compare_paths(const void *a, const void *b, void *context)
 {
     const struct path_list *list = context;

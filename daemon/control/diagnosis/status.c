@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - in step or not: this node, every feed, every peer. */
+/* status.c - Handle "status": report the state of this node, its feeds and its peers. */
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/alarms.h"
@@ -194,7 +194,7 @@ static void write_feeds(struct mp_writer *writer, const struct request *request)
 
 /* --- peers -------------------------------------------------------------------------------- */
 
-/* All links of one peer, as one line. */
+/* All connections to one peer, summarized as one row. */
 struct peer_view {
     const struct replica_peer *peer;
     uint32_t index;

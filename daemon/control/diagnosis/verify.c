@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* verify.c - is this copy each origin's state, and does another node say the same? */
+/* verify.c - Handle "verify": check the local copy of each feed against its signed head.
+ *
+ * The command can also compare this node's position in each feed with a peer's. */
 #include "daemon/records/verify.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -15,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWER_MS 3000 /* that the other node is given to say what it has */
+#define ANSWER_MS 3000 /* time allowed for the peer to report its state */
 
 /* --- the local check ---------------------------------------------------------------------- */
 
@@ -39,20 +41,21 @@ static enum status ask_job(struct request *request)
     status = verify_begin(request->node, ARGUMENT(request, deep)->flag, verified, request);
     if (status != OK)
         return request_error(request, status, "try again in a minute",
-                             "the check cannot be started: %s", status_text(status));
+                             "the check could not be started: %s", status_text(status));
     request->job_asked = true;
     request->due_ms = INT64_MAX;
     return AGAIN;
 }
 
-/* --- what the other says ------------------------------------------------------------------ */
+/* --- the peer's state --------------------------------------------------------------------- */
 
 static uint32_t peer_of(const struct request *request)
 {
     return feeds_find_peer(request->node, ARGUMENT(request, against)->code);
 }
 
-/* The link to the other node; NULL with an error if there is none. */
+/* Find the connection to the peer.  If there is none, set the request's error and return
+ * NULL. */
 static struct link *link_to(struct request *request)
 {
     const char *code = ARGUMENT(request, against)->code;
@@ -62,7 +65,7 @@ static struct link *link_to(struct request *request)
 
     if (link == NULL || !request->node->feeds->peers[peer]->up) {
         (void)request_error(request, UNREACHABLE, in_sync_explain_command(code, remedy),
-                            "there is no connection to %s", code);
+                            "this node is not connected to %s", code);
         return NULL;
     }
     return link;
@@ -91,8 +94,9 @@ static size_t count_unlike(const struct request *request)
     return count;
 }
 
-/* OK when the other has said it; a difference is believed only when the time is over, for what
- * it says may be older than what I have applied since. */
+/* Ask the peer for its state, and return OK once it has answered.  A difference is believed
+ * only after the full waiting time, because the answer may predate changes that were just
+ * applied here. */
 static enum status hear_other(struct request *request)
 {
     struct node *node = request->node;
@@ -115,7 +119,7 @@ static enum status hear_other(struct request *request)
             return OK;
         return request_error(request, TIMEOUT,
                              in_sync_explain_command(ARGUMENT(request, against)->code, remedy),
-                             "%s does not answer", ARGUMENT(request, against)->code);
+                             "%s is not answering", ARGUMENT(request, against)->code);
     }
     request->due_ms = request->greeted_ms + ANSWER_MS;
     return node->turn->counters.hellos != request->hellos &&
@@ -138,7 +142,7 @@ static void write_local(struct mp_writer *writer, const struct verify_difference
     mp_map_end(writer, map);
 }
 
-/* The other tells where it stands, not its digest. */
+/* Write a difference from the peer.  The peer reports its position but not its digest. */
 static void write_unlike(struct mp_writer *writer, const struct request *request,
                          uint32_t index)
 {
@@ -185,7 +189,7 @@ static void write_result(struct request *request, struct mp_writer *writer)
     for (uint32_t i = 0; against && i < node->feeds->replica.feed_count; i++)
         if (!stands_alike(request, i)) {
             differences++;
-            /* A feed that is not here at all is none of the origins counted. */
+            /* A feed with no local data is not among the origins counted. */
             bad += node->feeds->list[i]->replica.feed.tier[TIER_FEDERATION].seq != 0 &&
                    !differs_locally(result, node->feeds->list[i]->replica.feed.origin);
         }
@@ -214,8 +218,9 @@ enum status control_verify(struct request *request, struct mp_writer *writer)
         if ((status = request_feed(request, against, &feed)) != OK)
             return status;
         if (against->given && strcmp(against->code, request->node->self->code) == 0)
-            return request_error(request, USAGE, "name hq or another chapter",
-                                 "%s is this very node", against->code);
+            return request_error(request, USAGE, "compare with hq or another chapter",
+                                 "%s is this node, which cannot be compared with itself",
+                                 against->code);
         if (against->given && link_to(request) == NULL)
             return UNREACHABLE;
         return ask_job(request);

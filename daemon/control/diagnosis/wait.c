@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* wait.c - wait: answered once this node is in step with all who can be heard. */
+/* wait.c - Handle "wait": reply once this node is in sync with every chapter that is online. */
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
@@ -12,15 +12,15 @@
 
 #include <string.h>
 
-/* What stands between this node and being in step. */
+/* What still keeps this node from being in sync. */
 struct outlook {
     bool in_sync;
-    uint32_t away[ORIGINS_MAX]; /* feeds of those that are silent, by code */
+    uint32_t away[ORIGINS_MAX]; /* feeds of silent chapters, sorted by code */
     size_t away_count;
-    int64_t next_ms; /* when silence alone may change it */
+    int64_t next_ms; /* when a timeout could next change the result */
 };
 
-/* A feed without a place among the chapters holds nobody up. */
+/* Ignore the feeds of chapters that are revoked or not in the roster. */
 static bool counts_here(const struct node *node, const struct node_feed *feed)
 {
     const struct roster_node *place = roster_find(node, feed->replica.feed.origin);
@@ -29,7 +29,8 @@ static bool counts_here(const struct node *node, const struct node_feed *feed)
            (place != NULL && place->entry.state != CHAPTER_REVOKED);
 }
 
-/* As `counts` has it, and no change that is known of is missing, of any tier; but for lag. */
+/* A feed is up to date if it is current, as in "counts", and no known change of any tier is
+ * missing.  Up to `lag` missing changes are tolerated. */
 static bool is_reached(const struct node *node, const struct node_feed *feed, uint64_t lag)
 {
     const enum feed_state state = in_sync_state(node, feed);
@@ -90,7 +91,7 @@ enum status control_wait_in_step(struct request *request, struct mp_writer *writ
     uint32_t only;
     enum status status = request_feed(request, ARGUMENT(request, chapter), &only);
 
-    /* HQ's roster may be about to tell of that chapter. */
+    /* An unknown chapter may be about to appear in HQ's roster, so wait for HQ's feed. */
     look(request, status == OK ? only : feeds_find(request->node, "hq"), &outlook);
     if (outlook.in_sync || turn_now(request->node) >= end_ms) {
         if (status == OK)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* funding.c - HQ's income: entered, listed, and added up by source or year. */
+/* funding.c - Handle the "funding" commands, which record, list and total HQ's income. */
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <unistr.h>
 
-#define HQ_ALONE "keeps the federation's income"
+#define HQ_ALONE "can change the federation's income records"
 
 struct incomes {
     struct income *list;
@@ -86,7 +86,7 @@ static void write_income(struct mp_writer *writer, const struct income *income)
     mp_map_end(writer, map);
 }
 
-/* The row of those from first on that the order does not tell apart; returns how many. */
+/* Write the total of the entries that compare equal to *first.  Returns their number. */
 static size_t write_row(struct mp_writer *writer, const struct income *first, size_t left,
                         income_order *order)
 {
@@ -152,11 +152,11 @@ static enum status read_fields(struct request *request, struct income *out_incom
         (status = form_text(request, "source", SEAT_TEXT_MAX, false, &source)) != OK)
         return status;
     if (!income_read(&record, out_income))
-        return form_wrong(request, "year", "is required, and a number such as 2026");
+        return form_wrong(request, "year", "is required and must be a number such as 2026");
     if (out_income->currency[0] == '\0')
         return form_wrong(
             request, "amount",
-            "is required, has at most 15 digits, and needs a \"currency\" such as EUR");
+            "is required, can have at most 15 digits, and needs a \"currency\" such as EUR");
     out_income->source = source;
     return OK;
 }

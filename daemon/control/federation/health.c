@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* health.c - health, health.rules and health.set. */
+/* health.c - Handle "health", "health.rules" and "health.set": HQ's rules for chapters, and
+ * which chapters meet them. */
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
@@ -45,7 +46,7 @@ static bool are_seats_valid(const struct rules *rules)
     return true;
 }
 
-/* A rule that is said again as it was keeps its date, and so every chapter its own. */
+/* Set one rule.  An unchanged rule keeps its date, so the dates of violations stay the same. */
 static enum status set_rule(struct request *request, enum rule_kind kind, struct rules *rules)
 {
     const struct slice raw = mp_map_get(ARGUMENT(request, fields)->text, rule_name(kind));
@@ -81,7 +82,7 @@ enum status control_health_set(struct request *request, struct mp_writer *writer
 
     for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++)
         names[kind] = rule_name(kind);
-    if ((status = form_may_write(request, "makes the rules")) != OK ||
+    if ((status = form_may_write(request, "can set the rules")) != OK ||
         (status = form_known(request, names, RULE_KINDS)) != OK)
         return status;
     rules_get(request->node, &rules);
@@ -108,18 +109,19 @@ static void say_remedy(const struct verdict *verdict, enum rule_kind kind,
     size_t used = 0;
 
     if (kind == RULE_MEMBERS_MIN) {
-        (void)snprintf(out, REMEDY_SIZE, "win or renew members: %llu active, %llu wanted",
-                       found, wanted);
+        (void)snprintf(out, REMEDY_SIZE,
+                       "recruit or renew members (%llu active, %llu required)", found, wanted);
     } else if (kind == RULE_DAYS_MISSED_MAX) {
         (void)snprintf(out, REMEDY_SIZE,
-                       "run an up-to-date node in touch with HQ; days not signed: %llu", found);
+                       "keep the node updated and connected to HQ (%llu count %s missed)",
+                       found, words_plural(found, "date", "dates"));
     } else {
         for (size_t i = 0; i < wanted; i++)
             if (!verdict->facts.seats[i].held)
-                used +=
-                    (size_t)snprintf(out + used, REMEDY_SIZE - used, "%s%s",
-                                     used == 0 ? "fill, and enter with offices add: " : ", ",
-                                     verdict->rules.seats[i]);
+                used += (size_t)snprintf(
+                    out + used, REMEDY_SIZE - used, "%s%s",
+                    used == 0 ? "fill these seats and record them with offices add: " : ", ",
+                    verdict->rules.seats[i]);
     }
 }
 
@@ -205,7 +207,7 @@ enum status control_health(struct request *request, struct mp_writer *writer)
     }
     if (only->given && chapters.count == 0)
         return request_error(request, REFUSED, "chapterctl health",
-                             "the rules are neither for HQ nor for a revoked chapter");
+                             "the rules do not apply to HQ or to revoked chapters");
     const size_t map = mp_map_begin(writer);
     listing_write(writer, "health", &chapters);
     mp_map_end(writer, map);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hq.c - hq ADDRESS: dials there, and keeps the address if HQ proves its key. */
+/* hq.c - Handle "hq": connect to a new address, and save it if HQ authenticates there. */
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/path.h"
@@ -14,22 +14,23 @@
 
 #include <string.h>
 
-#define PROOF_MS 8000 /* less than a client waits for an answer */
+#define PROOF_MS 8000 /* shorter than the client's timeout */
 
 static enum status refuse(struct request *request, struct link *link)
 {
     const struct path_trouble trouble = path_trouble_of(request->node, link);
-    char text[TROUBLE_TEXT_SIZE] = "HQ did not prove its key in time";
+    char text[TROUBLE_TEXT_SIZE] = "HQ did not authenticate in time";
     char remedy[TROUBLE_TEXT_SIZE] = "at hq: chapterctl status   (then try again)";
 
     if (trouble.kind != TROUBLE_NONE)
         trouble_explain(trouble.kind, &trouble.place, text, remedy);
     dial_end_probe(request->node, link);
-    return request_error(request, UNREACHABLE, remedy, "HQ's address stays as it was: %s",
+    return request_error(request, UNREACHABLE, remedy, "HQ's address was not changed: %s",
                          text);
 }
 
-/* One failed handshake may be chance, and the first address of several a wrong one. */
+/* Keep trying after one failed handshake.  It may be a fluke, or the host name may have other
+ * addresses. */
 static bool is_over(const struct request *request, const struct link *link)
 {
     return link->denied || link->trouble[PORT_ROUTER].kind != TROUBLE_NONE ||
@@ -44,17 +45,18 @@ enum status control_hq(struct request *request, struct mp_writer *writer)
     struct link *link;
 
     if (node->self->is_hq)
-        return request_error(request, REFUSED,
-                             "say it in chapterd.conf (listen, advertise) and restart the"
-                             " daemon; the chapters follow",
-                             "this is HQ itself");
+        return request_error(
+            request, REFUSED,
+            "to change HQ's address, set listen and advertise in chapterd.conf and restart the "
+            "daemon. The chapters follow automatically.",
+            "this command is for chapters, and this node is HQ");
     if (!slice_copy_text(ARGUMENT(request, address)->text, address, sizeof address) ||
         address[0] == '\0' || !address_announceable(address))
         return request_error(request, USAGE, "chapterctl hq hq.example.org:7440",
-                             "HQ's address is HOST:PORT");
+                             "HQ's address must have the form HOST:PORT");
     if ((link = dial_probe(node, &roster_find(node, "hq")->entry, address)) == NULL)
         return request_error(request, INVALID, "chapterctl hq hq.example.org:7440",
-                             "this address cannot be dialled");
+                             "this node cannot connect to that address");
     if (link->up) {
         memcpy(former, node->self->hq_address, sizeof former);
         if (dial_keep(node, address) != OK)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* invite.c - invite, and what becomes of invitations: list, approve, revoke. */
+/* invite.c - Handle "invite" and "chapters.rekey", and list, approve and revoke invitations. */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
@@ -29,7 +29,7 @@ static void log_invitation(const struct request *request, const char *event, con
 
 /* --- invite ------------------------------------------------------------------------------- */
 
-/* Text of an argument, or what stands for it. */
+/* Copy a text argument, or the default if it was not given. */
 static bool text_argument(const struct argument *argument, const char *otherwise, char *out,
                           size_t size)
 {
@@ -68,20 +68,21 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
 
     if (!node->self->is_hq)
         return request_error(request, REFUSED, "ask HQ to run: chapterctl invite CHAPTER",
-                             "only HQ invites, and this is the node of %s", node->self->code);
+                             "only HQ can invite chapters, and this node is %s",
+                             node->self->code);
     if (!text_argument(ARGUMENT(request, name), code, name, sizeof name) ||
         !text_argument(ARGUMENT(request, country), "", country, sizeof country))
-        return request_error(request, USAGE, "shorten the name; a country has two letters",
+        return request_error(request, USAGE, "use a shorter name and a two-letter country code",
                              "the chapter's name or country is too long");
     if (ttl->given && (ttl->number == 0 || ttl->number > TTL_S_MAX))
-        return request_error(request, USAGE, "leave --ttl out for 72 hours",
-                             "an invitation is open for at least a second and at most a year");
+        return request_error(request, USAGE, "omit --ttl to use the default of 72 hours",
+                             "an invitation must be valid for between one second and one year");
     if ((records_max->given && records_max->number == 0) ||
         (bytes_max->given && bytes_max->number == 0))
-        return request_error(request, USAGE,
-                             "leave --records-max and --bytes-max out for 200000"
-                             " records and 256M",
-                             "a feed's limits are at least one record and one byte");
+        return request_error(
+            request, USAGE,
+            "omit --records-max and --bytes-max to use the defaults of 200000 records and 256M",
+            "a chapter's limits must be at least one record and one byte");
     status = enrol_invite(node, code, name, country, &terms, token, &expires, &error);
     if (status != OK)
         return request_error(request, status, "chapterctl chapters list", "%s",
@@ -91,7 +92,7 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
     return OK;
 }
 
-/* The same for a chapter that lost its keys: whoever comes with the token takes its place. */
+/* Invite a chapter that lost its keys.  The node that presents the token takes its place. */
 enum status control_chapters_rekey(struct request *request, struct mp_writer *writer)
 {
     const struct argument *ttl = ARGUMENT(request, ttl_s);
@@ -107,11 +108,11 @@ enum status control_chapters_rekey(struct request *request, struct mp_writer *wr
 
     if (!node->self->is_hq)
         return request_error(request, REFUSED, "ask HQ to run: chapterctl chapters rekey",
-                             "only HQ gives new keys a place, and this is the node of %s",
+                             "only HQ can replace a chapter's keys, and this node is %s",
                              node->self->code);
     if (ttl->given && (ttl->number == 0 || ttl->number > TTL_S_MAX))
-        return request_error(request, USAGE, "leave --ttl out for 72 hours",
-                             "a token is good for at least a second and at most a year");
+        return request_error(request, USAGE, "omit --ttl to use the default of 72 hours",
+                             "a token must be valid for between one second and one year");
     status = enrol_invite(node, code, roster_name_of(node, code), "", &terms, token, &expires,
                           &error);
     if (status != OK)
@@ -122,7 +123,7 @@ enum status control_chapters_rekey(struct request *request, struct mp_writer *wr
     return OK;
 }
 
-/* --- what becomes of them ----------------------------------------------------------------- */
+/* --- list, approve and revoke ------------------------------------------------------------- */
 
 static const char *state_of(const struct invitation *invitation, uint64_t now_s)
 {
@@ -158,8 +159,8 @@ static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_S
 
 static enum status only_at_hq(struct request *request)
 {
-    return request_error(request, REFUSED, "ask HQ's operator to run it there",
-                         "only HQ has invitations, and this is the node of %s",
+    return request_error(request, REFUSED, "ask HQ's operator to run this command",
+                         "only HQ manages invitations, and this node is %s",
                          request->node->self->code);
 }
 
@@ -194,7 +195,7 @@ enum status control_invite_list(struct request *request, struct mp_writer *write
     return list.status;
 }
 
-/* The invitation that is asked for, which nobody has used. */
+/* Find the invitation that the request names.  It must be unused. */
 static enum status find(struct request *request, uint8_t out_hash[HASH_SIZE],
                         struct invitation *out_invitation)
 {
@@ -215,10 +216,10 @@ static enum status find(struct request *request, uint8_t out_hash[HASH_SIZE],
     if (status != OK)
         return request_store_error(request, status);
     if (out_invitation->used)
-        return request_error(request, REFUSED,
-                             "to shut the chapter out: chapterctl chapters"
-                             " revoke CHAPTER",
-                             "that invitation was used: %s has joined", out_invitation->code);
+        return request_error(
+            request, REFUSED,
+            "to exclude the chapter permanently: chapterctl chapters revoke CHAPTER",
+            "%s has already used that invitation to join", out_invitation->code);
     return OK;
 }
 
@@ -242,7 +243,7 @@ enum status control_invite_approve(struct request *request, struct mp_writer *wr
         return status;
     if (!invitation.waiting)
         return request_error(request, REFUSED, "wait until the chapter has run: chapterd join",
-                             "nobody has asked with that invitation yet");
+                             "no chapter has asked to join with that invitation yet");
     status = enrol_approve(request->node, hash, &invitation, &error);
     if (status == AGAIN) {
         request->due_ms = turn_now(request->node);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offices.c - offices.list, add, end and remove. */
+/* offices.c - Handle the "offices.*" commands, which list and record terms of office. */
 #include "daemon/governance/offices.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
@@ -65,7 +65,8 @@ static enum status list_feed(struct request *request, uint32_t feed, struct list
     return status;
 }
 
-/* HQ's come first.  A page ends between two chapters: its cursor is the code of the next. */
+/* List HQ's offices first.  A page ends between two chapters, and its cursor is the code of the
+ * next chapter. */
 enum status control_offices_list(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing listing = { 0 };
@@ -81,7 +82,7 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
     if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
         return status;
     if (!slice_copy_text(ARGUMENT(request, cursor)->text, from, sizeof from))
-        return form_wrong(request, "cursor", "is not one of this command's");
+        return form_wrong(request, "cursor", "is not valid for this command");
     listing_init(&listing);
     if (from[0] == '\0')
         status = list_feed(request, only != NO_PEER ? only : hq, &listing);
@@ -103,7 +104,7 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
     return status;
 }
 
-/* The answer is written first: the office may point into the store. */
+/* Store an office.  The reply is written first, because the office may point into the store. */
 static enum status put(struct request *request, const struct office *office,
                        struct mp_writer *writer)
 {
@@ -134,7 +135,8 @@ enum status control_offices_add(struct request *request, struct mp_writer *write
         (status = form_date(request, "ends", &office.ends)) != OK)
         return status;
     if (office.ends < office.begins)
-        return form_wrong(request, "ends", "is before \"begins\", which is today unless told");
+        return form_wrong(request, "ends",
+                          "must not be before \"begins\", which defaults to today");
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
     if ((status = typed_records_new_id(request->node, RECORD_OFFICE, office.id)) != OK)
@@ -153,20 +155,22 @@ enum status control_offices_end(struct request *request, struct mp_writer *write
 
     if (ends->given && !date_parse(ends->text, &day))
         return request_error(request, USAGE, "chapterctl help offices end",
-                             "the last day is not a real date written YYYY-MM-DD");
+                             "the last day must be a valid date in the format YYYY-MM-DD");
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
     if (!typed_records_get(node, node->feeds->own, RECORD_OFFICE, ARGUMENT(request, id)->id,
                            &record) ||
         !office_read(&record, &office))
-        return request_error(request, NOT_FOUND, LISTER, "no office of %s has that id",
-                             node->self->code);
+        return request_error(request, NOT_FOUND, LISTER,
+                             "%s has no term of office with that id", node->self->code);
     if (day < office.begins)
-        return request_error(request, REFUSED, "chapterctl offices remove ID",
+        return request_error(request, REFUSED,
+                             "chapterctl offices remove ID   (deletes the term instead)",
                              "that term would end before it begins");
     if (!ends->given && office_has_ended(&office, day))
-        return request_error(request, REFUSED, "chapterctl offices end ID --on DATE",
-                             "that term is over already");
+        return request_error(request, REFUSED,
+                             "chapterctl offices end ID --on DATE   (changes its last day)",
+                             "that term has already ended");
     office.ends = day;
     office.left = !ends->given;
     return put(request, &office, writer);
@@ -179,5 +183,5 @@ enum status control_offices_remove(struct request *request, struct mp_writer *wr
     if ((status = form_may_write(request, NULL)) != OK ||
         (status = form_remove(request, RECORD_OFFICE, LISTER, writer)) != OK)
         return status;
-    return typed_records_wipe(request->node); /* it had a person's name */
+    return typed_records_wipe(request->node); /* the record held a person's name */
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roster.c - what HQ's operator changes of a chapter: chapters.suspend, .resume,
- * .revoke and .edit. */
+/* roster.c - Handle the commands with which HQ suspends, resumes, revokes and edits a
+ * chapter. */
 #include "daemon/trust/roster.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/node/about.h"
@@ -17,11 +17,11 @@ static enum status refuse(struct request *request, enum status status, const cha
         return request_unknown_chapter(request, ARGUMENT(request, chapter)->code);
     return request_error(request, status,
                          request->node->self->is_hq ? "chapterctl chapters list"
-                                                    : "ask HQ's operator to run it there",
+                                                    : "ask HQ's operator to run this command",
                          "%s", error != NULL ? error : status_text(status));
 }
 
-/* The chapter as it is from now on. */
+/* Reply with the updated chapter. */
 static void answer(struct request *request, struct mp_writer *writer, const char *code)
 {
     const size_t map = mp_map_begin(writer);
@@ -81,10 +81,10 @@ enum status control_chapters_edit(struct request *request, struct mp_writer *wri
 
     if (!name->given && !country->given && !edit.has_records_max && !edit.has_bytes_max)
         return request_error(request, USAGE, "chapterctl help chapters",
-                             "nothing to change was given");
+                             "no change was specified");
     if ((name->given && !slice_copy_text(name->text, new_name, sizeof new_name)) ||
         (country->given && !slice_copy_text(country->text, new_country, sizeof new_country)))
-        return request_error(request, USAGE, "shorten the name; a country has two letters",
+        return request_error(request, USAGE, "use a shorter name and a two-letter country code",
                              "the chapter's name or country is too long");
     edit.name = name->given ? new_name : NULL;
     edit.country = country->given ? new_country : NULL;

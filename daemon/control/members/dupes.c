@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dupes.c - HQ: memberships that share an e-mail, and HQ's note that this is as it should
- * be. */
+/* dupes.c - Handle "members.dupes" and "members.dupes_keep" at HQ.  They list memberships that
+ * share an e-mail address and mark those that are intended. */
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
@@ -16,8 +16,8 @@
 
 #define COUNTED_RETRY_MS 100
 
-/* A hash, so that nothing of a member is in it who is erased later; and it ends with the
- * address. */
+/* Build the key of an "intended" mark.  It is a hash, so it reveals nothing about a member who
+ * is erased later.  The mark stops applying when the e-mail address changes. */
 static void name_note(const struct store_membership *membership, char out[META_NAME_SIZE])
 {
     uint8_t hash[16];
@@ -68,11 +68,11 @@ static enum status list_one(struct node *node, struct store_txn *txn,
 
 static enum status only_hq(struct request *request)
 {
-    return request_error(request, REFUSED, "give this command at HQ",
+    return request_error(request, REFUSED, "run this command at HQ",
                          "only HQ has the e-mail addresses of all chapters");
 }
 
-/* The last membership that was looked at: its id, then its chapter. */
+/* The cursor is the id of the last membership examined, followed by its chapter code. */
 static bool read_cursor(struct slice text, struct store_membership *out)
 {
     const size_t size = UUID_TEXT_SIZE - 1;
@@ -95,8 +95,8 @@ enum status control_members_dupes(struct request *request, struct mp_writer *wri
     if (!node->self->is_hq)
         return only_hq(request);
     if (cursor->given && !read_cursor(cursor->text, &at))
-        return request_error(request, USAGE, "begin without one",
-                             "that is no cursor of this command");
+        return request_error(request, USAGE, "start again without a cursor",
+                             "the cursor is not valid for this command");
     if (node->persons->due) {
         request->due_ms = turn_now(node) + COUNTED_RETRY_MS;
         return AGAIN;
@@ -134,8 +134,9 @@ enum status control_members_dupes_keep(struct request *request, struct mp_writer
     if (!typed_records_get(node, feeds_find(node, ARGUMENT(request, chapter)->code),
                            RECORD_MEMBER, membership.id, &member) ||
         !persons_email_hash(text_of(&member, "email"), membership.hash))
-        return request_error(request, NOT_FOUND, "chapterctl members dupes",
-                             "no member of that chapter has that id and an e-mail");
+        return request_error(
+            request, NOT_FOUND, "chapterctl members dupes",
+            "that chapter has no member with that id, or the member has no e-mail address");
     name_note(&membership, note);
     mp_write_map(writer, 0);
     return turn_write(node) == NULL

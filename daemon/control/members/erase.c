@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* erase.c - members.erase, with what became of it. */
+/* erase.c - Handle "members.erase": erase a member and report the progress of the erasure. */
 #include "daemon/erasure/erase.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -30,19 +30,19 @@ static void write_databases(struct mp_writer *writer, const struct erase_report 
     }
 }
 
-/* What it waits for, in the order in which it happens. */
+/* Describe the first unfinished step of the erasure, or return NULL if it is complete. */
 static const char *waits_for(const struct erase_report *report)
 {
     if (!report->forgotten && !report->hq_stated)
-        return "HQ has not said yet that it has the removal";
+        return "HQ has not confirmed the removal yet";
     if (!report->forgotten)
-        return "the removal is about to be forgotten";
+        return "the record of the removal is about to be deleted";
     if (!report->history_purged)
-        return "this node's own history is being searched";
+        return "this node is still deleting the member from its history";
     if (report->database_count != 0)
-        return "a database has not confirmed yet";
+        return "a database has not confirmed the erasure yet";
     if (report->waiting_count != 0)
-        return "some nodes have not confirmed yet";
+        return "some nodes have not confirmed the erasure yet";
     return NULL;
 }
 
@@ -68,7 +68,7 @@ static void write_report(struct mp_writer *writer, const uint8_t id[ID_SIZE],
     mp_map_end(writer, map);
 }
 
-/* NOT_FOUND: that id was not erased yet. */
+/* Returns NOT_FOUND if that id has not been erased. */
 static enum status answer_report(struct request *request, struct mp_writer *writer,
                                  const uint8_t id[ID_SIZE], struct erase_report *report)
 {
@@ -86,7 +86,7 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     char who[32];
     enum status status;
 
-    /* Given again, the command only tells: that needs no right to sign. */
+    /* A repeated command only reports progress, so it works even if the node cannot sign. */
     if ((status = answer_report(request, writer, id, report)) != NOT_FOUND)
         return status;
     if ((status = server_may_write(request)) != OK)
@@ -99,18 +99,19 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
         return request_error(request, result.status, "chapterctl members list --search TEXT",
                              "%s", result.error);
     if ((status = answer_report(request, writer, id, report)) == NOT_FOUND)
-        status = request_error(request, INVALID, "see the daemon's log", "it was not noted");
+        status = request_error(request, INVALID, "check the daemon's log",
+                               "the erasure was not recorded");
     return status;
 }
 
 enum status control_members_erase(struct request *request, struct mp_writer *writer)
 {
-    /* Allocated before anything is written: after an error nobody is erased. */
+    /* Allocate before writing, so that an error never follows a successful erasure. */
     struct erase_report *report = calloc(1, sizeof *report);
     enum status status;
 
     if (report == NULL)
-        return request_error(request, NO_MEMORY, "try again", "there is no memory for it");
+        return request_error(request, NO_MEMORY, "try again", "the daemon is out of memory");
     status = erase_now(request, writer, ARGUMENT(request, id)->id, report);
     free(report);
     return status;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* find.c - members.find: members as people look for them.  Neither capitals, accents nor the
- * order of words matter, and the answer is in the order of names. */
+/* find.c - Handle "members.find", the web UI's search.  It uses the in-memory search index and
+ * sorts the results by name.  search_query.h defines what matches. */
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
@@ -13,18 +13,18 @@
 #include <string.h>
 
 #define LIMIT_DEFAULT 50
-#define ENTRIES_AHEAD 16 /* fetched early: a search mostly waits for memory */
+#define ENTRIES_AHEAD 16 /* prefetch distance, since a search mostly waits for memory */
 #define DAY_SECONDS 86400
 
 struct search {
     struct search_query query;
     enum member_status status; /* NONE: any */
-    uint64_t days;             /* 0: whenever it ends */
+    uint64_t days;             /* only memberships that expire within this many days; 0: any */
     int32_t today;
     size_t limit;
     uint64_t found;
-    uint64_t active; /* of those */
-    size_t count;    /* of the first ones, in order */
+    uint64_t active; /* active members among those found */
+    size_t count;    /* best hits kept so far, in order */
     struct hit {
         const struct search_entry *item;
         uint32_t feed;
@@ -66,7 +66,7 @@ static bool comes_before(const struct search *search, const struct search_entry 
     return strcmp(a->text, b->text) < 0;
 }
 
-/* Only the first ones are kept, so most cards cost one comparison. */
+/* Keep only the best hits, so that most entries cost one comparison. */
 static void rank(struct search *search, struct hit hit)
 {
     size_t from = 0;
@@ -103,7 +103,7 @@ static void look_through(struct search *search, const struct search_table *table
     }
 }
 
-/* What is told comes from the store: a card that is behind may name somebody who has gone. */
+/* Read the member from the store, because an outdated index entry may name a removed member. */
 static enum status write_hit(struct node *node, struct store_txn *txn, struct hit hit,
                              struct mp_writer *rows)
 {

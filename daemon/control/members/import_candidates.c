@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_candidates.c - the wanted keys in a hash table, and one walk over each member's fields. */
+/* import_candidates.c - Match members against an import's keys, which are kept in a hash
+ * table. */
 #include "daemon/control/members/import_candidates.h"
 #include "chapterd/control.h"
 #include "proto/text_key.h"
@@ -8,7 +9,7 @@
 
 enum sort { SORT_EMAIL, SORT_EXTERNAL_ID, SORT_ID, SORT_NAME, SORT_COUNT };
 
-#define FIELD_NAMES_MAX 1024 /* that are remembered; who has another one is taken */
+#define FIELD_NAMES_MAX 1024 /* names remembered; a member with any other name matches */
 #define SLOTS 16384
 _Static_assert(SLOTS > 2 * (SORT_COUNT * CONTROL_LIKE_MAX + FIELD_NAMES_MAX), "SLOTS");
 
@@ -16,10 +17,10 @@ struct import_candidates {
     bool asked[SORT_COUNT];
     size_t field_name_count;
     uint64_t others_active;
-    uint64_t slots[SLOTS]; /* keys of all sorts, and of names of fields; 0: free */
+    uint64_t slots[SLOTS]; /* hashes of keys and of field names; 0: free */
 };
 
-/* Where the key is, or belongs. */
+/* Return the slot that holds the key, or the free slot where it belongs. */
 static uint64_t *slot_of(struct import_candidates *candidates, uint64_t key)
 {
     size_t at = (size_t)(key % SLOTS);
@@ -29,7 +30,7 @@ static uint64_t *slot_of(struct import_candidates *candidates, uint64_t key)
     return &candidates->slots[at];
 }
 
-/* SORT_COUNT if nobody is found by that field. */
+/* Returns SORT_COUNT if the field is not used for matching. */
 static enum sort sort_of(struct slice field)
 {
     if (slice_is_text(field, "email"))
@@ -41,7 +42,7 @@ static enum sort sort_of(struct slice field)
     return slice_is_text(field, "name") ? SORT_NAME : SORT_COUNT;
 }
 
-/* Never 0.  False only without memory. */
+/* Compute a key, which is never 0.  Returns false only if memory runs out. */
 static bool key_of(enum sort sort, struct slice value, uint64_t *out_key)
 {
     if (sort == SORT_EMAIL)
@@ -115,7 +116,8 @@ static bool is_asked(struct import_candidates *candidates, enum sort sort, struc
            (!key_of(sort, value, &key) || *slot_of(candidates, key) != 0);
 }
 
-/* An import spells its columns as members have them, so it must see each spelling once. */
+/* An import reuses the existing spelling of custom fields, so it must see each spelling
+ * once. */
 static bool is_new_field(struct import_candidates *candidates, struct slice name)
 {
     const uint64_t key = text_key_of(name).low | 1;

@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_candidates.h - "like" of members.list: the members that a short list may mean.
- * It errs only towards too many; the client decides who is who. */
+/* import_candidates.h - Select the existing members that the rows of a small import may refer
+ * to.
+ *
+ * The importer sends the e-mail addresses, ids and names of its rows in the "like" argument of
+ * "members.list", so that it need not fetch every member.  members.c applies this filter.  The
+ * filter may select too many members but never too few, and the importer makes the final
+ * match. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_IMPORT_CANDIDATES_H
 #define CHAPTERD_CONTROL_MEMBERS_IMPORT_CANDIDATES_H
 
@@ -8,14 +13,16 @@
 
 struct import_candidates;
 
-/* For one page.  INVALID if argument is not what chapterd/control.h says; NO_MEMORY. */
+/* Create the filter for one page of results.  Returns INVALID if the argument does not follow
+ * proto/CONTROL.md, or NO_MEMORY. */
 enum status import_candidates_new(struct slice argument,
                                   struct import_candidates **out_candidates) MUST_CHECK;
 void import_candidates_free(struct import_candidates **candidates);
-/* Has the member a key, or a field of the chapter's own naming that none before had? */
+/* Return whether the member has one of the keys, or a custom field that no earlier member
+ * had. */
 bool import_candidates_match(struct import_candidates *candidates,
                              const struct record_view *view);
-/* Active members that were not taken. */
+/* Return the number of active members that did not match. */
 uint64_t import_candidates_others_active(const struct import_candidates *candidates);
 
 #endif

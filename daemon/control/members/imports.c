@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* imports.c - import.begin, import.list and import.undo; members.restore. */
+/* imports.c - Handle "import.begin", "import.list", "import.undo" and "members.restore". */
 #include "daemon/members/imports.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -17,8 +17,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#define UNDO_CHANGES_MAX 1024 /* of one request */
-#define LISTED_MAX 1000       /* imports; the newest */
+#define UNDO_CHANGES_MAX 1024 /* per request */
+#define LISTED_MAX 1000       /* only the latest imports are listed */
 
 enum status control_import_begin(struct request *request, struct mp_writer *writer)
 {
@@ -38,7 +38,7 @@ enum status control_import_begin(struct request *request, struct mp_writer *writ
     return OK;
 }
 
-/* --- what there is ------------------------------------------------------------------------ */
+/* --- listing ------------------------------------------------------------------------------ */
 
 static void write_number(struct mp_writer *writer, const char *key, uint64_t number)
 {
@@ -90,7 +90,7 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     return list.status;
 }
 
-/* --- the way back ------------------------------------------------------------------------- */
+/* --- undoing ------------------------------------------------------------------------------ */
 
 struct page {
     struct mp_writer left;
@@ -127,8 +127,8 @@ static void note_left(void *context, const struct undo_left *left)
     mp_map_end(writer, map);
 }
 
-/* The import that is undone, and the one whose changes that makes: a new one, unless an undo of
- * it was begun and is still in force. */
+/* Load the import to undo, and the import under which the undo is recorded.  The second is new,
+ * unless an earlier undo was started and is still in effect. */
 static enum status open_undo(struct request *request, struct undo *undo)
 {
     const uint64_t number = ARGUMENT(request, import)->number;
@@ -139,7 +139,7 @@ static enum status open_undo(struct request *request, struct undo *undo)
 
     if (status == NOT_FOUND || (status == OK && import_is_too_old(&undo->undone)))
         return request_error(request, NOT_FOUND, "chapterctl import list",
-                             "there is no import %" PRIu64 " of the last %d days", number,
+                             "there is no import %" PRIu64 " in the last %d days", number,
                              UNDO_DAYS);
     if (status == OK && undo->undone.undone_by != 0)
         return imports_get(&node->turn->txn, undo->undone.undone_by, &undo->by);
@@ -152,7 +152,7 @@ static enum status open_undo(struct request *request, struct undo *undo)
     undo->undone.undone_by = undo->by.number;
     if ((status = imports_put(node, &undo->undone)) != OK || undo->undone.undoes == 0)
         return status;
-    /* What this one had undone is in force again, and can be undone anew. */
+    /* Undoing an undo puts the original import back in effect, so it can be undone again. */
     status = imports_get(&node->turn->txn, undo->undone.undoes, &undone_too);
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
@@ -231,8 +231,8 @@ enum status control_import_undo(struct request *request, struct mp_writer *write
     enum status status;
 
     if (!read_cursor(request, &undo.before))
-        return request_error(request, USAGE, "begin again without it",
-                             "\"cursor\" is not one of import.undo");
+        return request_error(request, USAGE, "start again without a cursor",
+                             "the cursor is not valid for this command");
     if ((status = server_may_write(request)) != OK)
         return status;
     if (turn_write(node) == NULL)

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* log.c - changes in the order in which each feed applied them, from where the client
- * stands; it waits for news if it likes. */
+/* log.c - Handle "log": list each feed's changes in order, from the client's position.  The
+ * client can also wait for new changes. */
 #include "daemon/control/commands.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
@@ -13,8 +13,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define WAIT_MS_MAX 60000 /* a client that went away is forgotten then; others ask again */
-#define STEPS_MAX 64      /* rows without a time that a search by time looks behind */
+#define WAIT_MS_MAX 60000 /* frees the requests of clients that left; others ask again */
+#define STEPS_MAX 64      /* rows without a timestamp that a search by time skips */
 
 struct log {
     struct request *request;
@@ -22,13 +22,13 @@ struct log {
     struct store_txn *txn;
     struct mp_writer changes;
     uint32_t only;  /* NO_PEER: all feeds */
-    uint64_t limit; /* of this answer; with `newest` of each feed */
+    uint64_t limit; /* per reply, or per feed with `newest` */
     bool newest;
     uint64_t count;
     uint64_t visits;
     bool more;
-    bool given[ORIGINS_MAX];     /* the client says where it stands in that feed */
-    uint64_t after[ORIGINS_MAX]; /* by feed index: where it stands, then: reached */
+    bool given[ORIGINS_MAX];     /* the client sent its position in that feed */
+    uint64_t after[ORIGINS_MAX]; /* position in each feed, advanced during the walk */
     struct record_view view;
 };
 
@@ -97,7 +97,7 @@ static enum status take(struct log *log, const struct node_feed *feed,
 
 /* --- where to begin ----------------------------------------------------------------------- */
 
-/* The time of the first row after seq that has one; UINT64_MAX if none of the next ones has. */
+/* Get the first timestamp after seq, or UINT64_MAX if none of the next rows has one. */
 static enum status time_after(struct log *log, uint32_t generation, uint64_t seq,
                               uint64_t *out_time)
 {
@@ -115,8 +115,8 @@ static enum status time_after(struct log *log, uint32_t generation, uint64_t seq
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Seqs ascend in time, as the origin's clock does: a search by halves finds where `since`
- * begins. */
+/* Find where `since` begins by binary search.  Timestamps rise with sequence numbers as long as
+ * the origin's clock does. */
 static enum status seek_since(struct log *log, uint32_t generation, uint64_t since,
                               uint64_t last, uint64_t *out_after)
 {
@@ -139,8 +139,8 @@ static enum status seek_since(struct log *log, uint32_t generation, uint64_t sin
     return OK;
 }
 
-/* Finds the seq after which the last `limit` rows come: a window doubles until it holds as
- * many. */
+/* Find the sequence number that precedes the last `limit` rows, by doubling a window until it
+ * holds that many. */
 static enum status seek_newest(struct log *log, uint32_t generation, uint64_t last,
                                uint64_t *out_after)
 {
@@ -185,8 +185,9 @@ static enum status find_start(struct log *log, uint32_t index)
 
 /* --- one feed ----------------------------------------------------------------------------- */
 
-/* A removal has no time: it is as recent as the change before it.  Other changes without a time
- * are news only to a client that has followed that feed before. */
+/* A tombstone has no timestamp and is treated as being as recent as the change before it.
+ * Other changes without a timestamp are sent only to a client that gave a position in that
+ * feed. */
 static bool recent_enough(const struct log *log, uint32_t index, const struct change *change,
                           bool *recent)
 {
@@ -231,7 +232,7 @@ static enum status walk_feed(struct log *log, uint32_t index)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* The newest version of one record, if it is news. */
+/* Add the latest version of one record, unless the client already has it. */
 static enum status take_member(struct log *log, uint32_t index)
 {
     const struct node_feed *feed = log->node->feeds->list[index];
@@ -257,7 +258,7 @@ static enum status take_member(struct log *log, uint32_t index)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* --- all of them -------------------------------------------------------------------------- */
+/* --- all feeds ---------------------------------------------------------------------------- */
 
 static enum status read_after(struct log *log)
 {
@@ -285,8 +286,8 @@ static enum status read_after(struct log *log)
         log->after[index] = seq;
     }
     if (mp_reader_finish(&reader) != OK)
-        return request_error(log->request, USAGE, "give back what the last answer gave",
-                             "\"after\" must be a map of chapters and sequence numbers");
+        return request_error(log->request, USAGE, "send the value from the previous reply",
+                             "\"after\" must be a map from chapter codes to sequence numbers");
     return OK;
 }
 
@@ -296,7 +297,7 @@ static bool is_wanted(const struct log *log, uint32_t index)
            log->node->feeds->list[index]->stored.tier[TIER_FEDERATION].generation != 0;
 }
 
-/* Did any feed advance beyond where the client stands? */
+/* Check whether any feed has advanced beyond the client's position. */
 static bool has_news(const struct log *log)
 {
     for (uint32_t i = 0; i < log->node->feeds->replica.feed_count; i++)
@@ -312,7 +313,7 @@ static enum status walk(struct log *log)
     const size_t count = feeds_order(log->node, order);
     enum status status = OK;
 
-    /* All starts first: the answer names them, though its page may end before the last feed. */
+    /* Find all starting points first.  The reply lists them even if the page ends early. */
     for (size_t i = 0; i < count && status == OK; i++)
         if (is_wanted(log, order[i]))
             status = find_start(log, order[i]);
@@ -375,7 +376,7 @@ enum status control_log(struct request *request, struct mp_writer *writer)
         (status = request_feed(request, ARGUMENT(request, chapter), &log.only)) != OK)
         return status;
     if (limit->given && limit->number == 0)
-        return request_error(request, USAGE, "leave it out", "\"limit\" must be at least 1");
+        return request_error(request, USAGE, "omit the limit", "\"limit\" must be at least 1");
     if (limit->given && limit->number < log.limit)
         log.limit = limit->number;
     log.newest = ARGUMENT(request, newest)->flag;
@@ -387,8 +388,9 @@ enum status control_log(struct request *request, struct mp_writer *writer)
     if ((status = walk(&log)) != OK)
         return request_store_error(request, status);
     if (log.changes.status != OK)
-        return request_error(request, log.changes.status, "ask for less at a time",
-                             "the answer cannot be given: %s", status_text(log.changes.status));
+        return request_error(request, log.changes.status, "request less data at a time",
+                             "the daemon could not build its reply: %s",
+                             status_text(log.changes.status));
     write_answer(&log, writer);
     return OK;
 }

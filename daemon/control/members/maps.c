@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* maps.c - map.get and map.put: the map of columns of a kind of file. */
+/* maps.c - Handle "map.get" and "map.put", which remember how the columns of an imported file
+ * map to member fields. */
 #include "daemon/members/maps.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 
-/* A fingerprint: 1 to MAP_KIND_SIZE_MAX hexadecimal digits. */
+/* Check the fingerprint of the file's header row: 1 to MAP_KIND_SIZE_MAX hexadecimal digits. */
 static enum status check_kind(struct request *request, struct slice *out_kind)
 {
     const struct slice kind = ARGUMENT(request, header)->text;
@@ -17,9 +18,10 @@ static enum status check_kind(struct request *request, struct slice *out_kind)
             *out_kind = SLICE_NONE;
     return out_kind->size > 0 && kind.size <= MAP_KIND_SIZE_MAX
                ? OK
-               : request_error(request, USAGE, "chapterctl import does it",
-                               "\"header\" must be a fingerprint of at most %d digits",
-                               MAP_KIND_SIZE_MAX);
+               : request_error(
+                     request, USAGE, "let chapterctl import send this request",
+                     "\"header\" must be a fingerprint of at most %d hexadecimal digits",
+                     MAP_KIND_SIZE_MAX);
 }
 
 enum status control_map_get(struct request *request, struct mp_writer *writer)
@@ -45,7 +47,7 @@ enum status control_map_get(struct request *request, struct mp_writer *writer)
     return OK;
 }
 
-/* A list of texts, the lines of the file that says it. */
+/* Check that the map is a list of strings, one for each line of the map file. */
 static bool is_lines(struct slice list)
 {
     struct mp_reader reader;
@@ -68,8 +70,8 @@ enum status control_map_put(struct request *request, struct mp_writer *writer)
     if ((status = check_kind(request, &kind)) != OK)
         return status;
     if (map->given && !is_lines(map->text))
-        return request_error(request, USAGE, "a shorter map",
-                             "\"map\" must be a list of texts, of at most %d bytes",
+        return request_error(request, USAGE, "use a shorter map",
+                             "\"map\" must be a list of strings, at most %d bytes in total",
                              MAP_SIZE_MAX);
     if ((status = server_may_write(request)) != OK)
         return status;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* members.c - members in pages, filtered while their rows are walked, and one by its
- * id. */
+/* members.c - Handle "members.list" and "members.get".  The list is filtered while the rows are
+ * read, and is returned in pages. */
 #include "daemon/control/members/members.h"
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
@@ -17,11 +17,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define CLOCK_EVERY 512 /* rows between looks at the clock */
-#define PAGE_MS_MAX 50  /* a page ends then, whatever was found */
+#define CLOCK_EVERY 512 /* rows between checks of the clock */
+#define PAGE_MS_MAX 50  /* time after which a page ends, even if it is empty */
 #define CURSOR_SIZE (CODE_SIZE + 24)
 
-/* What is asked for; an empty slice or NONE: anything. */
+/* The request's filter.  An empty slice or NONE matches anything. */
 struct filter {
     enum member_kind kind;
     enum member_status status;
@@ -39,7 +39,8 @@ enum status members_read_status(struct request *request, enum member_status *out
 
     if (status->given && (*out_status = member_status_of(status->text)) == MEMBER_NONE)
         return request_error(request, USAGE, "use active, pending, lapsed, suspended or left",
-                             "there is no status \"%s\"", request_quote(status->text, quote));
+                             "\"%s\" is not a member status",
+                             request_quote(status->text, quote));
     return OK;
 }
 
@@ -50,7 +51,8 @@ static enum status read_kind_and_status(struct request *request, struct filter *
 
     if (kind->given && (filter->kind = member_kind_of(kind->text)) == KIND_NONE)
         return request_error(request, USAGE, "use individual, organization or affiliate",
-                             "there is no kind \"%s\"", request_quote(kind->text, quote));
+                             "\"%s\" is not a kind of member",
+                             request_quote(kind->text, quote));
     return members_read_status(request, &filter->status);
 }
 
@@ -65,8 +67,8 @@ static enum status read_filter(struct request *request, struct filter *filter)
         return status;
     if (country->given) {
         if (country->text.size != 0 && country->text.size != 2)
-            return request_error(request, USAGE, "use its two letters, as FR",
-                                 "there is no country \"%s\"",
+            return request_error(request, USAGE, "use a two-letter code such as FR",
+                                 "\"%s\" is not a country code",
                                  request_quote(country->text, quote));
         filter->by_country = true;
         for (size_t i = 0; i < country->text.size; i++)
@@ -83,11 +85,13 @@ static enum status read_like(struct request *request, struct import_candidates *
     const enum status status = like->given ? import_candidates_new(like->text, out_like) : OK;
 
     if (status == INVALID)
-        return request_error(request, USAGE, "leave it out for all",
-                             "\"like\" takes email, external_id, id and name: up to %d of each,"
-                             " as texts of at most %d bytes",
+        return request_error(request, USAGE, "omit it to list all members",
+                             "\"like\" accepts email, external_id, id and name, each with up "
+                             "to %d strings of at most %d bytes",
                              CONTROL_LIKE_MAX, CONTROL_LIKE_SIZE_MAX);
-    return status == OK ? OK : request_error(request, status, "ask again", "out of memory");
+    return status == OK
+               ? OK
+               : request_error(request, status, "try again", "the daemon is out of memory");
 }
 
 static bool is_member(const struct change *change)
@@ -96,7 +100,7 @@ static bool is_member(const struct change *change)
            !value_is_removal(change->value[TIER_FEDERATION]);
 }
 
-/* By what every node holds: no look-up needed. */
+/* Filter by the fields of the federation tier, which need no further lookup. */
 static bool passes(const struct filter *filter, const struct change *change)
 {
     struct member_facts facts;
@@ -116,7 +120,7 @@ static bool passes(const struct filter *filter, const struct change *change)
 struct page {
     struct request *request;
     struct filter filter;
-    struct import_candidates *like; /* NULL: anybody */
+    struct import_candidates *like; /* NULL: no such filter */
     struct store_txn *txn;
     struct mp_writer *rows;
     uint64_t limit;
@@ -154,7 +158,7 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     return page->rows->status;
 }
 
-/* Rows of one feed after page->reached; *out_full: the page ended before they did. */
+/* Read one feed's rows after page->reached.  Sets *out_full if the page fills up first. */
 static enum status walk_feed(struct page *page, const struct node_feed *feed, bool *out_full)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -179,7 +183,7 @@ static enum status walk_feed(struct page *page, const struct node_feed *feed, bo
     return status == NOT_FOUND ? OK : status;
 }
 
-/* "fr:1234": go on in that feed, after that seq. */
+/* The cursor "fr:1234" means: continue in the feed of fr, after sequence number 1234. */
 static bool read_cursor(struct slice text, char out_code[CODE_SIZE], uint64_t *out_seq)
 {
     const uint8_t *colon = memchr(text.data, ':', text.size);
@@ -197,7 +201,8 @@ static bool read_cursor(struct slice text, char out_code[CODE_SIZE], uint64_t *o
     return *end == '\0';
 }
 
-/* A chapter's operator mostly looks for own members: they lead there; then by code. */
+/* Order feeds by code.  At a chapter its own feed comes first, because its operator mostly
+ * looks for its own members. */
 static int compare_places(const struct node *node, const char *a, const char *b)
 {
     const int own_first =
@@ -282,13 +287,13 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
         (status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK)
         return status;
     if (limit->given && limit->number == 0)
-        return request_error(request, USAGE, "leave it out for all",
+        return request_error(request, USAGE, "omit the limit to list all members",
                              "\"limit\" must be at least 1");
     if (limit->given && limit->number < page.limit)
         page.limit = limit->number;
     if (cursor->given && !read_cursor(cursor->text, from, &page.reached))
-        return request_error(request, USAGE, "ask again without it",
-                             "the cursor is not one that this daemon gave");
+        return request_error(request, USAGE, "start again without a cursor",
+                             "the cursor is not valid for this command");
     if ((status = request_read(request, &page.txn)) != OK)
         return status;
     page.like = like;

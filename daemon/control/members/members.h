@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* members.h - members in pages, and one by its id. */
+/* members.h - Look up a member by id, and read member arguments of a request.
+ *
+ * members.c lists and shows members.  It shares these helpers with the handlers for searching,
+ * import reviews and field visibility. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_MEMBERS_H
 #define CHAPTERD_CONTROL_MEMBERS_MEMBERS_H
 
@@ -10,11 +13,12 @@ struct node_feed;
 struct store_row;
 struct store_txn;
 
-/* The member whose id is asked for; NOT_FOUND with an error. */
+/* Find the member named by the argument "id".  If there is none, set the request's error and
+ * return NOT_FOUND. */
 enum status members_find(struct request *request, struct store_txn *txn,
                          const struct node_feed **out_feed,
                          struct store_row *out_row) MUST_CHECK;
-/* The argument "status", if it is given; USAGE with an error. */
+/* Read the argument "status", if given.  An unknown status sets the error and returns USAGE. */
 enum status members_read_status(struct request *request,
                                 enum member_status *out_status) MUST_CHECK;
 void members_row_as_change(const struct store_row *row, struct change *out_change);

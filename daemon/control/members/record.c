@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* record.c - a record as this node may see it: the fields of the tiers that it holds,
- * merged and sorted. */
+/* record.c - Merge the fields of a record's tiers into one sorted map for a reply. */
 #include "daemon/control/members/record.h"
 #include "daemon/control/values.h"
 #include "daemon/turn/feeds.h"
@@ -75,7 +74,7 @@ static void push(struct record_view *view, const char *name, struct slice raw)
     view->fields[view->field_count++] = (struct field_view){ slice_of_text(name), raw };
 }
 
-/* The daemon says these itself: what a value claims of them is left out. */
+/* The daemon supplies these fields itself and ignores stored fields of the same name. */
 static bool is_said_apart(struct slice name)
 {
     return slice_is_text(name, "id") || slice_is_text(name, "chapter") ||

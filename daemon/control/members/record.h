@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* record.h - a record as this node may see it: the fields of the tiers that it holds. */
+/* record.h - Combine all the fields of a record that this node can see.
+ *
+ * A record's fields are stored in up to three groups (tiers), according to who may see them:
+ * every node, only HQ and the chapter, or only the chapter.  The handlers that list, search and
+ * show members use a record_view to merge the tiers that this node has. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_RECORD_H
 #define CHAPTERD_CONTROL_MEMBERS_RECORD_H
 
@@ -20,24 +24,25 @@ struct record_view {
     struct node *node;
     const struct node_feed *feed;
     struct store_txn *txn;
-    const struct change *change; /* its federation value is there */
+    const struct change *change; /* always has the federation tier */
     struct slice hq;             /* SLICE_NONE if this node does not hold it */
-    struct slice chapter;        /* tier chapter, own members only */
+    struct slice chapter;        /* only for this chapter's members */
     struct field_view fields[FIELD_VIEWS_MAX];
     size_t field_count;
-    uint8_t id[UUID_TEXT_SIZE + 1]; /* raw values that are not stored so */
+    uint8_t id[UUID_TEXT_SIZE + 1]; /* encoded values of the fields that the daemon supplies */
     uint8_t code[CODE_SIZE + 1];
     uint8_t seq[9];
     uint8_t updated[32];
 };
 
-/* Looks up the tiers; with_private: tier chapter, too.  Fields are gathered by the writers. */
+/* Look up the record's tiers, including the chapter tier if with_private is set.  The write
+ * functions below collect the fields. */
 enum status record_view_init(struct record_view *view, struct node *node,
                              const struct node_feed *feed, struct store_txn *txn,
                              const struct change *change, bool with_private) MUST_CHECK;
-/* The contract's map of a member. */
+/* Write the map of a member, as specified in proto/CONTROL.md. */
 void record_view_write_member(struct record_view *view, struct mp_writer *writer);
-/* The fields alone, without id, chapter, seq and updated. */
+/* Write only the stored fields, without id, chapter, seq and updated. */
 void record_view_write_fields(struct record_view *view, struct mp_writer *writer);
 bool record_view_text(const struct record_view *view, const char *name, struct slice *out_text);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reviews.c - review.add, review.list and review.answer: rows that may mean a member. */
+/* reviews.c - Handle the "review.*" commands for imported rows that may describe an existing
+ * member and need a person's decision. */
 #include "daemon/members/reviews.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
@@ -18,7 +19,7 @@
 
 /* --- adding ------------------------------------------------------------------------------- */
 
-/* {fields, member?, reason}, strictly. */
+/* Parse {fields, member?, reason} strictly. */
 static bool read_review(struct slice raw, struct review *out)
 {
     const struct slice fields = mp_map_get(raw, "fields");
@@ -44,7 +45,7 @@ enum status control_review_add(struct request *request, struct mp_writer *writer
     count = mp_read_array(&ops, TURN_WRITES_MAX);
     if (ops.status != OK)
         return request_error(request, USAGE, "send them in several requests",
-                             "a request holds at most %d rows", TURN_WRITES_MAX);
+                             "a request can hold at most %d rows", TURN_WRITES_MAX);
     if ((status = server_may_write(request)) != OK)
         return status;
     request->ops = count;
@@ -52,8 +53,9 @@ enum status control_review_add(struct request *request, struct mp_writer *writer
         struct review review = { .import = ARGUMENT(request, import)->number };
 
         if (!read_review(mp_read_raw(&ops, CONTROL_SIZE_MAX), &review))
-            return request_error(request, USAGE, "chapterctl import does it",
-                                 "a row has \"fields\", \"reason\" and perhaps \"member\"");
+            return request_error(
+                request, USAGE, "let chapterctl import send this request",
+                "a row must have \"fields\" and \"reason\", and may have \"member\"");
         if ((status = reviews_add(request->node, &review)) != OK)
             return status;
     }
@@ -65,7 +67,7 @@ enum status control_review_add(struct request *request, struct mp_writer *writer
 
 /* --- listing ------------------------------------------------------------------------------ */
 
-/* As it is now; nil if the member was removed since. */
+/* Write the member's current record, or nil if the member has been removed. */
 static enum status write_member(struct node *node, struct store_txn *txn,
                                 const uint8_t id[ID_SIZE], struct mp_writer *writer)
 {
@@ -131,8 +133,8 @@ enum status control_review_list(struct request *request, struct mp_writer *write
     enum status status;
 
     if (cursor->given && !uuid_parse(cursor->text, last))
-        return request_error(request, USAGE, "ask again without it",
-                             "the cursor is not one that this daemon gave");
+        return request_error(request, USAGE, "start again without a cursor",
+                             "the cursor is not valid for this command");
     if (cursor->given)
         after = last;
     if ((status = request_read(request, &txn)) != OK)
@@ -186,7 +188,7 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
 
     if (!read_answer(ARGUMENT(request, answer)->text, &answer))
         return request_error(request, USAGE, "chapterctl help import review",
-                             "\"answer\" is same, new or skip");
+                             "the answer must be same, new or skip");
     if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* search_index.c - rows stand in the order of their seq, so what is new stands at the end. */
+/* search_index.c - Keep the in-memory search index up to date.  Rows are stored in order of
+ * sequence number, so an update reads only the end of each feed. */
 #include "daemon/control/members/search_index.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
@@ -13,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* One slice of the work. */
+/* The state of one batch of indexing work. */
 struct reading {
     struct node *node;
     struct store_txn *txn;
@@ -106,7 +107,7 @@ static enum status take_entry(void *context, uint64_t number, uint64_t time_s,
                : OK;
 }
 
-/* A change of a field that never leaves the chapter makes no row: only the history tells. */
+/* A change to a local-only field creates no row, so it has to be found in the history. */
 static enum status read_history(struct reading *reading)
 {
     const uint64_t to = reading->feed_index->history + reading->rows_left;
@@ -120,7 +121,7 @@ static enum status read_history(struct reading *reading)
     return to < last ? AGAIN : OK;
 }
 
-/* --- drawers ------------------------------------------------------------------------------ */
+/* --- the index of one feed ---------------------------------------------------------------- */
 
 static void drop(struct search_index *search_index, uint32_t index)
 {
@@ -130,8 +131,9 @@ static void drop(struct search_index *search_index, uint32_t index)
     search_index->feed_indexes[index] = NULL;
 }
 
-/* Can the cards be kept up by reading on?  Not after a dropped turn, a snapshot or a new epoch,
- * and not if removals were forgotten before they were read, as those of an erasure are. */
+/* Check whether the index can be updated incrementally.  It cannot after a rolled-back turn, a
+ * snapshot or a new epoch.  Nor can it if tombstones were deleted before they were read, as
+ * happens in an erasure. */
 static bool still_holds(const struct node *node, uint32_t index)
 {
     const struct feed_index *feed_index = node->search_index->feed_indexes[index];
@@ -148,7 +150,7 @@ static bool still_holds(const struct node *node, uint32_t index)
     return feed_index->commits_failed == node->turn->counters.commits_failed;
 }
 
-static enum status open_drawer(struct reading *reading, uint32_t index)
+static enum status open_feed_index(struct reading *reading, uint32_t index)
 {
     struct node *node = reading->node;
     struct feed_index *feed_index = node->search_index->feed_indexes[index];
@@ -165,7 +167,8 @@ static enum status open_drawer(struct reading *reading, uint32_t index)
         feed_index->tier[tier].epoch = feeds_mark(node, index, (enum tier)tier)->epoch;
         feed_index->tier[tier].horizon = feeds_mark(node, index, (enum tier)tier)->horizon;
     }
-    /* What the other tiers hold by now is read with the rows of the first. */
+    /* The current contents of the other tiers are read along with the federation tier's
+     * rows. */
     feed_index->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
     feed_index->commits_failed = node->turn->counters.commits_failed;
     return store_last_history(reading->txn, &feed_index->history);
@@ -178,7 +181,7 @@ static enum status update(struct reading *reading, uint32_t index)
 
     if ((reading->txn = turn_read(reading->node)) == NULL)
         return reading->node->turn->error;
-    status = open_drawer(reading, index);
+    status = open_feed_index(reading, index);
     reading->feed = reading->node->feeds->list[index];
     reading->feed_index = search_index->feed_indexes[index];
     if (status == OK && (status = read_rows(reading, TIER_FEDERATION)) == OK &&
@@ -225,7 +228,7 @@ bool search_index_turn(struct node *node)
         if (!still_holds(node, i))
             drop(search_index, i);
         else if (search_index->feed_indexes[i]->wanted)
-            more |= update(&reading, i) == AGAIN; /* the next search tells of a failure */
+            more |= update(&reading, i) == AGAIN; /* the next search reports any failure */
     }
     return more;
 }

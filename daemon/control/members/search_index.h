@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* search_index.h - the index of folded names and addresses: cards that follow the rows of each feed.
+/* search_index.h - Keep an in-memory index for searching members.
  *
- * It is in memory alone, so no file holds a name twice.  It reads what has changed when
- * somebody searches, a slice a turn: writing costs what it costs without it.  The card of who
- * is erased goes when the horizon passes, whether anybody searches or not. */
+ * The index is never written to disk, so no file holds a second copy of a name.  find.c updates
+ * it when someone searches, so ordinary writes are not slowed down.  The event loop calls
+ * search_index_turn() to continue a large update in batches.  That call also drops the entries
+ * of erased members once their tombstones are deleted, even if no one searches. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_INDEX_H
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_INDEX_H
 
@@ -11,31 +12,32 @@
 
 struct node;
 
-#define SEARCH_INDEX_IDLE_MS 3600000 /* after the last search its memory is given back */
+#define SEARCH_INDEX_IDLE_MS 3600000 /* the index is freed this long after the last search */
 
-/* The cards of one feed, and the state that they were made of. */
+/* The index of one feed, and the state of the feed that it reflects. */
 struct feed_index {
     struct search_table table;
     struct indexed_tier {
         uint32_t generation;
         uint64_t epoch;
         uint64_t horizon;
-        uint64_t reached; /* rows up to this seq were read */
+        uint64_t reached; /* last sequence number indexed */
     } tier[TIERS_PUBLISHED];
-    uint64_t history; /* own feed: entries up to this one were read */
+    uint64_t history; /* this node's feed only: last history entry indexed */
     uint64_t commits_failed;
-    bool wanted; /* a search found it behind */
+    bool wanted; /* a search found it out of date */
 };
 
 struct search_index {
-    struct feed_index *feed_indexes[ORIGINS_MAX]; /* by index of the feed; NULL: none */
-    int64_t asked_ms;                             /* 0: not lately */
+    struct feed_index *feed_indexes[ORIGINS_MAX]; /* by feed index; NULL if not indexed */
+    int64_t asked_ms; /* time of the last search; 0: none recently */
 };
 
-/* Brings the cards of that feed (NO_PEER: of all) up to date.  AGAIN: that is more than a
- * slice, and goes on in the next turns.  NO_MEMORY, or a failure of the store. */
+/* Update the index of one feed, or of all feeds if `only` is NO_PEER.  Returns AGAIN if the
+ * work exceeds one batch and continues in later turns.  Fails with NO_MEMORY or a store
+ * error. */
 enum status search_index_update(struct node *node, uint32_t only) MUST_CHECK;
-/* True if there is more to do at once. */
+/* Continue pending updates and free unused indexes.  Returns true if more work is ready. */
 bool search_index_turn(struct node *node);
 void search_index_drop_all(struct node *node);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* search_table.c - a list to read through, and a hash table to find the card that is to go. */
+/* search_table.c - Keep search entries in a list for scanning and a hash table for removal. */
 #include "daemon/control/members/search_table.h"
 
 #include <sodium.h>

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* search_table.h - a card index in memory: a card for each member of a feed, with the words by which
- * people look for that member.  A card that goes is overwritten. */
+/* search_table.h - Hold the searchable text of one chapter's members in memory.
+ *
+ * The table has one entry per member.  search_index.c fills it, and find.c scans it for each
+ * search.  A removed entry is overwritten so that no personal data stays in memory. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_TABLE_H
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_TABLE_H
 
@@ -17,16 +19,17 @@ struct search_entry {
     char text[];     /* folded fields with a space after each, the name first */
 };
 
-/* A zeroed one is empty. */
+/* A zeroed table is empty. */
 struct search_table {
     struct search_entry **list;    /* in no order */
     struct search_entry **buckets; /* by id */
     size_t count;
-    size_t capacity; /* of both: a power of two */
-    uint8_t key[16]; /* of the hash: other nodes choose the ids */
+    size_t capacity; /* of list and buckets; a power of two */
+    uint8_t key[16]; /* secret hash key, because other nodes choose the ids */
 };
 
-/* Replaces the card of that id.  The caller fills in the rest.  NULL without memory. */
+/* Add or replace the entry for an id.  The caller sets its status and expiry date.  Returns
+ * NULL if memory runs out. */
 struct search_entry *search_table_put(struct search_table *table, const uint8_t id[ID_SIZE],
                                       struct slice text);
 void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE]);

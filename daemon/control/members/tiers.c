@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - tiers.list, tiers.set and members.who_sees: who receives which field. */
+/* tiers.c - Handle "tiers.list", "tiers.set" and "members.who_sees", which show and choose the
+ * nodes that receive each member field. */
 #include "daemon/own/tiers.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
@@ -109,7 +110,8 @@ static bool read_tier(struct mp_reader *reader, bool *out_given, enum tier *out_
     return false;
 }
 
-/* All of them, or none: each is read before the first is chosen. */
+/* Apply the request's choices.  A first pass with check_only rejects invalid ones before any is
+ * applied. */
 static enum status choose_all(struct request *request, bool check_only)
 {
     struct slice last = SLICE_NONE;
@@ -127,12 +129,14 @@ static enum status choose_all(struct request *request, bool check_only)
         enum status status;
 
         if (!read_tier(&reader, &given, &tier))
-            return request_error(request, USAGE, "a tier is federation, hq or chapter",
-                                 "%s has no such tier", request_quote(field, quote));
-        if (check_only && tiers_is_fixed(field))
-            return request_error(request, REFUSED, "chapterctl tiers list",
-                                 "%s is known to every node: that cannot be changed",
+            return request_error(request, USAGE, "use federation, hq or chapter",
+                                 "the tier given for %s is not valid",
                                  request_quote(field, quote));
+        if (check_only && tiers_is_fixed(field))
+            return request_error(
+                request, REFUSED, "chapterctl tiers list",
+                "%s is always shared with every node, and this cannot be changed",
+                request_quote(field, quote));
         if (check_only)
             continue;
         status = tiers_choose(request->node, field, given, tier, &error);
@@ -161,7 +165,7 @@ enum status control_tiers_set(struct request *request, struct mp_writer *writer)
 
 /* --- who sees a member -------------------------------------------------------------------- */
 
-/* Codes of the nodes that hold that tier of that feed. */
+/* Write the codes of the nodes that receive that tier of that feed. */
 static void write_receivers(struct mp_writer *writer, const struct node *node,
                             const char *origin, enum tier tier)
 {
@@ -263,7 +267,7 @@ enum status control_members_who_sees(struct request *request, struct mp_writer *
         (status = members_find(request, txn, &feed, &row)) != OK)
         return status;
     if ((view = calloc(1, sizeof *view)) == NULL)
-        return request_error(request, NO_MEMORY, "try again", "there is no memory for it");
+        return request_error(request, NO_MEMORY, "try again", "the daemon is out of memory");
     members_row_as_change(&row, &change);
     status = record_view_init(view, request->node, feed, txn, &change, true);
     if (status == OK)

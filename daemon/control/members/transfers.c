@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfers.c - members.transfer, transfers.list and transfers.answer. */
+/* transfers.c - Handle "members.transfer", "transfers.list" and "transfers.answer". */
 #include "daemon/transfers/transfers.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
@@ -13,7 +13,7 @@
 
 #define LISTER "chapterctl members transfers"
 
-/* Of the two records, the one that is further on. */
+/* Return the more advanced of the two chapters' records of the transfer. */
 static const struct transfer *leading(const struct transfer_view *view)
 {
     if (view->new.state == TRANSFER_NONE || view->old.state == TRANSFER_WITHDRAWN ||
@@ -22,7 +22,7 @@ static const struct transfer *leading(const struct transfer_view *view)
     return &view->new;
 }
 
-/* Another chapter wrote them: only texts are passed on. */
+/* Pass on only text values, because the fields come from another chapter. */
 static void write_fields(struct mp_writer *writer, struct slice fields)
 {
     struct slice last = SLICE_NONE;
@@ -53,8 +53,9 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
     struct slice fields;
     struct slice name = SLICE_NONE;
 
-    /* Who has arrived is shown as a member, and may have been erased as one.  Who was
-     * refused must not fill the answer, and hide those who wait. */
+    /* Omit the fields of finished incoming transfers.  A person who has arrived is shown as a
+     * member, and may have been erased since.  Refused transfers must not crowd out the waiting
+     * ones. */
     if ((incoming &&
          (transfer->state == TRANSFER_ARRIVED || transfer->state == TRANSFER_REFUSED)) ||
         !transfer_view_fields(node, view, buffer, &fields))
@@ -87,7 +88,7 @@ struct transfer_list {
     bool more;
 };
 
-/* What the new chapter has nothing more to do with is the old one's matter. */
+/* Skip an incoming transfer that no longer concerns this chapter. */
 static void list_one(void *context, const struct transfer_view *view)
 {
     struct transfer_list *transfers = context;
@@ -122,20 +123,21 @@ static enum status explain(struct request *request, enum status status,
         char id[UUID_TEXT_SIZE];
 
         uuid_format(result->id, id);
-        return request_error(request, REFUSED,
-                             LISTER " accept ID --again   (if it is somebody else)",
-                             "a member of this chapter has that e-mail already: %s", id);
+        return request_error(
+            request, REFUSED, LISTER " accept ID --again   (if this is a different person)",
+            "a member of this chapter already has that e-mail address: %s", id);
     }
     if (status != REFUSED || result->error == NULL)
         return form_written(request, status);
     if (result->status == REFUSED && result->field[0] != '\0')
         return request_error(request, REFUSED, LISTER " accept ID --again",
-                             "the %s is that of a person who was erased here", result->field);
+                             "the %s matches a person who was erased from this chapter",
+                             result->field);
     return request_error(request, REFUSED, LISTER, "%s%s%s", result->field,
                          result->field[0] != '\0' ? ": " : "", result->error);
 }
 
-/* sight: as it was before the command. */
+/* On entry, *view is the transfer as it was before the command. */
 static void write_answer(struct mp_writer *writer, struct node *node,
                          struct transfer_view *view, bool lost)
 {
@@ -150,8 +152,8 @@ static void write_answer(struct mp_writer *writer, struct node *node,
     write_transfer(writer, node, view);
     if (lost)
         mp_write_key_text(writer, "warning",
-                          "this node was restored, and has the member's fields no more: enter "
-                          "them again with members add --again");
+                          "this node was restored from a backup and no longer has the member's "
+                          "details. Enter them again with members add --again.");
     mp_map_end(writer, map);
 }
 
@@ -171,12 +173,12 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
     if (place == NULL)
         return request_unknown_chapter(request, to);
     if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
-        return request_error(
-            request, NOT_FOUND, "chapterctl members list --search TEXT",
-            "no member of this chapter has that id; a transfer begins at the old chapter");
+        return request_error(request, NOT_FOUND, "chapterctl members list --search TEXT",
+                             "no member of this chapter has that id. A transfer must be "
+                             "started by the member's current chapter.");
     if (strcmp(to, node->self->code) == 0)
-        return request_error(request, REFUSED, "chapterctl chapters list", "%s is this chapter",
-                             to);
+        return request_error(request, REFUSED, "chapterctl chapters list",
+                             "the member already belongs to %s", to);
     if (place->entry.state != CHAPTER_ENROLLED)
         return request_error(request, REFUSED, "chapterctl chapters list",
                              "HQ has suspended or revoked %s", to);
@@ -196,23 +198,24 @@ static enum status withdraw(struct request *request, const struct transfer_view 
         return request_error(request, REFUSED, LISTER " refuse ID",
                              "only %s can withdraw its offer", view->old.from);
     if (view->old.state == TRANSFER_WITHDRAWN)
-        return request_error(
-            request, REFUSED, LISTER,
-            "it is withdrawn already, and listed for as long as the member may be at %s, too",
-            view->old.to);
-    if (released && (view->is_at_new || view->new.state == TRANSFER_ARRIVED))
-        return request_error(request, REFUSED, "ask that chapter for a transfer back",
-                             "the member has arrived at %s", view->old.to);
-    if (released && !ARGUMENT(request, confirm)->flag)
-        return request_error(request, REFUSED, LISTER " withdraw ID --confirm",
-                             "the member was let go, and %s may have taken them in unheard: "
-                             "then they would be counted twice",
+        return request_error(request, REFUSED, LISTER,
+                             "the transfer is already withdrawn. It stays in the list while "
+                             "the member might also be at %s.",
                              view->old.to);
+    if (released && (view->is_at_new || view->new.state == TRANSFER_ARRIVED))
+        return request_error(request, REFUSED, "ask that chapter to transfer the member back",
+                             "the member has already arrived at %s", view->old.to);
+    if (released && !ARGUMENT(request, confirm)->flag)
+        return request_error(
+            request, REFUSED, LISTER " withdraw ID --confirm",
+            "this chapter has already released the member, and %s may have added them without "
+            "this node knowing. If so, withdrawing would count the member twice.",
+            view->old.to);
     return explain(request, transfers_withdraw(request->node, view, &result), &result);
 }
 
-/* Who has accepted may still refuse, but not the other way round: the old chapter may have
- * taken the member back already. */
+/* A chapter can refuse after accepting but cannot accept after refusing, because the old
+ * chapter may already have taken the member back. */
 static enum status decide(struct request *request, const struct transfer_view *view,
                           bool accepts)
 {
@@ -221,11 +224,11 @@ static enum status decide(struct request *request, const struct transfer_view *v
     enum status status;
 
     if (!transfer_view_is_incoming(node, view))
-        return request_error(request, REFUSED, LISTER " withdraw ID", "it is for %s to answer",
-                             view->old.to);
+        return request_error(request, REFUSED, LISTER " withdraw ID",
+                             "only %s can accept or refuse this transfer", view->old.to);
     if (!transfer_waits(view) && (view->new.state != TRANSFER_TAKEN || view->is_at_new))
         return request_error(request, REFUSED, LISTER,
-                             "that transfer waits for no answer any more");
+                             "that transfer is no longer waiting for an answer");
     status = accepts ? transfers_accept(node, view, ARGUMENT(request, confirm)->flag, &result)
                      : transfers_refuse(node, view);
     return explain(request, status, &result);
@@ -236,7 +239,7 @@ struct search {
     uint8_t id[ID_SIZE];
 };
 
-/* The two operators may speak of a transfer by the member's id at the old chapter. */
+/* A transfer can also be identified by the member's id at the old chapter. */
 static void find_by_member(void *context, const struct transfer_view *view)
 {
     struct search *search = context;
@@ -267,7 +270,7 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
 
     if (!accepts && !withdraws && !slice_is_text(answer, "refuse"))
         return request_error(request, USAGE, "chapterctl help members transfers",
-                             "the answer is accept, refuse or withdraw");
+                             "the answer must be accept, refuse or withdraw");
     if ((status = form_may_write(request, NULL)) != OK)
         return status;
     if (!find(request->node, ARGUMENT(request, id)->id, &view))

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* write.c - what changes something: members.apply and members.lapse.  An "ok"
- * leaves with the commit of the turn that holds the change. */
+/* write.c - Handle "members.apply" and "members.lapse".  A change is acknowledged only when the
+ * turn that contains it has committed. */
 #include "daemon/own/write.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -12,6 +12,7 @@
 #include "daemon/records/removals.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/words.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -19,7 +20,7 @@
 
 /* --- one change --------------------------------------------------------------------------- */
 
-/* The client's change, or why it is none. */
+/* A parsed change, or the reason why it is invalid. */
 struct op_read {
     struct write_op op;
     bool has_fields;
@@ -49,7 +50,8 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
     if (slice_is_text(name, "again"))
         return read_again(reader, out);
     if (mp_peek(reader) != MP_STR)
-        return "\"op\" and \"id\" must be texts, and there is nothing else but \"fields\"";
+        return "\"op\" and \"id\" must be strings, and the only other keys are \"fields\" and "
+               "\"again\"";
     if (slice_is_text(name, "id")) {
         out->op.has_id = true;
         return uuid_parse(mp_read_str(reader, CONTROL_SIZE_MAX), out->op.id)
@@ -64,7 +66,7 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
         return out->op.remove || slice_is_text(text, "put") ? NULL
                                                             : "\"op\" must be put or remove";
     }
-    return "there is something else than \"op\", \"id\" and \"fields\"";
+    return "a change can have only the keys \"op\", \"id\", \"fields\" and \"again\"";
 }
 
 static void read_op(struct slice raw, struct op_read *out)
@@ -89,7 +91,7 @@ static void read_op(struct slice raw, struct op_read *out)
     if (out->error != NULL)
         return;
     if (!out->has_op)
-        out->error = "\"op\" is missing: put or remove";
+        out->error = "\"op\" is required and must be put or remove";
     else if (!out->op.remove && !out->has_fields)
         out->error = "a put needs \"fields\"";
     else if (out->op.remove && out->has_fields)
@@ -104,7 +106,7 @@ static void format_error(char out[CONTROL_TEXT_SIZE], const char *field, const c
                    error);
 }
 
-/* What became of one: error "" if it was done. */
+/* The outcome of one change.  error is empty on success. */
 struct op_outcome {
     bool has_id;
     uint8_t id[ID_SIZE];
@@ -112,7 +114,8 @@ struct op_outcome {
     char error[CONTROL_TEXT_SIZE];
 };
 
-/* A new member may be a row that waited for an answer, and was mended. */
+/* Apply one change.  A new member may be the corrected version of a row awaiting review, which
+ * settles that review. */
 static enum status write_one(struct request *request, const struct write_op *op,
                              const char *who, struct write_result *out_result)
 {
@@ -145,8 +148,8 @@ static enum status apply_one(struct request *request, struct slice raw, const ch
         out->has_id = true;
         memcpy(out->id, read.op.id, ID_SIZE);
         format_error(out->error, "",
-                     "more than 10 % of the members would be removed within a day; if that is"
-                     " meant, say so: --confirm");
+                     "more than 10% of the members would be removed within a day; use "
+                     "--confirm if this is intended");
         return OK;
     }
     if ((status = write_one(request, &read.op, who, &result)) != OK)
@@ -178,7 +181,7 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
     mp_map_end(writer, map);
 }
 
-/* A result for each change. */
+/* Apply the changes, and reply with a result for each. */
 static enum status apply_all(struct request *request, struct mp_reader *ops, size_t count,
                              const char *who, struct mp_writer *writer)
 {
@@ -191,14 +194,14 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
     for (size_t i = 0; i < count; i++) {
         status = apply_one(request, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
         if (status != OK)
-            return status; /* the turn has failed: its requests are told so */
+            return status; /* the turn has failed, and its requests get an error */
         write_outcome(writer, &outcome);
     }
     mp_map_end(writer, map);
     return OK;
 }
 
-/* How many were done, and those that were not. */
+/* Apply the changes, and reply with the number of successes and a list of failures. */
 static enum status apply_brief(struct request *request, struct mp_reader *ops, size_t count,
                                const char *who, struct mp_writer *writer)
 {
@@ -249,7 +252,7 @@ static enum status apply(struct request *request, struct mp_reader *ops, size_t 
                                           : apply_all(request, ops, count, who, writer);
 }
 
-/* The same, where the changes come with an import. */
+/* Like apply(), for changes that belong to an import. */
 static enum status apply_import(struct request *request, struct mp_reader *ops, size_t count,
                                 const char *who, struct mp_writer *writer)
 {
@@ -284,7 +287,7 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
     count = mp_read_array(&ops, TURN_WRITES_MAX);
     if (ops.status != OK)
         return request_error(request, USAGE, "send them in several requests",
-                             "a request holds at most %d changes", TURN_WRITES_MAX);
+                             "a request can hold at most %d changes", TURN_WRITES_MAX);
     if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
@@ -299,7 +302,7 @@ enum status control_members_apply(struct request *request, struct mp_writer *wri
     return status;
 }
 
-/* --- what the daily job asks -------------------------------------------------------------- */
+/* --- lapsing expired members -------------------------------------------------------------- */
 
 static void lapse_finished(struct node *node, void *context, const struct lapse_result *result)
 {
@@ -324,21 +327,23 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
             return status;
         status = lapse_begin(request->node, confirmed, lapse_finished, request);
         if (status == REFUSED)
-            return request_error(request, REFUSED, "set the clock of this computer",
-                                 "the clock says that it is before 2024");
+            return request_error(request, REFUSED, "set this machine's clock",
+                                 "this machine's clock shows a date before 2024");
         if (status != OK)
             return request_error(request, status, "try again in a minute",
-                                 "the job cannot be started: %s", status_text(status));
+                                 "the check for expired memberships could not be started: %s",
+                                 status_text(status));
         request->job_asked = true;
         request->due_ms = INT64_MAX;
         return AGAIN;
     }
     if (request->lapsed.status != OK)
         return request_error(request, request->lapsed.status, "chapterctl status",
-                             "the job stopped after %llu of %llu members: nothing can be"
-                             " signed now",
+                             "only %llu of %llu expired %s could be marked as lapsed, because "
+                             "this node cannot sign changes at the moment",
                              (unsigned long long)request->lapsed.lapsed,
-                             (unsigned long long)request->lapsed.due);
+                             (unsigned long long)request->lapsed.due,
+                             words_plural(request->lapsed.due, "membership", "memberships"));
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);

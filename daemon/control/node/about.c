@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* about.c - who belongs, how this daemon is set up, and what it is made of. */
+/* about.c - Handle "chapters.list", "chapters.show", "config", "report" and "version". */
 #include "daemon/control/node/about.h"
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
@@ -99,7 +99,7 @@ static uint64_t store_size(const struct node *node)
                                               : STORE_SIZE_DEFAULT;
 }
 
-/* One that the program around the node has. */
+/* Write a setting that belongs to the surrounding program and not to the node. */
 static void write_setting(struct mp_writer *writer, const struct node *node, const char *name)
 {
     const struct node_config *config = &node->self->config;
@@ -149,7 +149,8 @@ enum status control_report(struct request *request, struct mp_writer *writer)
     size_t size;
 
     if (text == NULL)
-        return request_error(request, NO_MEMORY, "try again later", "no memory");
+        return request_error(request, NO_MEMORY, "try again later",
+                             "the daemon is out of memory");
     size = log_recent(text);
     for (size_t i = 0; i < size; i++)
         lines += text[i] == '\n';

@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* about.h - who belongs, how this daemon is set up, and what it is made of. */
+/* about.h - Write a chapter's details into a control reply.
+ *
+ * The commands that list or show chapters (about.c) and those that change them
+ * (federation/roster.c) share this format. */
 #ifndef CHAPTERD_CONTROL_NODE_ABOUT_H
 #define CHAPTERD_CONTROL_NODE_ABOUT_H
 
 struct mp_writer;
 struct roster_entry;
 
-/* The contract's map of a chapter. */
+/* Write the map of a chapter, as specified in proto/CONTROL.md. */
 void about_write_chapter(struct mp_writer *writer, const struct roster_entry *entry);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.c - backup and compact: both wait for what takes long.  A backup is written by
- * a thread of its own from a snapshot; to compact the store, everything else stands still. */
+/* backup.c - Handle "backup" and "compact", which both wait for a long operation.
+ *
+ * A separate thread writes a backup from a snapshot.  Compaction pauses all other work. */
 #include "daemon/turn/backup.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -24,16 +25,18 @@ static enum status begin(struct request *request)
     enum status status;
 
     if (job == NULL)
-        return request_error(request, NO_MEMORY, "try again later", "no memory");
+        return request_error(request, NO_MEMORY, "try again later",
+                             "the daemon is out of memory");
     job->asker = request;
     if (!slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) ||
         job->path[0] != '/') {
         free(job);
-        return request_error(request, USAGE, "give the whole path, from /",
-                             "that is no absolute path of a file");
+        return request_error(request, USAGE, "give the full path, starting with /",
+                             "the backup file must be given as an absolute path");
     }
     if ((status = backup_begin(node, job)) == NO_MEMORY)
-        return request_error(request, NO_MEMORY, "try again later", "no thread can be made");
+        return request_error(request, NO_MEMORY, "try again later",
+                             "the daemon could not start a thread for the backup");
     request->job_asked = status == OK;
     request->due_ms = turn_now(node) + (status == OK ? POLL_MS : 0);
     return AGAIN;
@@ -42,14 +45,15 @@ static enum status begin(struct request *request)
 static enum status refuse(struct request *request, enum status status)
 {
     if (status == EXISTS)
-        return request_error(request, EXISTS, "choose another name",
-                             "that file is there already: a backup replaces none");
+        return request_error(request, EXISTS, "choose another file name",
+                             "that file already exists, and a backup never overwrites a file");
     if (status == NO_SPACE)
-        return request_error(request, NO_SPACE, "choose another disk", "no space left for it");
+        return request_error(request, NO_SPACE, "free some disk space, or choose another disk",
+                             "there is not enough disk space for the backup");
     return request_error(request, status,
-                         "choose a directory that the daemon's user may write to, and the"
-                         " settings backup_dir and sandbox let it",
-                         "the daemon cannot write that file: %s", status_text(status));
+                         "choose a directory that the daemon's user can write to and that the "
+                         "settings backup_dir and sandbox allow",
+                         "the daemon cannot write the backup file: %s", status_text(status));
 }
 
 enum status control_backup(struct request *request, struct mp_writer *writer)
@@ -62,15 +66,15 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     if (!request_is_parked(request))
         return AGAIN;
     if (!request->job_asked) {
-        /* Of another client, or of one that gave up: it was told that its turn failed. */
+        /* An existing job belongs to another client, or to a request whose turn failed. */
         if (job != NULL && !atomic_load(&job->done))
-            return request_error(request, REFUSED, "try again in a while",
-                                 "another backup is being written");
+            return request_error(request, REFUSED, "try again when it has finished",
+                                 "another backup is in progress");
         backup_end(node);
         return begin(request);
     }
     if (job == NULL || job->asker != request)
-        return request_error(request, REFUSED, "try again", "that backup was given up");
+        return request_error(request, REFUSED, "try again", "the backup was canceled");
     if (!atomic_load(&job->done)) {
         request->due_ms = turn_now(node) + POLL_MS;
         return AGAIN;
@@ -109,10 +113,11 @@ enum status control_compact(struct request *request, struct mp_writer *writer)
         return AGAIN;
     }
     if (compaction->status != OK)
-        return request_error(request, compaction->status,
-                             "free as much space as the store takes, then try again",
-                             "the store was not compacted, and is as it was: %s",
-                             status_text(compaction->status));
+        return request_error(
+            request, compaction->status,
+            "free at least as much disk space as the store uses, then try again",
+            "the store could not be compacted and is unchanged: %s",
+            status_text(compaction->status));
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "after", after);
     mp_write_key_uint(writer, "before", compaction->bytes_before);

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* databases.c - databases.confirm, .leave and .list: what erasures wait for beside nodes. */
+/* databases.c - Handle "databases.confirm", "databases.leave" and "databases.list".
+ *
+ * These commands track the external databases that mirror this node.  An erasure is complete
+ * only when each of them has confirmed it. */
 #include "daemon/erasure/databases.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -10,11 +13,11 @@
 #include "daemon/turn/turn.h"
 #include "proto/words.h"
 
-/* What the store says to the name of a request. */
+/* The result of looking up the request's database name. */
 struct search {
     bool found;
     struct database database;
-    size_t count; /* of all */
+    size_t count; /* all registered databases */
 };
 
 static enum status search_name(struct request *request, struct search *out)
@@ -65,17 +68,19 @@ enum status control_databases_confirm(struct request *request, struct mp_writer 
 
     if (!slice_copy_text(ARGUMENT(request, name)->text, said.name, sizeof said.name) ||
         !words_name_valid(said.name, sizeof said.name))
-        return request_error(request, USAGE, "a plainer name",
-                             "a database's name has 1 to %d bytes of text that can be shown",
+        return request_error(request, USAGE, "use a shorter name without special characters",
+                             "a database name must be 1 to %d bytes of printable text",
                              DATABASE_NAME_SIZE - 1);
     if (!are_horizons(said.horizons))
-        return request_error(request, USAGE, "chapterd-pg does it",
-                             "\"after\" must be a map of chapters' codes to numbers");
+        return request_error(request, USAGE, "let chapterd-pg send this request",
+                             "\"after\" must be a map from chapter codes to sequence numbers");
     if ((status = search_name(request, &known)) != OK)
         return status;
     if (!known.found && known.count >= DATABASES_MAX)
-        return request_error(request, REFUSED, "chapterd-pg leave NAME, for one that is gone",
-                             "%d databases follow this node already", DATABASES_MAX);
+        return request_error(
+            request, REFUSED,
+            "chapterd-pg leave NAME   (unregisters a database that is no longer used)",
+            "this node already has the maximum of %d databases", DATABASES_MAX);
     mp_write_map(writer, 0);
     if (known.found && slice_equal(known.database.address, said.address) &&
         slice_equal(known.database.horizons, said.horizons))
@@ -88,7 +93,7 @@ enum status control_databases_confirm(struct request *request, struct mp_writer 
         return status;
     if (!known.found)
         log_database(request, "database_follows", said.name);
-    if (awaited) /* else it was faster than this node's compaction, which will tell */
+    if (awaited) /* otherwise this node's pending compaction notifies the peers */
         purge_tell_all(node);
     return OK;
 }
@@ -103,8 +108,9 @@ enum status control_databases_leave(struct request *request, struct mp_writer *w
     if ((status = search_name(request, &known)) != OK)
         return status;
     if (!known.found)
-        return request_error(request, NOT_FOUND, "chapterd-pg status names those that do",
-                             "no database \"%s\" follows this node",
+        return request_error(request, NOT_FOUND,
+                             "chapterd-pg status   (lists the registered databases)",
+                             "no database named \"%s\" is registered with this node",
                              request_quote(ARGUMENT(request, name)->text, quote));
     if (turn_write(node) == NULL)
         return node->turn->error;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds.c - feeds.export and feeds.import: whole feeds, a chunk each time, for a file. */
+/* feeds.c - Handle "feeds.export" and "feeds.import", which carry whole feeds in a file, one
+ * chunk per request. */
 #include "daemon/turn/feeds.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -45,7 +46,7 @@ static bool read_cursor(const struct argument *cursor, struct serve_place *out)
     return out->number <= UINT32_MAX;
 }
 
-/* Tier hq of the own feed is for HQ's eyes alone, whoever carries the file: [sealed box]. */
+/* Encrypt the hq tier of this node's feed as [sealed box], so that only HQ can read it. */
 static enum status write_sealed(const struct node *node, struct mp_writer *writer,
                                 struct slice message)
 {
@@ -80,15 +81,16 @@ enum status control_feeds_export(struct request *request, struct mp_writer *writ
     if (!read_cursor(ARGUMENT(request, cursor), &place) ||
         (private && (node->self->is_hq || index != node->feeds->own)))
         return request_error(request, USAGE, "chapterctl feeds export FILE",
-                             "that is no page of a feed that may go into a file");
+                             "the cursor is invalid, or the private fields of that chapter "
+                             "cannot be exported from here");
     mp_writer_init_heap(&chunk, MESSAGE_SIZE_MAX);
     status =
         serve_page(node, index, private ? TIER_HQ : TIER_FEDERATION, &place, &chunk, &more);
     if (status != OK)
         return request_error(
             request, status, status == AGAIN ? "try again" : "chapterctl status",
-            status == AGAIN ? "the feed of %s changed too much meanwhile"
-                            : "this node has nothing of %s that it may hand on",
+            status == AGAIN ? "the data of %s changed too much during the export"
+                            : "this node has no data of %s that it can export",
             ARGUMENT(request, chapter)->code);
     const size_t map = mp_map_begin(writer);
     if (more) {
@@ -98,14 +100,15 @@ enum status control_feeds_export(struct request *request, struct mp_writer *writ
     }
     mp_write_text(writer, "message");
     if (private && write_sealed(node, writer, mp_writer_bytes(&chunk)) != OK)
-        return request_error(request, NO_MEMORY, "try again later", "no memory");
+        return request_error(request, NO_MEMORY, "try again later",
+                             "the daemon is out of memory");
     if (!private)
         mp_write_raw(writer, mp_writer_bytes(&chunk));
     mp_map_end(writer, map);
     return OK;
 }
 
-/* A box that is not for this node is none of its business; NULL then. */
+/* Decrypt a sealed box.  Returns NULL if it is not addressed to this node. */
 static uint8_t *unseal(const struct node *node, struct slice message, size_t *out_size)
 {
     const struct identity *identity = &node->self->identity;
@@ -154,8 +157,8 @@ enum status control_feeds_import(struct request *request, struct mp_writer *writ
     }
     if (wire_read_changes(message, &chunk) != OK || chunk.since != 0 ||
         chunk.tiers == TIERS_BOTH)
-        status = request_error(request, INVALID, "have the file made anew",
-                               "that is no list of changes");
+        status = request_error(request, INVALID, "ask the sender to export the file again",
+                               "the file does not contain a valid list of changes");
     else
         status = answer(writer, chunk.origin, chunk.tiers, file_take(node, &chunk));
     free(opened);

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* follow.c - a feed as it was published, for a program that keeps a copy which proves itself.
+/* follow.c - Handle "follow" and "heads" for programs that keep a verifiable copy of a feed.
  *
- * Where the program stands is in the position that it gives back, so nothing is remembered here
- * between two requests:
+ * The client sends its position with each request, so the daemon keeps no state between
+ * requests:
  *   EPOCH.SEQ.HASH                            at a head
- *   EPOCH.SEQ.HASH.NUMBER.SINCE.BASE.INDEX    in a list, after seq; the hash is zeros */
+ *   EPOCH.SEQ.HASH.NUMBER.SINCE.BASE.INDEX    in a list of changes, after SEQ (HASH is
+ * zeros) */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -19,15 +20,16 @@
 #include <stdio.h>
 #include <string.h>
 
-#define WAIT_MS_MAX 60000 /* a client that went away is forgotten then; others ask again */
+#define WAIT_MS_MAX 60000 /* frees the requests of clients that left; others ask again */
 #define POSITION_SIZE (6 * 21 + 2 * HASH_SIZE + 1)
 
-/* Where a program stands. */
+/* A client's position in a feed. */
 struct position {
-    uint64_t epoch; /* 0: nowhere yet */
+    uint64_t epoch; /* 0: the client has no data yet */
     uint64_t seq;
     uint8_t hash[HASH_SIZE];
-    /* Of the list that it is in, number 0 for none: as in struct wire_changes. */
+    /* The list in progress, as in struct wire_changes.  number is its generation, or 0 if there
+     * is no list. */
     uint64_t number;
     uint64_t since;
     uint64_t base;
@@ -36,7 +38,7 @@ struct position {
 
 /* --- positions as text -------------------------------------------------------------------- */
 
-/* Takes the text up to the next dot, or the end, off *text. */
+/* Remove and return the part of *text up to the next dot or the end. */
 static struct slice next_part(struct slice *text)
 {
     const uint8_t *dot = text->size == 0 ? NULL : memchr(text->data, '.', text->size);
@@ -88,8 +90,9 @@ static enum status read_position(struct request *request, struct position *out)
          (take_number(&text, &out->number) && take_number(&text, &out->since) &&
           take_number(&text, &out->base) && take_number(&text, &out->index) && text.size == 0)))
         return OK;
-    return request_error(request, USAGE, "give back what the last answer gave, or nothing",
-                         "\"position\" is none");
+    return request_error(request, USAGE,
+                         "send the position from the previous reply, or omit it",
+                         "\"position\" is not valid");
 }
 
 static void write_position(struct mp_writer *writer, const struct position *position)
@@ -120,16 +123,17 @@ static enum status read_tier(struct request *request, uint32_t index, enum tier 
     if (!tier->given || slice_is_text(tier->text, "federation"))
         return OK;
     if (!slice_is_text(tier->text, "hq"))
-        return request_error(request, USAGE, "federation or hq",
-                             "no tier of that name is published");
+        return request_error(request, USAGE, "use federation or hq",
+                             "that tier does not exist or is not published");
     if (!node->self->is_hq && index != node->feeds->own)
-        return request_error(request, REFUSED, "ask at HQ, or at that chapter",
-                             "only HQ and the chapter itself have that tier");
+        return request_error(request, REFUSED, "run this command at HQ or at that chapter",
+                             "only HQ and the chapter itself have the fields of tier hq");
     *out_tier = TIER_HQ;
     return OK;
 }
 
-/* May the list that the program is in go on?  As R12.8 has it for peers. */
+/* Check whether the client's list in progress can be continued.  R12.8 is the same rule for
+ * peers. */
 static bool goes_on(const struct position *position, uint32_t generation,
                     const struct feed_mark *mine)
 {
@@ -138,7 +142,7 @@ static bool goes_on(const struct position *position, uint32_t generation,
            mine->horizon <= (position->since != 0 ? position->since : position->base);
 }
 
-/* Does a delta lead from that head to where the feed stands now? */
+/* Check whether a delta leads from the client's head to the feed's current head. */
 static bool leads_on(const struct position *position, const struct feed *feed,
                      const struct feed_mark *mine)
 {
@@ -147,7 +151,8 @@ static bool leads_on(const struct position *position, const struct feed *feed,
            feed_contradicts(feed, position->epoch, position->seq, position->hash) == NULL;
 }
 
-/* Makes position one in a list; false if there is nothing new. */
+/* Move position into the next list of changes to send.  Returns false if there is nothing
+ * new. */
 static bool find_list(const struct node_feed *feed, enum tier tier, struct position *position)
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[tier];
@@ -257,7 +262,8 @@ static unsigned tiers_held(const struct node *node, uint32_t index)
     return held;
 }
 
-/* A number that changes with any head.  It is asked for in each turn, so nothing is hashed. */
+/* Compute a number that changes whenever a head changes.  This runs in every turn, so it avoids
+ * hashing. */
 static uint64_t sum_of_heads(const struct node *node, size_t *out_count)
 {
     uint64_t sum = 0;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* keys.c - keys.rotate and keys.show: the key that signs this node's heads. */
+/* keys.c - Handle "keys.rotate" and "keys.show" for the key that signs this node's heads. */
 #include "daemon/own/keys.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
@@ -55,10 +55,13 @@ enum status control_keys_rotate(struct request *request, struct mp_writer *write
     if ((status = server_may_write(request)) != OK)
         return status;
     if (recovery->given && !slice_copy_text(recovery->text, text, sizeof text))
-        return request_error(request, USAGE, "compare it with the paper", "that is too long");
+        return request_error(
+            request, USAGE, "compare what you typed with your written copy of the recovery key",
+            "the recovery key is too long");
     if (recovery->given && identity_parse_recovery(text, &key) != OK)
-        return request_error(request, INVALID, "compare it with the paper, group by group",
-                             "that is not a recovery key: a character is wrong or missing");
+        return request_error(
+            request, INVALID, "compare what you typed with your written copy, group by group",
+            "the recovery key is not valid because a character is wrong or missing");
     status = keys_rotate(node, recovery->given ? &key : NULL, &error);
     sodium_memzero(&key, sizeof key);
     sodium_memzero(text, sizeof text);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* settings.c - config.check and config.reload: the program around the node reads its file. */
+/* settings.c - Handle "config.check" and "config.reload".  The surrounding program reads the
+ * configuration file through a callback. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,8 +10,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 
-#define LINES_MAX 65536       /* more are no configuration file */
-#define TEXT_MAX (128 * 1024) /* the program refuses less than that, with its reason */
+#define LINES_MAX 65536       /* far more than any configuration file has */
+#define TEXT_MAX (128 * 1024) /* above the program's own limit, which has a better message */
 
 static void write_report(struct mp_writer *writer, const struct settings_report *report)
 {
@@ -55,15 +56,15 @@ static enum status answer(struct request *request, bool reload, struct slice tex
                              "this daemon has no configuration file");
     status = settings(reload, text, &report);
     if (status != OK && status != INVALID)
-        return request_error(request, status,
-                             "check the file's name, and that the daemon's user"
-                             " may read it",
-                             "%.200s could not be read: %s", report.file, status_text(status));
+        return request_error(
+            request, status,
+            "check the file name, and that the daemon's user can read the file",
+            "%.200s could not be read: %s", report.file, status_text(status));
     write_report(writer, &report);
     return OK;
 }
 
-/* The lines as the text of a file. */
+/* Join the argument "lines" into the text of a file. */
 static enum status join(struct request *request, char *text, size_t *out_size)
 {
     struct mp_reader reader;
@@ -84,8 +85,8 @@ static enum status join(struct request *request, char *text, size_t *out_size)
     }
     if (mp_reader_finish(&reader) == OK)
         return OK;
-    return request_error(request, USAGE, "is it the right file?",
-                         "that is too much for a configuration file, or it is not text");
+    return request_error(request, USAGE, "check that you named the right file",
+                         "the file is too large for a configuration file, or is not text");
 }
 
 enum status control_config_check(struct request *request, struct mp_writer *writer)
@@ -97,7 +98,8 @@ enum status control_config_check(struct request *request, struct mp_writer *writ
     if (!ARGUMENT(request, lines)->given)
         return answer(request, false, SLICE_NONE, writer);
     if ((text = malloc(TEXT_MAX)) == NULL)
-        return request_error(request, NO_MEMORY, "try again later", "no memory");
+        return request_error(request, NO_MEMORY, "try again later",
+                             "the daemon is out of memory");
     if ((status = join(request, text, &size)) == OK)
         status = answer(request, false, slice_of(text, size), writer);
     free(text);

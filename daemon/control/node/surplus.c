@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* surplus.c - surplus.list, surplus.adopt and surplus.discard: what a former state of
- * this chapter has, and nobody but the operator can decide. */
+/* surplus.c - Handle "surplus.list", "surplus.adopt" and "surplus.discard".
+ *
+ * The surplus consists of this chapter's records that a recovery left out.  The operator
+ * decides whether to re-apply or drop each of them. */
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
@@ -9,7 +11,7 @@
 #include "daemon/turn/log.h"
 #include "proto/record.h"
 
-#define ITEMS_MAX 1000 /* that are listed at once */
+#define ITEMS_MAX 1000 /* in one reply */
 
 struct listing {
     struct mp_writer list;
@@ -22,7 +24,7 @@ static void listing_done(struct listing *listing)
     mp_writer_done(&listing->list);
 }
 
-/* Of whichever tier has it; nil if none does. */
+/* Write a field from the first tier that has it, or nil if none does. */
 static void write_text_of(struct mp_writer *writer, const struct change *row, const char *field)
 {
     struct slice text;
@@ -97,7 +99,7 @@ static enum status decide(struct request *request, struct mp_writer *writer, boo
         return request_store_error(request, status);
     if (id->given && done == 0)
         return request_error(request, NOT_FOUND, "chapterctl surplus list",
-                             "nothing waits for a decision under that id");
+                             "no change with that id is waiting for a decision");
     log_event(LOG_NOTICE, "event=surplus_%s uid=%lld done=%llu left=%llu",
               adopt ? "adopted" : "discarded", (long long)request->uid,
               (unsigned long long)done, (unsigned long long)left);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* web.c - personal links to the page in the browser.  Its server has no files, so the daemon
- * keeps them, in meta: {created, hash, read_only} under each name.  Of a secret it keeps the
- * hash alone. */
+/* web.c - Handle the "web.*" commands, which manage personal links to the web UI.
+ *
+ * The web server has no files of its own, so the daemon stores the links.  The meta table holds
+ * {created, hash, read_only} for each name.  Only the hash of a link's secret is stored. */
 #include "daemon/control/commands.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
@@ -17,7 +18,7 @@
 #define SECRET_SIZE_MIN 32
 #define HASH_TEXT_SIZE (2 * HASH_SIZE + 1)
 
-/* One of the links, in the order of their names; a zeroed one stands before the first. */
+/* A link, and an iterator over all links by name.  A zeroed one is before the first link. */
 struct personal_link {
     char key[META_NAME_SIZE];
     struct slice value;
@@ -55,20 +56,21 @@ static const char *hash_secret(const struct request *request, char out[HASH_TEXT
     return out;
 }
 
-/* The link of the request's name, in a turn that writes.  NOT_FOUND has no error yet. */
+/* Look up the link with the request's name, in a write transaction.  NOT_FOUND does not set the
+ * request's error. */
 static enum status find_named(struct request *request, struct personal_link *link)
 {
     const struct slice name = ARGUMENT(request, name)->text;
     struct store_txn *txn;
 
     if (authors_name_reserved(name))
-        return request_error(request, USAGE, "another name",
-                             "the daemon writes under that name itself");
+        return request_error(request, USAGE, "choose another name",
+                             "that name is reserved for changes that the daemon makes itself");
     if (!authors_name_valid(name))
-        return request_error(
-            request, USAGE, "a shorter, plain name",
-            "a name has 1 to %d bytes, no control characters, and no space at either end",
-            AUTHOR_SIZE - 1);
+        return request_error(request, USAGE, "use a shorter name without special characters",
+                             "a name must be 1 to %d bytes long, with no control characters "
+                             "and no space at either end",
+                             AUTHOR_SIZE - 1);
     (void)snprintf(link->key, sizeof link->key, META_WEB_LINK "%.*s", (int)name.size,
                    (const char *)name.data);
     if ((txn = turn_write(request->node)) == NULL)
@@ -92,7 +94,7 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
     if ((status = find_named(request, &link)) == OK)
         return request_error(request, EXISTS,
                              "chapterctl web revoke NAME   (then invite again)",
-                             "%s has a link already", link.key + strlen(META_WEB_LINK));
+                             "%s already has a link", link.key + strlen(META_WEB_LINK));
     if (status != NOT_FOUND)
         return status;
     if ((status = store_get_meta(txn, META_WEB_ORIGIN, &address)) == NOT_FOUND)
@@ -125,7 +127,7 @@ enum status control_web_revoke(struct request *request, struct mp_writer *writer
     return turn_check(request->node, store_delete_meta(&request->node->turn->txn, link.key));
 }
 
-/* With a secret: only its link. */
+/* If the request has a secret, list only the link with that secret. */
 static bool is_listed(const struct request *request, const struct personal_link *link)
 {
     char hash[HASH_TEXT_SIZE];
