@@ -20,7 +20,7 @@ struct verify_result;
 #define CONTROL_VISITS_MAX 20000                /* rows examined for one page */
 #define CONTROL_TURN_OPS_MAX DELTA_ONE_TURN_MAX /* changes accepted in one turn */
 #define CONTROL_TIME_MAX_MS 86400000            /* longest wait that a request may ask for */
-#define CONTROL_TEXT_SIZE 256                   /* buffer for an error or a remedy */
+#define CONTROL_TEXT_SIZE 512                   /* buffer for an error or a remedy */
 #define CONTROL_QUOTE_SIZE 72                   /* buffer for client text quoted in an error */
 
 enum argument_form {

@@ -257,20 +257,20 @@ static void say_why(struct request *request, enum status status)
 {
     const enum full_cause cause = request->node->turn->full_cause;
     const char *what = request->command != NULL && ARGUMENT(request, import)->given
-                           ? "the import stopped, but its earlier changes are saved (see "
+                           ? "The import stopped, but its earlier changes are saved (see "
                              "chapterctl import list)"
-                           : "nothing was changed";
+                           : "Nothing was changed";
 
     if (status == NO_SPACE || status == STORE_DAMAGED)
-        (void)request_error(request, status, full_remedy(cause), "%s. Reason: %s", what,
-                            full_text(cause));
+        (void)request_error(request, status, full_remedy(cause), "%s. %s.", full_text(cause),
+                            what);
     else if (status == REFUSED)
         (void)request_error(
             request, status, "chapterctl status   (shows the progress of the recovery)",
-            "%s. Other nodes have just shown that this chapter must recover first.", what);
+            "other nodes have just shown that this chapter must recover first. %s.", what);
     else
         (void)request_error(request, status, "check the daemon's log, then try again",
-                            "%s. Reason: the store failed (%s)", what, status_text(status));
+                            "the store failed (%s). %s.", status_text(status), what);
 }
 
 void server_fail_all(struct node *node, enum status status)

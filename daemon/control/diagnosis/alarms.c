@@ -91,16 +91,15 @@ static void about_recovery(struct node *node, struct alarms *alarms)
         return;
     signing_explain(node, &error, &remedy);
     if (node->signing->phase == EPOCH_ASKING && node->signing->proven_seq > mine->seq)
-        alarm_add(alarms, remedy,
-                  "this node is recovering and has changes up to number %llu of %llu. You can "
-                  "still view members. Reason: %s",
-                  (unsigned long long)mine->seq, (unsigned long long)node->signing->proven_seq,
-                  error);
+        alarm_add(
+            alarms, remedy,
+            "%s. This node has changes up to number %llu of %llu. You can still view members.",
+            error, (unsigned long long)mine->seq,
+            (unsigned long long)node->signing->proven_seq);
     else if (node->signing->phase == EPOCH_ASKING)
         alarm_add(alarms, remedy,
-                  "this node is recovering and has changes up to number %llu. You can still "
-                  "view members. Reason: %s",
-                  (unsigned long long)mine->seq, error);
+                  "%s. This node has changes up to number %llu. You can still view members.",
+                  error, (unsigned long long)mine->seq);
     else
         alarm_add(alarms, remedy,
                   "HQ has approved the recovery of %s (epoch %llu). This node is fetching its "
@@ -300,8 +299,8 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
     if (!signing_own_key_in_force(node) && !signing_waits(node) &&
         (!node->signing->recovering || node->self->is_hq)) {
         signing_explain_former(node, &error, &remedy);
-        alarm_add_as(alarms, ALARM_CRITICAL, remedy,
-                     "this node cannot sign or save changes: %s", error);
+        alarm_add_as(alarms, ALARM_CRITICAL, remedy, "%s, so this node cannot sign changes",
+                     error);
     }
     if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
         alarm_add_as(alarms, ALARM_CRITICAL,
@@ -376,7 +375,7 @@ static void about_store(const struct node *node, struct alarms *alarms)
 
     if (node->turn->full_since_ms != 0)
         alarm_add_as(alarms, ALARM_CRITICAL, full_remedy(cause),
-                     "this node cannot save any changes, including those from other nodes: %s",
+                     "%s. This node cannot save any changes, including those from other nodes.",
                      full_text(cause));
     else if (used >= size / 100 * STORE_FULL_PERCENT)
         alarm_add(alarms,
@@ -500,12 +499,12 @@ static void about_frozen(const struct node_feed *feed, struct alarms *alarms)
                   "updates and has saved the evidence. Other chapters are not affected.",
                   code);
     else
-        alarm_add(
-            alarms,
-            "tell that chapter's operator. HQ approves its recovery when its daemon asks.",
-            "%s signed data that contradicts its earlier data, so this node has stopped "
-            "accepting its updates",
-            code);
+        alarm_add(alarms,
+                  "tell that chapter's operator. The chapter recovers automatically when its "
+                  "daemon asks HQ.",
+                  "%s signed data that contradicts its earlier data, so this node has stopped "
+                  "accepting its updates",
+                  code);
 }
 
 static void about_removals(const struct node *node, uint32_t index, struct alarms *alarms)

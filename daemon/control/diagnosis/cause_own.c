@@ -33,10 +33,10 @@ bool by_full_disk(const struct subject *subject, struct finding *out)
     cause = node->turn->full_cause;
     finding_remedy(out, "df -h %s   (%s)", node->self->dir, full_remedy(cause));
     return finding_is(out, CAUSE_FULL_DISK,
-                      "this node cannot save any changes, including those from other nodes "
-                      "(last attempt %s ago): %s",
-                      finding_span(subject->now_ms - node->turn->full_since_ms, span),
-                      full_text(cause));
+                      "%s. This node cannot save any changes, including those from other nodes "
+                      "(last attempt %s ago).",
+                      full_text(cause),
+                      finding_span(subject->now_ms - node->turn->full_since_ms, span));
 }
 
 /* --- clock -------------------------------------------------------------------------------- */
@@ -267,9 +267,7 @@ static bool by_lock_out(const struct subject *subject, struct finding *out)
     signing_explain(subject->node, &error, &remedy);
     finding_remedy(out, "%s", remedy);
     return finding_is(out, CAUSE_QUARANTINED,
-                      "this node is locked out. Changes made here reach the other daemon "
-                      "through HQ. Reason: %s",
-                      error);
+                      "%s. Changes made here reach that daemon through HQ.", error);
 }
 
 static bool by_own_freeze(const struct subject *subject, struct finding *out)
@@ -286,28 +284,17 @@ static bool by_own_freeze(const struct subject *subject, struct finding *out)
                           "two daemons signed with the key of %s. This happens when a node's "
                           "directory is copied and both copies run. Its data is frozen on all "
                           "nodes at change %llu, and the evidence is saved. Updates resume "
-                          "when HQ approves one of the two daemons (in a new epoch).",
+                          "when HQ lets one of the two daemons continue (in a new epoch).",
                           subject->code, (unsigned long long)subject->mine->seq);
     return finding_is(out, CAUSE_DIVERGED,
                       "the data of %s is inconsistent and has been frozen. Updates resume when "
-                      "HQ approves a recovery (a new epoch).",
+                      "HQ lets it continue (in a new epoch).",
                       subject->code);
-}
-
-/* Copy a message and make sure that it ends with a period. */
-static const char *as_sentence(const char *text, char out[FINDING_TEXT_SIZE])
-{
-    const size_t length = strlen(text);
-
-    (void)snprintf(out, FINDING_TEXT_SIZE, "%s%s", text,
-                   length > 0 && text[length - 1] == '.' ? "" : ".");
-    return out;
 }
 
 static bool by_recovery(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
-    char sentence[FINDING_TEXT_SIZE];
     const char *error;
     const char *remedy;
 
@@ -315,8 +302,8 @@ static bool by_recovery(const struct subject *subject, struct finding *out)
         return false;
     signing_explain(node, &error, &remedy);
     finding_remedy(out, "%s", remedy);
-    (void)finding_is(out, CAUSE_RECOVERING, "%s This node has changes up to number %llu.",
-                     as_sentence(error, sentence), (unsigned long long)subject->mine->seq);
+    (void)finding_is(out, CAUSE_RECOVERING, "%s. This node has changes up to number %llu.",
+                     error, (unsigned long long)subject->mine->seq);
     if (node->signing->proven_seq > subject->mine->seq)
         finding_adds(out, " Other nodes have change %llu of %s.",
                      (unsigned long long)node->signing->proven_seq, node->self->code);
@@ -328,8 +315,7 @@ static bool by_recovery(const struct subject *subject, struct finding *out)
                      (unsigned long long)subject->place->entry.closed_seq);
     if (epoch_waits(subject->node, &error, &remedy)) {
         finding_remedy(out, "%s", remedy);
-        finding_adds(out, " The recovery cannot continue yet: %s",
-                     as_sentence(error, sentence));
+        finding_adds(out, " The recovery cannot continue yet: %s.", error);
     }
     return true;
 }

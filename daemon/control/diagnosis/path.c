@@ -53,7 +53,7 @@ void path_direct(const struct node *node, const char *code, struct direct_path *
         if (link->peer != out->peer)
             continue;
         if (link->dialled && (out->dialled == NULL || link->up))
-            out->dialled = link; /* HQ may be dialled at two addresses */
+            out->dialled = link; /* HQ may have two addresses */
         else if (link->dialled)
             continue;
         else if (out->incoming == NULL || link->last_seen_ms > out->incoming->last_seen_ms)

@@ -220,7 +220,7 @@ static void view_peer(const struct node *node, uint32_t index, struct peer_view 
         if (link->peer != index)
             continue;
         if (link->dialled) {
-            if (!out->dialled || link->up) /* HQ may be dialled at two addresses */
+            if (!out->dialled || link->up) /* HQ may have two addresses */
                 out->address = link->address;
             out->dialled = true;
             denied |= link->denied;
