@@ -74,7 +74,7 @@ static void say_why(const struct node *node, struct finding *out)
         (void)finding_is(
             out, CAUSE_HQ_AWAY,
             "HQ is offline and will catch up when it is back. Until then, other chapters may "
-            "relay changes to HQ, but without names and e-mail addresses.");
+            "relay changes to HQ, but without names and e-mail addresses");
     } else if (is_over_limit(node)) {
         finding_remedy(
             out,

@@ -165,7 +165,7 @@ static bool by_loneliness(const struct subject *subject, struct finding *out)
         (node->self->is_hq && node->roster->count <= 2))
         return false;
     cause_own_alone(node, out);
-    finding_adds(out, " The data shown for %s dates from the last connection.", subject->code);
+    finding_adds(out, " The data shown for %s dates from the last connection", subject->code);
     return true;
 }
 
@@ -387,7 +387,7 @@ static bool by_absent_hq(const struct subject *subject, struct finding *out)
     if (hq.lost_ms != 0)
         finding_adds(out, " for %s", finding_span(subject->now_ms - hq.lost_ms, span));
     finding_adds(out, ". Without HQ, this node cannot confirm that no relaying node is "
-                      "withholding newer changes.");
+                      "withholding newer changes");
     return true;
 }
 

@@ -211,8 +211,8 @@ static bool by_own_loneliness(const struct subject *subject, struct finding *out
         (subject->node->self->is_hq && subject->node->roster->count <= 1))
         return false;
     cause_own_alone(subject->node, out);
-    finding_adds(
-        out, " Your edits are saved here and will be sent as soon as a connection is back.");
+    finding_adds(out,
+                 " Your edits are saved here and will be sent as soon as a connection is back");
     return true;
 }
 
@@ -251,7 +251,7 @@ static bool by_own_hq_away(const struct subject *subject, struct finding *out)
     finding_remedy(out, "chapterctl explain hq");
     return finding_is(out, CAUSE_HQ_AWAY,
                       "HQ has not answered for %s. Edits made here still reach the other "
-                      "chapters, and HQ will receive them when it is back.",
+                      "chapters, and HQ will receive them when it is back",
                       finding_span(turn_now(node) - hq.lost_ms, span));
 }
 

@@ -207,7 +207,7 @@ static void look_links(struct diagnosis *diagnosis)
         ports += !name;
     }
     if (names == 0)
-        tell(diagnosis, "names", "", "no peer's host name fails to resolve (%zu %s checked)",
+        tell(diagnosis, "names", "", "no problem was found with host names (%zu %s checked)",
              dialled, words_plural(dialled, "address", "addresses"));
     if (ports == 0)
         tell(diagnosis, "ports", "", "no peer has a blocked port");

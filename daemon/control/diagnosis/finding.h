@@ -2,7 +2,10 @@
 /* finding.h - Build the result of a diagnosis: a cause, a description and a remedy.
  *
  * The checks behind the "explain", "status" and "doctor" commands fill in a finding piece by
- * piece.  A piece that does not fit is left out. */
+ * piece.  A piece that does not fit is left out.
+ *
+ * The descriptions of CAUSE_ALONE and CAUSE_HQ_AWAY have no final period, because chapterctl
+ * may append a period and the details of the connection problem. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_FINDING_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_FINDING_H
 
