@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* census.h - what one member counts for, as counters to raise and lower.  Pure.
+/* census.h - Compute how a change to one member changes the member counters (the census).
  *
- * Each origin has two tables: by (kind, status, country), and by (kind, status, month of
- * joining).  Reading one costs the number of groups, never the number of members. */
+ * Each chapter has two sets of counters: by (kind, status, country) and by (kind, status, month
+ * of joining). A query therefore reads one counter per group and never reads the members. The
+ * code that stores member records calls census_deltas() for each one. The functions are
+ * pure. */
 #ifndef CHAPTERD_CENSUS_H
 #define CHAPTERD_CENSUS_H
 
@@ -18,17 +20,18 @@ struct census_delta {
 };
 #define CENSUS_DELTAS_MAX 4
 
-/* What changes in the counters when a member's value of tier federation changes from old to
- * new; SLICE_NONE or nil: there is no member.  Returns how many deltas there are. */
+/* Compute the counter changes for a member whose federation-tier value changes from old_value
+ * to new_value. SLICE_NONE or nil means that there is no member. Return the number of
+ * deltas. */
 size_t census_deltas(struct slice old_value, struct slice new_value,
                      struct census_delta out_deltas[CENSUS_DELTAS_MAX]);
 
-/* The parts of a key. */
+/* A decoded counter key. */
 struct census_group {
     enum member_kind kind;
     enum member_status status;
-    char country[3];       /* "" if withdrawn; of CENSUS_COUNTRY */
-    uint16_t joined_month; /* of CENSUS_MONTH, as in member_facts */
+    char country[3];       /* for CENSUS_COUNTRY; "" if the field is withdrawn */
+    uint16_t joined_month; /* for CENSUS_MONTH; encoded as in member_facts */
 };
 void census_group_of(const uint8_t key[CENSUS_COUNTER_SIZE], struct census_group *out_group);
 

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* freshness.h - is a feed current?  By its own beats, and HQ's that they echo. */
+/* freshness.h - Decide whether this node's copy of another chapter's data is up to date.
+ *
+ * Each chapter signs regular heartbeats that name its newest change and echo the latest
+ * heartbeat of headquarters (HQ). The echo proves that a heartbeat is recent without comparing
+ * wall clocks. sync/beats.c records HQ's heartbeats here, and status reports, member counts and
+ * transfers ask for the result. The functions are pure. */
 #ifndef CHAPTERD_FRESHNESS_H
 #define CHAPTERD_FRESHNESS_H
 
@@ -8,8 +13,8 @@
 enum feed_state { STATE_CURRENT, STATE_BEHIND, STATE_STALE, STATE_FORKED, STATE_REVOKED };
 const char *freshness_state_name(enum feed_state state);
 
-/* When HQ's beats were first heard (or, at HQ, sent), by the monotonic clock (R15.8): a
- * ring. */
+/* A ring buffer of HQ's heartbeats, each with the monotonic time at which it first arrived or,
+ * at HQ, was sent (R15.8). */
 #define HQ_BEATS_KEPT 64
 struct hq_beats {
     struct {
@@ -20,14 +25,16 @@ struct hq_beats {
     size_t next;
 };
 void freshness_note_hq(struct hq_beats *beats, uint64_t boot, uint64_t counter, int64_t now_ms);
-/* Age of that beat of HQ, -1 if it is not known. */
+/* Return the age of that heartbeat of HQ in milliseconds, or -1 if it is unknown. */
 int64_t freshness_hq_age(const struct hq_beats *beats, uint64_t boot, uint64_t counter,
                          int64_t now_ms);
-/* Was HQ heard within BEAT_FRESH_MS?  If not, arrival alone counts (R15.7). */
+/* Check whether a heartbeat of HQ arrived within BEAT_FRESH_MS. If none did, the arrival of a
+ * chapter's heartbeat is enough to make its feed current (R15.7). */
 bool freshness_hq_heard(const struct hq_beats *beats, int64_t now_ms);
 
-/* For how long the feed of another origin stays current if nothing more comes; 0: it is not.
- * *out_proven: an echo of HQ's beats, or HQ's own beat, says so; else only that a beat came. */
+/* Return how long another origin's feed stays current without a further heartbeat, or 0 if it
+ * is not current. *out_proven is true if the result rests on an echo or on HQ's own heartbeat,
+ * and false if it rests only on the time of arrival. */
 int64_t freshness_left_ms(const struct replica_feed *feed, const struct hq_beats *beats,
                           bool is_hq, int64_t now_ms, bool *out_proven);
 enum feed_state freshness_state(const struct replica_feed *feed, const struct hq_beats *beats,

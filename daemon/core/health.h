@@ -1,38 +1,42 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* health.h - does a chapter keep the federation's rules?  Pure, and of nothing but what every
- * node holds, so that the chapter finds what HQ finds.  Dates are days since 1970. */
+/* health.h - Check whether a chapter complies with the federation's rules.
+ *
+ * The rules set a minimum number of members, a limit on missed count dates, and offices that
+ * must be filled. control/federation/health.c gathers the facts and calls health_judge(). The
+ * check is pure and uses only data that every node holds, so a chapter and headquarters get the
+ * same result. Dates are days since 1970. */
 #ifndef CHAPTERD_CORE_HEALTH_H
 #define CHAPTERD_CORE_HEALTH_H
 
 #include "proto/seats.h"
 
-#define HEALTH_DAYS_MAX 40 /* three years of days that count */
+#define HEALTH_DAYS_MAX 40 /* three years of count dates */
 #define HEALTH_NOT_COUNTED UINT64_MAX
 
 struct health_facts {
     int32_t today;
-    uint64_t members; /* active, now */
+    uint64_t members; /* currently active members */
     struct health_day {
         int32_t date;
-        uint64_t members;    /* HEALTH_NOT_COUNTED */
-        bool missed;         /* the chapter did not sign it */
-    } days[HEALTH_DAYS_MAX]; /* that it was in, the newest first */
+        uint64_t members;    /* or HEALTH_NOT_COUNTED */
+        bool missed;         /* the chapter signed no count for this date */
+    } days[HEALTH_DAYS_MAX]; /* the count dates that included the chapter, newest first */
     size_t day_count;
     struct health_seat {
         bool held;
-        int32_t vacated;     /* 0: nobody ever held it */
-    } seats[RULE_SEATS_MAX]; /* those of the rules */
+        int32_t vacated;     /* the date it fell vacant; 0 if it was never held */
+    } seats[RULE_SEATS_MAX]; /* the offices that the rules require */
 };
 
 enum health_state { HEALTH_GOOD, HEALTH_AT_RISK, HEALTH_FAILING };
 
 struct health {
     enum health_state state;
-    int32_t since; /* unless it is good */
+    int32_t since; /* when the state began; unused for HEALTH_GOOD */
     struct health_finding {
         bool broken;
         uint64_t found;
-        int32_t since; /* it is known to be broken */
+        int32_t since; /* the first date on which the rule is known to be broken */
     } findings[RULE_KINDS];
 };
 

@@ -1,20 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* judge.h - do these changes lead my rows to that head?  Judge first, then put.
+/* judge.h - Validate a list of changes against the checksum that their author signed.
  *
- * R13.8: the caller gives the sums that it holds and, for every change, the version that it
- * has.  The judge computes S' = S - old + new for each tier and compares S' with the head.
- * Nothing is written.  Pure.
- * (Lewi et al. 2019: a verified transition, whoever handed it over.) */
+ * records/apply.c, sync/staging.c and recovery/offers.c call this before they accept changes
+ * from a peer. The caller supplies its current sum S for each tier (group of fields with the
+ * same visibility) and the stored version of each changed record. This module computes S' = S -
+ * old + new and compares S' with the digest in the signed head (R13.8). The functions are pure
+ * and write nothing.
+ *
+ * A match proves that the changes are authentic, regardless of which peer delivered them (Lewi
+ * et al. 2019). */
 #ifndef CHAPTERD_JUDGE_H
 #define CHAPTERD_JUDGE_H
 
 #include "proto/digest.h"
 #include "proto/head.h"
 
-/* The version that a node has of a record.  Its tiers may have different seqs. */
+/* The stored version of a record. Its tiers may be at different sequence numbers. */
 struct row_version {
     enum record_type type;
-    unsigned tiers; /* 0: none */
+    unsigned tiers; /* 0 if the record is not stored */
     uint64_t seq[TIERS_PUBLISHED];
     uint8_t salt[SALT_SIZE];
     struct slice value[TIERS_PUBLISHED];
@@ -22,25 +26,26 @@ struct row_version {
 
 struct judge {
     const char *origin;
-    unsigned tiers; /* that are judged */
-    /* The seq at which each tier stands: changes up to there are skipped. */
+    unsigned tiers; /* the tiers to validate */
+    /* The current sequence number of each tier. Changes up to it are skipped. */
     uint64_t from[TIERS_PUBLISHED];
-    uint64_t up_to; /* the head's seq: a change beyond it is a contradiction */
+    uint64_t up_to; /* the head's sequence number; a later change is a contradiction */
     bool contradiction;
     struct digest_sum sum[TIERS_PUBLISHED];
 };
 
-/* The caller fills sum[] of the tiers before the first change. */
+/* Start a validation. The caller must fill in sum[] for the tiers before the first change. */
 void judge_init(struct judge *judge, const char *origin, unsigned tiers,
                 const uint64_t from[TIERS_PUBLISHED], uint64_t up_to);
-/* Takes one change.  Returns the tiers in which it is news: it is put there if the verdict is
- * good. */
+/* Add one change to the sums. Return the tiers in which it is newer than the stored version.
+ * The caller stores it in those tiers if the verdict is good. */
 unsigned judge_change(struct judge *judge, const struct change *change,
                       const struct row_version *old);
-/* Takes a removal out that the head's horizon has passed (R13.8, step 5). */
+/* Subtract a tombstone that has expired because the head's horizon passed it (R13.8, step
+ * 5). */
 void judge_drop(struct judge *judge, unsigned tiers, const uint8_t id[ID_SIZE],
                 const struct row_version *old);
-/* The tiers whose digest and count equal the head's. */
+/* Return the tiers whose digest and record count match the head. */
 unsigned judge_verdict(const struct judge *judge, const struct head *head);
 
 #endif

@@ -1,26 +1,31 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pause.h - how long nothing is asked of a peer that failed.  Each has its own pause, so that
- * whoever claims what it does not have holds off nobody else.  Pure. */
+/* pause.h - Compute the exponential backoff after a failed fetch from a peer.
+ *
+ * core/replica.c keeps a separate backoff for each peer, so a peer that advertises data it does
+ * not have cannot delay fetches from the others. The functions are pure. */
 #ifndef CHAPTERD_PAUSE_H
 #define CHAPTERD_PAUSE_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define PAUSE_FAILURES_MAX 16 /* counted no further; then the pause is the longest */
+#define PAUSE_FAILURES_MAX 16 /* the failure count stops here, at the longest delay */
 
-/* What came of asking one peer for one tier of one feed. */
+/* The backoff state for fetching one tier of one feed from one peer. */
 struct pause {
     int64_t until_ms;
-    uint32_t failures; /* in a row */
-    uint32_t round;    /* in which it failed last */
+    uint32_t failures; /* consecutive failures */
+    uint32_t round;    /* the round of the last failure */
 };
 
-/* A number below that bound; random_state repeats it. */
+/* Return a pseudorandom number less than `below`. The same random_state gives the same
+ * number. */
 uint64_t pause_jitter(uint64_t *random_state, uint64_t below);
-/* After so many failures before: doubled each time within its limits, and a random part. */
+/* Return the delay in milliseconds after that many earlier failures. It doubles with each
+ * failure up to a limit, and jitter is added. */
 int64_t pause_length(uint64_t *random_state, uint32_t failures);
-/* The peer failed.  True if that was the first time in this round. */
+/* Record a failure and start the delay. Return true for the peer's first failure in this
+ * round. */
 bool pause_begin(struct pause *pause, uint32_t round, uint64_t *random_state, int64_t now_ms);
 
 #endif

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peer.h - whom a node dials: HQ, the next listening chapter in code order (a ring, so that the
- * graph is connected without HQ), and two more by rendezvous hashing (Thaler, Ravishankar
- * 1998).
- * Pure: the same roster gives the same choice. */
+/* peer.h - Choose the peers that a node connects to.
+ *
+ * A chapter connects to headquarters (HQ) and to the next listening chapter in order of chapter
+ * code. That ring keeps the network connected when HQ is offline. Two more peers are chosen by
+ * rendezvous hashing (Thaler and Ravishankar 1998). sync/dial.c calls this pure function, so
+ * the same list of chapters always gives the same choice. */
 #ifndef CHAPTERD_PEER_H
 #define CHAPTERD_PEER_H
 
@@ -11,7 +13,8 @@
 
 #define PEERS_DIALLED_MAX (2 + DIAL_EXTRA)
 
-/* roster: entries in ascending order of code.  Writes indices into it; returns how many. */
+/* Store the indices of the chosen roster entries in out_indices and return their number. The
+ * roster must be sorted by code. */
 size_t peer_choose(const char *self, const struct roster_entry *const *roster, size_t count,
                    size_t out_indices[PEERS_DIALLED_MAX]);
 

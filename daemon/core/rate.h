@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rate.h - how much of something in a while: a bucket of tokens that fills up by itself.
- * Pure: the caller owns the bucket and tells the time. */
+/* rate.h - Limit a rate with a token bucket.
+ *
+ * sync/peer_limits.c and sync/serve.c use it to limit the messages and bytes of each peer. The
+ * functions are pure. The caller owns the bucket and passes in the time. */
 #ifndef CHAPTERD_RATE_H
 #define CHAPTERD_RATE_H
 
@@ -8,22 +10,22 @@
 #include <stdint.h>
 
 struct rate_limit {
-    uint64_t burst;      /* at once, after a while without */
-    uint64_t per_second; /* in the long run */
+    uint64_t burst;      /* the capacity of the bucket */
+    uint64_t per_second; /* the refill rate */
 };
-/* All zeros: full. */
+/* A token bucket. A zeroed bucket is full. */
 struct rate {
-    uint64_t used; /* thousandths of tokens that are not back yet */
+    uint64_t used; /* thousandths of tokens that have not been refilled yet */
     int64_t at_ms;
 };
 
-/* Is there a token? */
+/* Check whether at least one token is available. */
 bool rate_has(struct rate *rate, const struct rate_limit *limit, int64_t now_ms);
-/* Takes cost tokens, even if that is more than there are. */
+/* Take `cost` tokens, even if fewer are available. */
 void rate_charge(struct rate *rate, const struct rate_limit *limit, uint64_t cost,
                  int64_t now_ms);
-/* Takes cost tokens if there is at least one; else false.  So even what costs more than the
- * bucket holds is possible. */
+/* Take `cost` tokens if at least one is available, and return false otherwise. An operation
+ * that costs more than the bucket's capacity is therefore still possible. */
 bool rate_take(struct rate *rate, const struct rate_limit *limit, uint64_t cost,
                int64_t now_ms);
 

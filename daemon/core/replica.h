@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* replica.h - what to fetch from whom, and how far each feed is known to be.  Pure: a step
- * takes an input and the time, changes the caller's structs, and lists effects for the node to
- * carry out.
+/* replica.h - Decide which missing changes to fetch, from which peer, and when (anti-entropy).
  *
- * Events travel by PUB/SUB, which may lose anything; this is what makes up for it.  Peers claim
- * (hello, parked events) to stand somewhere; where a claim is beyond my own state, one `want`
- * per (feed, tiers) goes to one peer at a time, with backoff, until the digests agree. */
+ * New changes are broadcast over PUB/SUB, which may lose any message. Peers also report how far
+ * they have got in each chapter's sequence of changes (its feed). When such a claim is ahead of
+ * the local state, this module plans one fetch request (`want` on the wire) per feed and set of
+ * tiers. It asks one peer at a time, with backoff, until the signed digests match.
+ *
+ * The module is a pure state machine. turn/feeds.c passes each input and the time to
+ * replica_step(), which updates the caller's structs and returns effects for the node to carry
+ * out. */
 #ifndef CHAPTERD_REPLICA_H
 #define CHAPTERD_REPLICA_H
 
@@ -19,21 +22,21 @@ struct replica_claim {
 
 bool replica_claim_newer(const struct replica_claim *claim, const struct feed_mark *mark);
 
-/* A chapter's node with which there is at least one link. */
+/* A peer, which is the node of another chapter, and what it claims to hold. */
 struct replica_peer {
     char code[CODE_SIZE];
     bool up;
     struct replica_claim claim[ORIGINS_MAX][TIERS_PUBLISHED];
     struct pause pause[ORIGINS_MAX][TIERS_PUBLISHED];
-    uint32_t wants; /* under way */
-    bool silent;    /* one was not answered, and nothing good came since */
+    uint32_t wants; /* fetch requests in progress */
+    bool silent;    /* it left a request unanswered and has delivered nothing valid since */
 };
 
 #define MISMATCH_PEERS_MAX 4
 struct replica_pull {
     bool active;
     unsigned tiers;
-    uint32_t peer; /* index */
+    uint32_t peer; /* index into replica.peers */
     uint64_t request;
     uint64_t epoch;
     uint64_t since;
@@ -43,40 +46,42 @@ struct replica_pull {
 };
 
 struct replica_tier {
-    struct replica_claim target; /* the newest head that anyone claims, or that was proven */
-    struct replica_claim proven; /* the newest that a verified head or beat names */
-    uint32_t attempts;           /* pulls begun: each time another peer is first */
-    int64_t behind_since_ms;     /* 0: not behind */
-    int64_t retry_at_ms;         /* nobody is asked before */
-    uint32_t failures;           /* in a row, whoever failed */
-    uint32_t round;              /* grows with each advance */
+    struct replica_claim target; /* the newest position that is claimed or verified */
+    struct replica_claim proven; /* the newest position named by a verified head or heartbeat */
+    uint32_t attempts;           /* fetches started; used to rotate through the peers */
+    int64_t behind_since_ms;     /* 0 if not behind */
+    int64_t retry_at_ms;         /* no fetch starts before this time */
+    uint32_t failures;           /* consecutive failures, over all peers */
+    uint32_t round;              /* incremented each time the tier advances */
     uint32_t failed_peers;       /* in this round */
-    uint32_t answered;           /* peer whose answer ended last, plus one; 0: none */
-    bool snapshot;               /* ask since 0 */
-    bool damaged; /* my own rows do not match my head: any verified list replaces them */
-    bool counted; /* recounted clean since the last advance */
+    uint32_t answered;           /* 1 + the peer whose answer ended last; 0 if none */
+    bool snapshot;               /* request a snapshot (a list since 0) */
+    /* the local rows do not match their head, so any verified list replaces them */
+    bool damaged;
+    bool counted; /* a recount since the last advance found no damage */
     uint32_t mismatch_peer[MISMATCH_PEERS_MAX];
     uint32_t mismatches;
 };
 
 struct replica_feed {
     struct feed feed;
-    bool followed[TIERS_PUBLISHED]; /* this node replicates that tier of it */
-    bool fetchable;                 /* it is a known chapter's, and something of it is taken */
-    bool ended;   /* HQ suspended or revoked it: nothing is taken beyond until */
-    bool revoked; /* for good: whoever stands beyond goes back to there */
+    bool followed[TIERS_PUBLISHED]; /* this node replicates that tier */
+    bool fetchable; /* the chapter is known, and some of its changes are accepted */
+    bool ended;     /* suspended or revoked: accept nothing after `until` */
+    bool revoked;   /* ended permanently: nodes that are past `until` roll back to it */
     struct replica_claim until;
     bool own;
     struct replica_tier tier[TIERS_PUBLISHED];
-    struct replica_pull pull[TIERS_PUBLISHED]; /* a pull of both tiers sits in the first */
-    /* freshness */
-    struct beat beat; /* newest by (boot, counter); boot 0: none */
+    struct replica_pull pull[TIERS_PUBLISHED]; /* a fetch of both tiers uses the first slot */
+    /* Used by freshness.h. */
+    struct beat beat; /* the newest heartbeat by (boot, counter); boot is 0 if none */
     int64_t beat_at_ms;
 };
 
 struct replica {
     bool is_hq;
-    struct replica_feed **feeds; /* of the caller, any order; index = the feed's index */
+    /* owned by the caller, in any order; a feed's index refers to this array */
+    struct replica_feed **feeds;
     size_t feed_count;
     struct replica_peer **peers;
     size_t peer_count;
@@ -86,15 +91,15 @@ struct replica {
 };
 
 enum replica_input_kind {
-    INPUT_CLAIM, /* peer says where it stands in feed/tier: epoch, seq */
-    INPUT_HEARD, /* a verified head or beat of feed names (epoch, seq); who has it is open */
-    INPUT_GAP, /* an event of peer was parked: its head is claimed, and due after GAP_WAIT_MS */
-    INPUT_CHUNK,     /* the pull's next chunk came */
-    INPUT_ADVANCED,  /* tiers of feed reached a head: clears failures, mismatches, behind */
-    INPUT_ENDED,     /* the pull of request is over: success or not */
-    INPUT_FAILED,    /* the pull of request failed: refused, timed out, peer lost */
-    INPUT_MISMATCH,  /* peer's list did not lead my rows to its head */
-    INPUT_RECOUNTED, /* result of a recount: clean or damaged */
+    INPUT_CLAIM,    /* `peer` claims to hold `feed` and `tiers` up to (epoch, seq) */
+    INPUT_HEARD,    /* a verified head or heartbeat names (epoch, seq); its holder is unknown */
+    INPUT_GAP,      /* an out-of-order event from `peer` was parked; fetch after GAP_WAIT_MS */
+    INPUT_CHUNK,    /* the next chunk of a fetch arrived */
+    INPUT_ADVANCED, /* `tiers` reached a new head; resets failures, mismatches and lag */
+    INPUT_ENDED,    /* the answer to `request` is complete, whether valid or not */
+    INPUT_FAILED,   /* `request` was refused, timed out or lost its peer */
+    INPUT_MISMATCH, /* the changes from `peer` did not match their head */
+    INPUT_RECOUNTED, /* a recount found the local rows clean or damaged */
     INPUT_PEER_DOWN,
     INPUT_TICK
 };
@@ -107,14 +112,15 @@ struct replica_input {
     uint64_t seq;
     uint64_t request;
     bool clean;
-    bool first; /* a claim in the first hello of a link: no event is on its way */
-    /* Of a mismatch: it came in the answer to a want, not in an event that came unasked. */
+    bool first; /* the claim is from a link's first hello, so no event is in flight */
+    /* For INPUT_MISMATCH: the changes answered a fetch request and were not a broadcast
+     * event. */
     bool answer;
 };
 
 enum replica_effect_kind {
-    EFFECT_WANT,   /* send want(feed, tiers, epoch, since) to peer under request */
-    EFFECT_RECOUNT /* recount my rows of feed/tiers */
+    EFFECT_WANT,   /* send a fetch request (feed, tiers, epoch, since, request) to `peer` */
+    EFFECT_RECOUNT /* recompute the digests of the local rows of `feed` and `tiers` */
 };
 struct replica_effect {
     enum replica_effect_kind kind;
@@ -128,29 +134,30 @@ struct replica_effect {
 #define REPLICA_EFFECTS_MAX 64
 struct replica_effects {
     size_t count;
-    int64_t next_ms; /* when a TICK is due at the latest; INT64_MAX if nothing waits */
+    int64_t next_ms; /* the deadline for the next INPUT_TICK; INT64_MAX if none */
     struct replica_effect list[REPLICA_EFFECTS_MAX];
 };
 
-/* Effects are appended; those that do not fit come with the next TICK. */
+/* Process one input and append the effects. Effects that do not fit are returned by the next
+ * INPUT_TICK. */
 void replica_step(struct replica *replica, const struct replica_input *input, int64_t now_ms,
                   struct replica_effects *out_effects);
 
-/* The active pull with that request, NULL if it is not (any more) one. */
+/* Return the active fetch with that request number, or NULL if there is none. */
 struct replica_pull *replica_pull_of(struct replica *replica, uint64_t request,
                                      uint32_t *out_feed);
-/* By the keys in force now, a beat of the feed is not its origin's: what the beat proved counts
- * no more (R15.4). */
+/* Forget the position that the feed's heartbeat proved. Call this when the heartbeat no longer
+ * verifies with the origin's current keys (R15.4). */
 void replica_disproved(struct replica *replica, uint32_t index);
-/* Whoever failed to bring the feed may be asked at once: it was not their fault. */
+/* Clear all backoff for the feed. Call this when the failures were not the peers' fault. */
 void replica_forgive(struct replica *replica, uint32_t index);
-/* Takes over where the roster ends the feed: nothing beyond is fetched.  If the end is lifted,
- * what was held back is fetched again. */
+/* Copy from the roster the point at which the feed ends. Nothing after it is fetched. If the
+ * end is lifted, the changes that were held back are fetched. */
 void replica_set_end(struct replica *replica, uint32_t index, const struct feed_term *term);
-/* Is there something to fetch up to where the feed ended? */
+/* Check whether an ended feed still needs a fetch to reach its end point. */
 bool replica_end_missed(const struct replica_feed *feed, enum tier tier);
-/* May a list since 0 that verifies by itself prove divergence (R13.12)?  Only after a clean
- * recount. */
+/* Check whether a snapshot that is valid in itself may be taken as proof of divergence
+ * (R13.12). This requires a recount that found the local rows undamaged. */
 bool replica_may_prove(const struct replica_feed *feed, enum tier tier,
                        const struct head *head);
 

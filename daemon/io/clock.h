@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* clock.h - the clocks, a seam of the simulator.  Wall time decides nothing in the protocol but
- * when a day begins. */
+/* clock.h - Read the system's clocks.
+ *
+ * The simulator links its own versions of these functions to control time. The protocol uses
+ * wall-clock time only to decide when a count date begins. */
 #ifndef CHAPTERD_CLOCK_H
 #define CHAPTERD_CLOCK_H
 
 #include <stdint.h>
 
-int64_t clock_monotonic_ms(void); /* never goes back; its zero means nothing */
-int64_t clock_boot_ms(void);      /* the same, and goes on while the machine sleeps */
+int64_t clock_monotonic_ms(void); /* never goes back; starts at an arbitrary value */
+int64_t clock_boot_ms(void);      /* also monotonic, but runs while the machine sleeps */
 int64_t clock_wall_ms(void);      /* since 1970, UTC */
 
 static inline uint64_t clock_wall_s(void)

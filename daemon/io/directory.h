@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* directory.h - the lock of a node's directory: one process has it at a time. */
+/* directory.h - Lock a node's data directory, so that only one process uses it at a time.
+ *
+ * The daemon holds the lock while it runs. So do the commands that change a directory, such as
+ * init, join and restore. */
 #ifndef CHAPTERD_DIRECTORY_H
 #define CHAPTERD_DIRECTORY_H
 
 #include "chapterd/status.h"
 
-/* Takes DIR/lock (flock) and writes this process's id into it.  LOCKED if another process has
- * it: *out_pid is that one's, or 0 if it is just starting. */
+/* Lock DIR/lock with flock() and write this process's id into it. Return LOCKED if another
+ * process holds the lock. *out_pid is then that process's id, or 0 if it has not written its id
+ * yet. */
 enum status directory_lock(const char *dir, int *out_fd, long *out_pid) MUST_CHECK;
 void directory_unlock(int *fd);
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* file.h - files that are whole or not there, and errno as a status. */
+/* file.h - Write files atomically and durably, and convert errno to a status.
+ *
+ * The rest of io/ uses these helpers for key files, backups and the store's files. */
 #ifndef CHAPTERD_FILE_H
 #define CHAPTERD_FILE_H
 
@@ -7,17 +9,18 @@
 
 #include <limits.h>
 
-/* DIR/NAME; TOO_LARGE. */
+/* Format "DIR/NAME". Return TOO_LARGE if it does not fit. */
 enum status file_path(char out[PATH_MAX], const char *dir, const char *name) MUST_CHECK;
-/* For CLEANUP; -1 is none. */
+/* Close *fd unless it is -1. Use this with CLEANUP. */
 void file_close(const int *fd);
 enum status file_write_all(int fd, struct slice data) MUST_CHECK;
-/* Writes a new file under another name, syncs it, renames it, and syncs the directory: at any
- * moment path is the old file or the new one. */
+/* Replace a file atomically: write a temporary file, sync it, rename it and sync the directory.
+ * At every moment, `path` is either the old file or the complete new one. */
 enum status file_write_safely(const char *path, unsigned mode, struct slice data) MUST_CHECK;
-/* fsync of the directory that path is in: a name made or changed there is durable. */
+/* Sync the directory that contains `path`, so that a name created or changed there is
+ * durable. */
 enum status file_sync_parent(const char *path) MUST_CHECK;
-/* Of a failed system call. */
+/* Convert the errno of a failed system call to a status. */
 enum status status_of_errno(int error);
 
 #endif

@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* full.h - why nothing more can be written to a node's directory, and what helps. */
+/* full.h - Name the reasons why the store cannot be written, each with a message and a remedy.
+ *
+ * The store picks a cause when a write fails. The log, command errors, alarms and startup
+ * errors all take their wording from this table. */
 #ifndef CHAPTERD_FULL_H
 #define CHAPTERD_FULL_H
 
 #include "chapterd/status.h"
 
-/* X(cause, what is so, remedy) */
+/* X(cause, message, remedy) */
 #define FULL_TABLE(X)                                                                          \
-    X(FULL_STORE, "the store is full (it has reached store_size)",                         \
+    X(FULL_STORE, "the store is full (it has reached store_size)",                             \
       "raise store_size and restart the daemon, or remove members to free space")              \
     X(FULL_DISK, "the store's disk is full", "free space on the disk")                         \
     X(FULL_QUOTA, "the daemon's user has used up its disk quota",                              \
@@ -28,9 +31,11 @@ enum full_cause { FULL_TABLE(FULL_ENUM) };
 
 const char *full_text(enum full_cause cause);
 const char *full_remedy(enum full_cause cause);
-/* Of a write's errno; 0: it was not the system. */
+/* Return the cause for the errno of a failed write. 0 means that the store reached
+ * store_size. */
 enum full_cause full_of_errno(int error);
-/* Looks at the directory and at this process; FULL_QUOTA if neither shows why. */
+/* Find the cause by inspecting the file system and this process's limits. Return FULL_QUOTA if
+ * neither explains the failure. */
 enum full_cause full_look(const char *dir);
 
 #endif

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* identity.h - a node's keys, in DIR/keys (0700, files 0600).
+/* identity.h - Create, store and load a node's secret keys.
  *
- * Key files are text of one line, written to a temporary file, synced, renamed, parent synced;
- * others' permission bits on one are an error, not a warning. */
+ * A node has an Ed25519 key for signing and a CURVE key for its connections. The init, join and
+ * restore commands create them in DIR/keys (mode 0700), and the daemon loads them at startup.
+ * Each key file is one line of text, has mode 0600 and is written atomically. A key file that
+ * other users can access is an error, not a warning. */
 #ifndef CHAPTERD_IDENTITY_H
 #define CHAPTERD_IDENTITY_H
 
@@ -14,33 +16,37 @@ struct identity {
     uint8_t curve_secret[KEY_SIZE];
 };
 
-/* Makes DIR (0700, parents too) and DIR/keys with fresh keys.  EXISTS if there is a signing
- * key: that one is made last, and never replaced. */
+/* Create DIR with its parents, and DIR/keys with new keys. DIR gets mode 0710, so that its
+ * group can reach the control socket. Return EXISTS if there is a signing key. That key is
+ * written last and is never overwritten. */
 enum status identity_create(const char *dir, struct identity *out_identity) MUST_CHECK;
-/* NOT_FOUND; DENIED if a file is readable by others or not by us; INVALID if it is garbled. */
+/* Load the keys. Return NOT_FOUND if a file is missing, DENIED if other users can access it or
+ * this user cannot, and INVALID if it is malformed. */
 enum status identity_load(const char *dir, struct identity *out_identity) MUST_CHECK;
-/* Which of the two key files are there, whatever is in them. */
+/* Report which of the two key files exist, without reading them. */
 enum status identity_look(const char *dir, bool *out_sign, bool *out_curve) MUST_CHECK;
-/* For a backup's keys.  identity_prepare makes DIR and DIR/keys as identity_create does;
- * identity_store does so too, and writes the keys.  EXISTS if DIR has a signing key. */
+/* Restore the keys from a backup. identity_prepare() creates DIR and DIR/keys like
+ * identity_create(). identity_store() does the same and also writes the keys. Both return
+ * EXISTS if DIR has a signing key. */
 void identity_of_seeds(const uint8_t seed[KEY_SIZE], const uint8_t curve_secret[KEY_SIZE],
                        struct identity *out_identity);
 enum status identity_prepare(const char *dir) MUST_CHECK;
 enum status identity_store(const char *dir, const struct identity *identity) MUST_CHECK;
 void identity_wipe(struct identity *identity);
-/* The signing key that is to follow the present one has a file of its own.  NOT_FOUND. */
+/* Store or load the next signing key, which has its own file during a key change. Loading
+ * returns NOT_FOUND if there is none. */
 enum status identity_store_next(const char *dir, const struct sign_key *key) MUST_CHECK;
 enum status identity_load_next(const char *dir, struct sign_key *out_key) MUST_CHECK;
-/* Puts that file in the place of the present key's. */
+/* Replace the current signing key's file with that of the next key. */
 enum status identity_promote_next(const char *dir) MUST_CHECK;
-/* Fresh Ed25519 key pair. */
+/* Generate an Ed25519 key pair. */
 void identity_make_sign_key(struct sign_key *out_key);
-/* A signing key's printed form, for paper: "recovery1-" and 14 groups of 4 characters with "-"
- * between them.  These are the 32-byte seed and 3 bytes that show a slip of the pen, the first
- * of BLAKE2b-256("chapterd rec 1\0\0" || seed), in base32 with Crockford's alphabet (no I, L,
- * O, U).  Case and dashes do not matter to the reader. */
+/* Format a signing key for writing down on paper: "recovery1-" and 14 groups of 4 characters,
+ * separated by "-". The groups encode the 32-byte seed and a 3-byte checksum in Crockford's
+ * base32 (no I, L, O or U). The checksum is the start of BLAKE2b-256("chapterd rec 1\0\0" ||
+ * seed). The parser ignores case and dashes. */
 void identity_format_recovery(const struct sign_key *key, char out_text[128]);
-/* INVALID if it is not one. */
+/* Parse that format. Return INVALID if the text is malformed or its checksum is wrong. */
 enum status identity_parse_recovery(const char *text, struct sign_key *out_key) MUST_CHECK;
 
 #endif

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* leaves.h - many leaves of a digest, summed by a second thread while the turn puts their rows.
- * The result is that of digest_add and digest_subtract.  For a few leaves no thread is made. */
+/* leaves.h - Hash large batches of records on a second thread.
+ *
+ * A chapter's checksum (its digest) is the sum of one hash, called a leaf, per record.
+ * own/write.c and sync/staging.c add leaves here, and a helper thread sums them while the event
+ * loop stores the rows. The result equals that of digest_add() and digest_subtract(). A small
+ * batch uses no thread. */
 #ifndef CHAPTERD_IO_LEAVES_H
 #define CHAPTERD_IO_LEAVES_H
 
@@ -15,7 +19,7 @@ struct leaves_pile {
     const char *origin;
     size_t count;
     size_t values_size;
-    struct digest_sum sum[TIERS_PUBLISHED]; /* of those that were worked off */
+    struct digest_sum sum[TIERS_PUBLISHED]; /* of the leaves processed so far */
     struct {
         struct change change;
         enum tier tier;
@@ -27,18 +31,20 @@ struct leaves_pile {
 struct leaves {
     struct digest_sum *sums;
     size_t count;
-    bool running; /* the thread has the pile that is not being filled */
+    bool running; /* the thread is working on the pile that is not being filled */
     pthread_t thread;
     unsigned filled;
     struct leaves_pile pile[2];
 };
 
-/* sums, one for each tier, and origin must stay until leaves_done. */
+/* Start a batch. `sums` has one sum per tier. It and `origin` must stay valid until
+ * leaves_done(). */
 void leaves_init(struct leaves *leaves, const char *origin, struct digest_sum *sums);
-/* sign is 1 or -1.  The change is copied.  Count and bytes of the sum follow at once, its lanes
- * with leaves_done. */
+/* Add (sign 1) or subtract (sign -1) a leaf. The change is copied. The sum's count and bytes
+ * are updated at once, but its lanes are complete only after leaves_done(). */
 void leaves_add(struct leaves *leaves, enum tier tier, const struct change *change, int sign);
-/* Waits for the thread.  Takes one that is zeroed, or done already. */
+/* Wait for the thread and complete the sums. It is safe to call this on a zeroed or finished
+ * batch. */
 void leaves_done(struct leaves *leaves);
 
 #endif

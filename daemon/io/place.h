@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* place.h - what surrounds a node's files: who else may see or change them, and how much room
- * their disk has. */
+/* place.h - Check the permissions of a node's files and the free space on their disk.
+ *
+ * The `doctor` command (control/diagnosis/doctor.c) runs these checks. */
 #ifndef CHAPTERD_PLACE_H
 #define CHAPTERD_PLACE_H
 
@@ -10,15 +11,17 @@
 
 enum place_fault {
     PLACE_FINE,
-    PLACE_OPEN,   /* others than the owner may read or write it */
-    PLACE_FOREIGN /* another user owns it: this one may be shut out at the next start */
+    PLACE_OPEN,   /* users other than the owner can read or write it */
+    PLACE_FOREIGN /* another user owns it, so the next start may be denied access */
 };
 
-/* Looks at DIR/name and at what is in it; tells of the first fault. */
+/* Check DIR/name and the files directly in it. Return the first fault, with its path in
+ * out_path. */
 enum place_fault place_look(const char *dir, const char *name, char out_path[PATH_MAX]);
-/* May others put files into DIR, or take some away? */
+/* Check whether other users can create or delete files in DIR. */
 bool place_others_write(const char *dir);
-/* Bytes that this user can still write to the disk of DIR; UINT64_MAX if it does not tell. */
+/* Return the bytes available to this user on the disk of DIR, or UINT64_MAX if that is
+ * unknown. */
 uint64_t place_free_bytes(const char *dir);
 
 #endif

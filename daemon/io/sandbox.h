@@ -1,26 +1,29 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sandbox.h - takes from this process what a node never needs: system calls by seccomp, files
- * by Landlock.  Each is there if the kernel has it, and seccomp if the build had libseccomp. */
+/* sandbox.h - Restrict the daemon to the files and system calls that it needs.
+ *
+ * program/run.c enters the sandbox at startup. Landlock restricts file access and seccomp
+ * restricts system calls. Each is used if the kernel supports it, and seccomp also requires a
+ * build with libseccomp. */
 #ifndef CHAPTERD_SANDBOX_H
 #define CHAPTERD_SANDBOX_H
 
 #include <stdbool.h>
 
 struct sandbox_places {
-    const char *dir;        /* the node's: all that is in it may be changed */
-    const char *config;     /* the configuration file, which is read again; may be missing */
-    const char *backup_dir; /* where else files may be made; "": wherever the system does not
-                             * keep its own */
+    const char *dir;    /* the data directory, which stays fully writable */
+    const char *config; /* the configuration file, for reloading; it need not exist */
+    /* where backups may be written; "": anywhere outside the system's directories */
+    const char *backup_dir;
 };
 struct sandbox {
-    bool system_calls; /* are limited */
-    bool files;        /* are limited */
+    bool system_calls; /* seccomp is active */
+    bool files;        /* Landlock is active */
 };
 
-/* Limits the calling thread and those that it makes later, for good: call it before there are
- * other threads.  What cannot be limited stays as it was. */
+/* Permanently restrict the calling thread and the threads that it creates later. Call this
+ * before starting any threads. A restriction that is not supported is skipped. */
 void sandbox_enter(const struct sandbox_places *places, struct sandbox *out_sandbox);
-/* "seccomp, landlock", one of the two, or "none". */
+/* Describe the sandbox as "seccomp, landlock", "seccomp", "landlock" or "none". */
 const char *sandbox_text(const struct sandbox *sandbox);
 
 #endif

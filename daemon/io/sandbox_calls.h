@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sandbox_calls.h - limits the system calls of this process. */
+/* sandbox_calls.h - Deny dangerous system calls with seccomp.
+ *
+ * sandbox_enter() calls this once at startup. */
 #ifndef CHAPTERD_SANDBOX_CALLS_H
 #define CHAPTERD_SANDBOX_CALLS_H
 
 #include <stdbool.h>
 
-/* Sanitizers look for leaks with a process that traces this one, which must stay possible. */
+/* The sanitizer's leak check traces this process from a child process, so that must stay
+ * allowed. */
 #if defined(__SANITIZE_ADDRESS__)
 #define TRACED_BY_ITSELF 1
 #elif defined(__has_feature)
@@ -17,7 +20,7 @@
 #define TRACED_BY_ITSELF 0
 #endif
 
-/* False if this build or kernel cannot. */
+/* Install the filter. Return false if this build or the kernel does not support it. */
 bool sandbox_limit_calls(void);
 
 #endif

@@ -1,18 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* store.h - the node's one LMDB environment: rows of feeds, their sums, and what goes with
- * them.
+/* store.h - Store all of a node's data in one LMDB database.
  *
- * Reads and writes happen inside a store_txn.  What a write transaction put is visible to its
- * own reads, and to nobody else before store_commit_turn.  Slices that come out point into the
- * map: they are valid until the transaction ends or writes again.  The store judges nothing.
+ * The store holds each chapter's records as rows, together with their checksums (sums), indexes
+ * and counters. Every layer above io/ uses this interface, and store/ implements it. The store
+ * does not validate data. store/state.h lists the tables, and each format has a hex example
+ * next to the code that writes it.
  *
- * A *number* is a local feed number: the rows, index, removals, sums and census of one origin's
- * tiers live under it.  A number counts only when the feed's record points to it.  So a
- * snapshot is built under a fresh number, and then the record is changed: the *flip*.
+ * Reads and writes happen inside a store_txn. A write is visible to its own transaction at
+ * once, and to others only after the commit. Returned slices point into LMDB's memory map. They
+ * are valid until the transaction ends or writes again.
  *
- * LMDB's commits are always flushed; small turns go by a redo log (store/redo.h).
- * store/state.h has a map of the tables; the worked hex of each format stands beside the code
- * that writes it. */
+ * A *generation* is a local number under which one chapter's rows, index, tombstones, sums and
+ * member counters are stored. A generation is live only while the chapter's feed record points
+ * to it. A snapshot from a peer is therefore staged in a new generation, and one update of the
+ * feed record then switches to it.
+ *
+ * LMDB's commits are always flushed to disk. The small transaction of a typical event loop
+ * iteration (a turn) goes to a write-ahead log instead, the redo log (store/redo.h). */
 #ifndef CHAPTERD_STORE_H
 #define CHAPTERD_STORE_H
 
@@ -23,45 +27,46 @@
 
 struct store;
 
-/* Makes DIR/db: built in a temporary directory, synced, renamed, the parent synced.
- * EXISTS if there is one.  DENIED, NO_SPACE, IO. */
+/* Create DIR/db atomically: make it in a temporary directory, sync it, rename it and sync the
+ * parent. Return EXISTS if there is a store, or DENIED, NO_SPACE or IO. */
 enum status store_create(const char *dir) MUST_CHECK;
-/* Opens DIR/db and clears stale readers.  map_size is the upper bound of a sparse file, in
- * bytes.  NOT_FOUND, DENIED, STORE_NEWER, STORE_DAMAGED, ... */
+/* Open DIR/db and clear stale readers. map_size is the maximum size of the sparse data file in
+ * bytes. Errors include NOT_FOUND, DENIED, STORE_NEWER and STORE_DAMAGED. */
 enum status store_open(const char *dir, uint64_t map_size, struct store **out_store) MUST_CHECK;
 void store_close(struct store **store);
-/* Was DIR/db written by a program with addresses of another width?  Then store_open calls it
- * STORE_DAMAGED. */
+/* Check whether DIR/db was written on a system with another word size. store_open() reports
+ * such a store as STORE_DAMAGED. */
 bool store_is_foreign(const char *dir);
-/* Writes the data file anew, without what was deleted.  No transaction may be open, and the
- * disk needs room for both files.  The store is closed and opened again: after a failure *store
- * is the old one, or NULL (fatal). */
+/* Rewrite the data file so that no deleted data remains in it. No transaction may be open, and
+ * the disk needs space for both files. The store is closed and reopened. After a failure,
+ * *store is the old store or NULL, which is fatal. */
 enum status store_compact(struct store **store, const char *dir) MUST_CHECK;
-/* Makes DIR/db of the entries of a backup: the next size bytes of fd.  EXISTS if there is one
- * with other entries.  INVALID, UNSUPPORTED: those bytes are no store's entries. */
+/* Create DIR/db from a backup's entries, which are the next `size` bytes of fd. Return EXISTS
+ * if there is a store with different entries. Return INVALID or UNSUPPORTED if the bytes are
+ * not usable entries. */
 enum status store_install(const char *dir, int fd, uint64_t size) MUST_CHECK;
-/* From here on, when an open store turns out to be broken in the middle of a call (it became
- * shorter, the disk does not give a page, LMDB finds one that cannot be), `broken` is told what
- * was seen.  It must end the process: there is no way back from there. */
+/* Register a handler for damage that is found in the middle of an LMDB call: a truncated file,
+ * an unreadable page or a corrupt page. The handler gets a description. It must end the
+ * process, because the call cannot be resumed. */
 typedef void store_broken(const char *what);
 void store_on_broken(store_broken *broken);
-/* Why the last write had no room. */
+/* Return why the last write failed with NO_SPACE. */
 enum full_cause store_full_cause(const struct store *store);
 uint64_t store_file_bytes(struct store *store); /* size of the data file */
-uint64_t store_used_bytes(struct store *store); /* pages in use of the file, in bytes */
+uint64_t store_used_bytes(struct store *store); /* size of the pages in use */
 
-/* Another process that reads a state from before the newest commit: until it ends, or ends its
- * transaction, the file grows.  It has had the store open since before this one (store/map.c).
- * Readers that have died are removed on the way. */
+/* Another process that is reading an old state of the store. The file grows until that process
+ * or its transaction ends. Such a process must have opened the store before the daemon did
+ * (store/map.c). store_find_reader() also removes dead readers. */
 struct store_reader {
     int pid;
     uint64_t commits_since;
 };
 bool store_find_reader(struct store *store, struct store_reader *out);
 
-/* Each run renews a marker at its start and at a clean stop, both in the store and in
- * DIR/STORE_MARKER_NAME.  The marker tells whether DIR was copied since, or its store put back
- * from a copy, or its redo log lost.  Renewing it ends the log. */
+/* The run marker detects that DIR was copied, that its store was restored from a copy, or that
+ * its redo log was lost. The daemon renews it at startup and at a clean stop, both in the store
+ * and in DIR/STORE_MARKER_NAME. Renewing it ends the redo log. */
 #define STORE_MARKER_NAME "run-marker"
 enum status store_marker_check(struct store *store, const char *dir,
                                bool *out_copied) MUST_CHECK;
@@ -69,120 +74,130 @@ enum status store_marker_renew(struct store *store, const char *dir) MUST_CHECK;
 
 struct store_txn {
     struct store *store;
-    void *handle; /* NULL: none, or ended */
+    void *handle; /* NULL if not begun, or ended */
     bool writing;
 };
-/* All turns so far.  It must end before the next write begins, and one that begins inside a
- * write may see what that has put.  In another thread than store_open's it is a snapshot. */
+/* Begin a read that sees all committed turns. It must end before the next write begins. A read
+ * that begins during a write may see that write's changes. In any thread but the one that
+ * opened the store, this is the same as store_begin_snapshot(). */
 enum status store_begin_read(struct store *store, struct store_txn *out_txn) MUST_CHECK;
-/* The state of the last checkpoint, however long it is kept and whatever is written. */
+/* Begin a read of the last checkpoint. It may stay open for any time and is unaffected by
+ * writes. */
 enum status store_begin_snapshot(struct store *store, struct store_txn *out_txn) MUST_CHECK;
 enum status store_begin_write(struct store *store, struct store_txn *out_txn) MUST_CHECK;
-/* OK: this turn is durable, and may be acknowledged and published.  NO_SPACE: there is no room;
- * store_full_cause says why.  IO is fatal: the daemon must stop.  The transaction is over
- * either way. */
+/* Commit the turn to the data file. After OK it is durable, and may be acknowledged and
+ * published. After NO_SPACE, store_full_cause() gives the reason. IO is fatal, and the daemon
+ * must stop. The transaction ends in every case. */
 enum status store_commit_turn(struct store_txn *txn) MUST_CHECK;
-/* The same by way of the redo log, DIR/db/STORE_REDO_NAME, which is made with log_size bytes if
- * there is none.  The turn outlives the process at once, and is durable after store_flush. */
+/* Like store_commit_turn(), but commit to the redo log, DIR/db/STORE_REDO_NAME. Create the log
+ * with log_size bytes if there is none. The turn survives a crash of the process at once, and a
+ * power loss after store_flush(). */
 #define STORE_REDO_NAME "redo.log"
 #define STORE_REDO_SIZE (2u * 1024 * 1024)
 enum status store_log_turn(struct store_txn *txn, uint32_t log_size) MUST_CHECK;
-/* The same for a turn that only copies what other nodes have: the turns before it need not be
- * flushed first, so one flush serves many. */
+/* Like store_log_turn(), for a turn that only copies data from other nodes. Earlier turns need
+ * not be flushed first, so one flush can cover many turns. */
 enum status store_log_copy(struct store_txn *txn, uint32_t log_size) MUST_CHECK;
 enum status store_flush(struct store *store) MUST_CHECK; /* OK or IO */
 bool store_is_flushed(const struct store *store);
-/* A commit or a flush has failed in the disk: the daemon must stop. */
+/* Check whether a commit or a flush hit a disk error. If so, the daemon must stop. */
 bool store_has_failed(const struct store *store);
-/* OK: all turns are in the data file.  No read may be open but snapshots.  AGAIN: a write is
- * open, and its commit will see to it.  NO_SPACE: the log keeps them. */
+/* Move all logged turns into the data file. No reads may be open except snapshots. Return AGAIN
+ * if a write is open, whose commit will then make the checkpoint. After NO_SPACE, the turns
+ * remain in the log. */
 enum status store_checkpoint(struct store *store) MUST_CHECK;
-bool store_checkpoint_is_due(const struct store *store); /* the log alone has some turns */
-/* A checkpoint after which there is no log, and versions that know none open the store. */
+bool store_checkpoint_is_due(const struct store *store); /* some turns are only in the log */
+/* Make a checkpoint and remove the log, so that versions without a redo log can open the
+ * store. */
 enum status store_end_log(struct store *store) MUST_CHECK;
-/* Frees the pages that LMDB keeps in memory since its largest transaction.  No other thread may
- * use the store.  AGAIN: not now.  IO is fatal. */
+/* Free the page buffers that LMDB has kept since its largest transaction. No other thread may
+ * use the store. Return AGAIN if this is not possible now. IO is fatal. */
 enum status store_give_memory_back(struct store *store) MUST_CHECK;
-/* Puts and deletes of this transaction so far; 0 if it does not write. */
+/* Return the number of puts and deletes in this transaction, or 0 if it is not a write. */
 size_t store_writes(const struct store_txn *txn);
-void store_abort(struct store_txn *txn); /* also ends a read; takes an ended one */
+void store_abort(struct store_txn *txn); /* also ends a read; safe on an ended transaction */
 
 /* --- meta: small named values (identity of the federation, boot count, ...) --------------- */
-/* NOT_FOUND */
+/* Return NOT_FOUND if the name is absent. */
 enum status store_get_meta(struct store_txn *txn, const char *name,
                            struct slice *out) MUST_CHECK;
 enum status store_put_meta(struct store_txn *txn, const char *name,
                            struct slice value) MUST_CHECK;
-/* OK where there is none, too. */
+/* Return OK even if the name is absent. */
 enum status store_delete_meta(struct store_txn *txn, const char *name) MUST_CHECK;
-/* In ascending order of those that begin with prefix: the first after `after` ("" for the
- * first).  NOT_FOUND. */
+/* Get the first name after `after` that begins with prefix, in ascending order. Pass "" to
+ * start. Return NOT_FOUND at the end. */
 #define META_NAME_SIZE 80
 enum status store_next_meta(struct store_txn *txn, const char *prefix, const char *after,
                             char out_name[META_NAME_SIZE], struct slice *out_value) MUST_CHECK;
-/* 0 if absent */
+/* An absent name reads as 0. */
 enum status store_get_meta_uint(struct store_txn *txn, const char *name,
                                 uint64_t *out) MUST_CHECK;
 enum status store_put_meta_uint(struct store_txn *txn, const char *name,
                                 uint64_t value) MUST_CHECK;
 
-/* --- feeds: one record an origin ---------------------------------------------------------- */
-enum feed_hold { FEED_OK = 0, FEED_FORKED = 1, FEED_DIVERGED = 2 }; /* why it is frozen */
+/* --- feeds: one record per origin --------------------------------------------------------- */
+enum feed_hold { FEED_OK = 0, FEED_FORKED = 1, FEED_DIVERGED = 2 }; /* why a feed is frozen */
 struct store_feed_tier {
-    uint32_t generation; /* 0: this tier is not held (yet) */
+    uint32_t generation; /* 0 if this tier is not held */
     struct signed_head head;
-    uint64_t horizon; /* removals up to here are gone */
+    uint64_t horizon; /* tombstones up to this sequence number have been deleted */
 };
 struct store_feed {
     char origin[CODE_SIZE];
-    struct store_feed_tier tier[TIERS_PUBLISHED]; /* equal numbers share rows */
+    /* tiers with the same generation share rows */
+    struct store_feed_tier tier[TIERS_PUBLISHED];
     enum feed_hold hold;
     uint64_t hold_epoch;     /* the epoch that is frozen */
-    struct signed_beat beat; /* newest, size 0 if none */
+    struct signed_beat beat; /* the newest heartbeat; size 0 if none */
 };
 enum status store_get_feed(struct store_txn *txn, const char *origin,
                            struct store_feed *out) MUST_CHECK;
 enum status store_put_feed(struct store_txn *txn, const struct store_feed *feed) MUST_CHECK;
-/* In ascending order of origin: the first feed with origin > after ("" for the first).
- * NOT_FOUND. */
+/* Get the first feed whose origin sorts after `after`. Pass "" to start. Return NOT_FOUND at
+ * the end. */
 enum status store_next_feed(struct store_txn *txn, const char *after,
                             struct store_feed *out) MUST_CHECK;
-/* A number never used before in this environment, from 1. */
+/* Allocate a generation that this store has never used. The first is 1. */
 enum status store_new_generation(struct store_txn *txn, uint32_t *out_generation) MUST_CHECK;
 
 /* --- rows --------------------------------------------------------------------------------- */
-/* The newest version of id in each held tier.  NOT_FOUND if no tier holds it. */
+/* The newest version of a record in each tier that is held. store_get_row() returns NOT_FOUND
+ * if no tier holds the record. */
 struct store_row {
     enum record_type type;
     uint8_t id[ID_SIZE];
     unsigned tiers;
-    uint64_t seq[TIERS_PUBLISHED]; /* equal in the ordinary case */
+    uint64_t seq[TIERS_PUBLISHED]; /* normally equal */
     uint8_t salt[SALT_SIZE];
     struct slice value[TIERS_PUBLISHED];
 };
 enum status store_get_row(struct store_txn *txn, uint32_t generation, const uint8_t id[ID_SIZE],
                           struct store_row *out) MUST_CHECK;
-/* The lowest id above `after` that a row of the number has.  NOT_FOUND. */
+/* Get the lowest id above `after` in the generation. Return NOT_FOUND at the end. */
 enum status store_next_id(struct store_txn *txn, uint32_t generation,
                           const uint8_t after[ID_SIZE], uint8_t out_id[ID_SIZE]) MUST_CHECK;
-/* Puts the tiers of change (change->tiers) as the newest version.  They leave the row at the
- * older seq, which goes when no tier is left in it, and stand at change->seq.  The list of
- * removals is kept; sums and census are the caller's. */
+/* Store change->tiers of a record as its newest version, at change->seq. Those tiers are
+ * removed from the older row, which is deleted once it has no tiers left. This maintains the
+ * index of tombstones, but the caller must update the sums and the census. */
 enum status store_put_row(struct store_txn *txn, uint32_t generation,
                           const struct change *change) MUST_CHECK;
-/* How many rows this transaction has put so far; 0 if it does not write. */
+/* Return the number of rows that this transaction has stored, or 0 if it is not a write. */
 size_t store_rows_put(const struct store_txn *txn);
-/* Forgets the given tiers of id altogether (removals behind the horizon). */
+/* Delete the given tiers of a record without leaving a tombstone. Use this for expired
+ * tombstones. */
 enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned tiers,
                            const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* Removals (value nil in any of tiers) with after < seq <= up_to, ascending: up to max ids. */
+/* List the ids of up to `max` tombstones with after < seq <= up_to, in ascending order of seq.
+ * A row counts as a tombstone if its value is nil in any of `tiers`. */
 enum status store_list_removals(struct store_txn *txn, uint32_t generation, unsigned tiers,
                                 uint64_t after, uint64_t up_to, uint8_t (*out_ids)[ID_SIZE],
                                 size_t max, size_t *out_count) MUST_CHECK;
 
-/* Rows of a number that hold any of tiers, by ascending seq from the first with seq > after.
- * If the tiers of a record stand at different seqs, each row has only its own.  Close the
- * cursor before the transaction ends, and do not write while it is open. */
+/* A cursor over the rows of a generation that hold any of `tiers`, in ascending order from the
+ * first with seq > after. If a record's tiers are at different sequence numbers, they come as
+ * separate rows. Close the cursor before the transaction ends, and do not write while it is
+ * open. */
 struct store_cursor {
     void *handle;
     uint32_t generation;
@@ -192,40 +207,41 @@ struct store_cursor {
 };
 enum status store_cursor_open(struct store_txn *txn, uint32_t generation, unsigned tiers,
                               uint64_t after, struct store_cursor *out) MUST_CHECK;
-/* NOT_FOUND at the end */
+/* Get the next row. Return NOT_FOUND at the end. */
 enum status store_cursor_next(struct store_cursor *cursor,
                               struct change *out_change) MUST_CHECK;
 void store_cursor_close(struct store_cursor *cursor);
-/* Rows with seq > after (any tier), counted up to max. */
+/* Count the rows with seq > after, in any tier. Stop at `max`. */
 enum status store_count_rows(struct store_txn *txn, uint32_t generation, uint64_t after,
                              uint64_t max, uint64_t *out_count) MUST_CHECK;
 
-/* Sum of one tier under a number; an absent one is empty. */
+/* Get the sum of one tier of a generation. An absent sum reads as empty. */
 enum status store_get_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
                           struct digest_sum *out) MUST_CHECK;
 enum status store_put_sum(struct store_txn *txn, uint32_t generation, enum tier tier,
                           const struct digest_sum *sum) MUST_CHECK;
 
-/* --- census: counters under a number; number 0 is the whole view -------------------------- */
+/* --- census: member counters per generation; generation 0 holds the totals ---------------- */
 #define CENSUS_KEY_SIZE 6 /* dimension, kind, status, value (3 bytes at most, NUL-padded) */
-/* A counter of zero is deleted. */
+/* Add to a counter. A counter that reaches zero is deleted. */
 enum status store_census_add(struct store_txn *txn, uint32_t generation,
                              const uint8_t key[CENSUS_KEY_SIZE], int64_t delta) MUST_CHECK;
 typedef enum status store_census_visit(void *context, const uint8_t key[CENSUS_KEY_SIZE],
                                        uint64_t count);
-/* Visits the counters whose key starts with prefix (prefix_size 0 to 6). */
+/* Visit the counters whose key starts with prefix. prefix_size is 0 to 6. */
 enum status store_census_scan(struct store_txn *txn, uint32_t generation, const uint8_t *prefix,
                               size_t prefix_size, store_census_visit *visit,
                               void *context) MUST_CHECK;
-/* Adds (or subtracts) all counters of number to those of number 0: part of a flip. */
+/* Add all counters of the generation to the totals (sign 1) or subtract them (sign -1). This is
+ * part of switching generations. */
 enum status store_census_merge(struct store_txn *txn, uint32_t generation, int sign) MUST_CHECK;
 
-/* --- persons (HQ): how many memberships share a normalised e-mail ------------------------- */
+/* --- persons (HQ): how many memberships share a normalized e-mail address ----------------- */
 #define PERSON_HASH_SIZE 16
 enum person_form { PERSON_NONE, PERSON_ANONYMOUS, PERSON_HASHED };
-/* States what a membership counts as: nothing, a person of its own (no e-mail), or the person
- * of that hash.  This replaces what was stated before.  The number of distinct persons is kept
- * with it. */
+/* Set what a membership counts as: no person, a separate person without an e-mail address, or
+ * the person with that hash. This replaces the previous setting and updates the count of
+ * distinct persons. */
 enum status store_set_person(struct store_txn *txn, const char *origin,
                              const uint8_t id[ID_SIZE], enum person_form form,
                              const uint8_t hash[PERSON_HASH_SIZE]) MUST_CHECK;
@@ -234,109 +250,116 @@ struct store_membership {
     char origin[CODE_SIZE];
     uint8_t id[ID_SIZE];
     uint8_t hash[PERSON_HASH_SIZE];
-    bool shared; /* another one has that hash, too */
+    bool shared; /* another membership has the same hash */
 };
-/* Replaces it by the next that was stated, ascending by origin and id.  NOT_FOUND. */
+/* Advance *membership to the next one, in order of origin and id. Return NOT_FOUND at the
+ * end. */
 enum status store_next_membership(struct store_txn *txn,
                                   struct store_membership *membership) MUST_CHECK;
 
 /* --- heads and evidence ------------------------------------------------------------------- */
-/* Remembers an accepted head; keeps the newest HEADS_KEPT of the origin. */
+/* Store an accepted head. Only the origin's newest HEADS_KEPT heads are kept. */
 enum status store_put_head(struct store_txn *txn, const struct head *head,
                            struct slice envelope) MUST_CHECK;
-/* Remembered heads of origin, ascending (epoch, seq): up to max. */
+/* List up to `max` stored heads of the origin, in ascending order of (epoch, seq). */
 enum status store_list_heads(struct store_txn *txn, const char *origin, struct signed_head *out,
                              size_t max, size_t *out_count) MUST_CHECK;
-/* Two envelopes that conflict; at most EVIDENCE_MAX an origin, known pairs are EXISTS. */
+/* Store two conflicting signed heads. Return EXISTS if the pair is known, or if the origin
+ * already has EVIDENCE_MAX pairs. */
 enum status store_put_evidence(struct store_txn *txn, const char *origin, struct slice a,
                                struct slice b) MUST_CHECK;
 enum status store_list_evidence(struct store_txn *txn, const char *origin,
                                 struct signed_head (*out)[2], size_t max,
                                 size_t *out_count) MUST_CHECK;
 
-/* --- the origin's own --------------------------------------------------------------------- */
-/* Tier chapter: a map, never published. */
+/* --- local data that is not replicated ---------------------------------------------------- */
+/* Get a member's chapter-tier fields, as a map. They are never published. */
 enum status store_get_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct slice *out_map) MUST_CHECK;
-/* size 0 deletes */
+/* Store those fields. A map of size 0 deletes them. */
 enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct slice map) MUST_CHECK;
-/* Audit trail: appended under an increasing number; value is MessagePack of the caller. */
+/* Append an entry to the audit trail, under the next number. The value is MessagePack in a
+ * format that the caller defines. */
 enum status store_append_history(struct store_txn *txn, uint64_t time_s,
                                  struct slice value) MUST_CHECK;
-/* The number of the newest entry that ever was; 0: there was none. */
+/* Get the number of the last entry that was appended, even if it is deleted. 0 means none. */
 enum status store_last_history(struct store_txn *txn, uint64_t *out_number) MUST_CHECK;
 enum status store_prune_history(struct store_txn *txn, uint64_t before_s,
                                 size_t max) MUST_CHECK;
-/* Looks at up to max entries from number `from` on, and deletes those that are picked.
- * *out_next: where to go on, 0 when there are no more. */
+/* Examine up to `max` entries, starting at number `from`, and delete those that `pick` selects.
+ * *out_next is where to continue, or 0 at the end. */
 typedef bool store_history_pick(void *context, struct slice value);
 enum status store_purge_history(struct store_txn *txn, uint64_t from, size_t max,
                                 store_history_pick *pick, void *context,
                                 uint64_t *out_next) MUST_CHECK;
-/* Newest first, from number < before (UINT64_MAX for the newest); the visitor stops it with
- * AGAIN. */
+/* Visit the entries with numbers below `before`, newest first. Pass UINT64_MAX to visit all.
+ * The visitor returns AGAIN to stop. */
 typedef enum status store_history_visit(void *context, uint64_t number, uint64_t time_s,
                                         struct slice value);
 enum status store_scan_history(struct store_txn *txn, uint64_t before,
                                store_history_visit *visit, void *context) MUST_CHECK;
-/* Hashes of what was erased and must not come back unnoticed; values are the caller's. */
+/* Hashes of erased data, used to notice when it is added again. The caller defines the
+ * values. */
 #define ERASED_HASH_SIZE 16
 enum erased_kind { ERASED_ID = 1, ERASED_EMAIL = 2, ERASED_EXTERNAL_ID = 3, ERASED_NAME = 4 };
-/* NOT_FOUND */
+/* Return NOT_FOUND if the hash is absent. */
 enum status store_get_erased(struct store_txn *txn, enum erased_kind kind,
                              const uint8_t hash[ERASED_HASH_SIZE],
                              struct slice *out) MUST_CHECK;
 enum status store_put_erased(struct store_txn *txn, enum erased_kind kind,
                              const uint8_t hash[ERASED_HASH_SIZE],
                              struct slice value) MUST_CHECK;
-/* OK where there is none, too. */
+/* Return OK even if the hash is absent. */
 enum status store_delete_erased(struct store_txn *txn, enum erased_kind kind,
                                 const uint8_t hash[ERASED_HASH_SIZE]) MUST_CHECK;
 typedef enum status store_erased_visit(void *context, struct slice value);
 enum status store_scan_erased(struct store_txn *txn, enum erased_kind kind,
                               store_erased_visit *visit, void *context) MUST_CHECK;
-/* A node's files hold nothing of what was removed from an origin's feed up to (epoch, seq). */
+/* A confirmation that a node has purged from its files everything that was removed from an
+ * origin's feed up to (epoch, seq). */
 struct store_purged {
     char node[CODE_SIZE];
     char origin[CODE_SIZE];
     uint64_t epoch;
     uint64_t seq;
 };
-/* NOT_FOUND */
+/* Return NOT_FOUND if there is no confirmation. */
 enum status store_get_purged(struct store_txn *txn, const char *node, const char *origin,
                              struct store_purged *out) MUST_CHECK;
 enum status store_put_purged(struct store_txn *txn,
                              const struct store_purged *purged) MUST_CHECK;
-/* The first after `after` (NULL: of all), ascending by node, origin.  NOT_FOUND. */
+/* Get the confirmation after `after`, in order of node and origin. Pass NULL to start. Return
+ * NOT_FOUND at the end. */
 enum status store_next_purged(struct store_txn *txn, const struct store_purged *after,
                               struct store_purged *out) MUST_CHECK;
-/* Invitations at HQ: secret's hash -> MessagePack of the caller. */
+/* HQ's invitations, keyed by the hash of the secret. The caller defines the MessagePack
+ * values. */
 enum status store_get_invite(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                              struct slice *out) MUST_CHECK;
 enum status store_put_invite(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                              struct slice value) MUST_CHECK;
 enum status store_delete_invite(struct store_txn *txn,
                                 const uint8_t hash[HASH_SIZE]) MUST_CHECK;
-/* after NULL: the first */
+/* Get the invitation after `after`. Pass NULL to start. */
 enum status store_next_invite(struct store_txn *txn, const uint8_t after[HASH_SIZE],
                               uint8_t out_hash[HASH_SIZE], struct slice *out) MUST_CHECK;
 
-/* --- builds: transfers under way, and numbers to be deleted ------------------------------- */
+/* --- staging: fetches in progress --------------------------------------------------------- */
 struct store_staging {
     char origin[CODE_SIZE];
     unsigned tiers;
-    uint32_t generation;    /* rows so far are under it */
-    uint8_t peer[KEY_SIZE]; /* the one that serves */
+    uint32_t generation;    /* holds the rows received so far */
+    uint8_t peer[KEY_SIZE]; /* the key of the peer that sends them */
     uint64_t epoch;
     uint64_t since;
     uint64_t base;
-    uint64_t reached; /* highest seq put */
+    uint64_t reached; /* the highest sequence number staged */
     uint64_t rows;
-    uint64_t copied_to;      /* own rows taken over up to this seq (long deltas) */
-    struct signed_head head; /* the final one, size 0 before the last chunk */
+    uint64_t copied_to; /* for a long delta: local rows are copied up to this sequence number */
+    struct signed_head head; /* the final head; size 0 until the last chunk */
 };
-/* One at a time for each (origin, tiers). */
+/* There is at most one entry for each (origin, tiers). */
 enum status store_get_staging(struct store_txn *txn, const char *origin, unsigned tiers,
                               struct store_staging *out) MUST_CHECK;
 enum status store_put_staging(struct store_txn *txn,
@@ -345,15 +368,15 @@ enum status store_delete_staging(struct store_txn *txn, const char *origin,
                                  unsigned tiers) MUST_CHECK;
 enum status store_next_staging(struct store_txn *txn, const char *after_origin,
                                unsigned after_tiers, struct store_staging *out) MUST_CHECK;
-/* --- states of closed epochs, and what was offered of them (core/epoch.h) ----------------- */
-/* The rows of a number at a head that the origin's next epoch does not lead on from. */
+/* --- retained states of closed epochs, and offers from them (core/epoch.h) ---------------- */
+/* A generation of rows at a head that the origin's next epoch does not continue from. */
 struct store_retained {
     char origin[CODE_SIZE];
     uint64_t epoch;
     uint8_t hash[HASH_SIZE]; /* of the head */
     uint32_t generation;
     unsigned tiers;
-    unsigned flags; /* the caller's, none of TIERS_BOTH; stored in one byte with tiers */
+    unsigned flags; /* defined by the caller; shares a byte with `tiers`, so avoid TIERS_BOTH */
     struct signed_head head;
 };
 enum status store_get_retained(struct store_txn *txn, const char *origin, uint64_t epoch,
@@ -361,35 +384,37 @@ enum status store_get_retained(struct store_txn *txn, const char *origin, uint64
                                struct store_retained *out) MUST_CHECK;
 enum status store_put_retained(struct store_txn *txn,
                                const struct store_retained *retained) MUST_CHECK;
-/* Takes the entry away; its number is the caller's to discard. */
+/* Delete the entry. The caller must discard its generation. */
 enum status store_delete_retained(struct store_txn *txn,
                                   const struct store_retained *retained) MUST_CHECK;
-/* The first after `after` (NULL: of all), ascending by origin, epoch, hash.  NOT_FOUND. */
+/* Get the entry after `after`, in order of origin, epoch and hash. Pass NULL to start. Return
+ * NOT_FOUND at the end. */
 enum status store_next_retained(struct store_txn *txn, const struct store_retained *after,
                                 struct store_retained *out) MUST_CHECK;
-/* What the origin remembers of an id that was offered; the caller's business. */
+/* What the origin stores about a record that was offered to it. See struct epoch_offered. */
 struct store_offered {
     uint64_t epoch;
     uint64_t seq;
     uint64_t put_seq;
     bool with_hq;
 };
-/* Zeros if the id is not known. */
+/* An unknown id reads as zeros. */
 enum status store_get_offered(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct store_offered *out) MUST_CHECK;
 enum status store_put_offered(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               const struct store_offered *offered) MUST_CHECK;
-/* Forgets up to max of them; *out_more: there are others. */
+/* Delete up to `max` of these entries. *out_more says whether any may remain. */
 enum status store_forget_offered(struct store_txn *txn, size_t max, bool *out_more) MUST_CHECK;
 
-/* Marks the given tiers of a number for deletion: their rows, their sums and, with the last
- * tier or tier federation, the number's census.  store_sweep deletes them bit by bit. */
+/* Mark the given tiers of a generation for garbage collection by store_sweep(). This covers
+ * their rows and sums. It also covers the generation's census if the federation tier or the
+ * last tier is discarded. */
 enum status store_discard(struct store_txn *txn, const char *origin, uint32_t generation,
                           unsigned tiers) MUST_CHECK;
 typedef enum status store_sweep_visit(void *context, const char *origin,
                                       const uint8_t id[ID_SIZE]);
-/* Deletes up to max rows of what was discarded, and tells visit (may be NULL) of each that is
- * gone.  *out_more: are any left? */
+/* Delete up to `max` discarded rows, and call `visit` (which may be NULL) for each one.
+ * *out_more says whether any remain. */
 enum status store_sweep(struct store_txn *txn, size_t max, store_sweep_visit *visit,
                         void *context, bool *out_more) MUST_CHECK;
 

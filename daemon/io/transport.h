@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transport.h - messages in and out: ROUTER and XPUB that others dial, DEALER and SUB that dial
- * them, and the control socket.  The seam of the simulator: tests/sim has its own
- * implementation.
+/* transport.h - Send and receive messages over ZeroMQ.
  *
- * TCP is always under CURVE, with a ZAP handler of our own (REP on inproc://zeromq.zap.01, RFC
- * 27) that fails closed: ZMQ_ZAP_ENFORCE_DOMAIN is set and read back before anything is bound.
- * A peer is the key that its handshake proved, read from the message's User-Id, never a routing
- * id.  One thread; nothing here is thread-safe. */
+ * A node listens on a ROUTER and an XPUB socket, connects to (dials) each peer with a DEALER
+ * and a SUB socket, and serves local programs on a control socket. The event loop in node.c
+ * waits and receives here. transport/ implements this interface, and the simulator in tests/sim
+ * has its own implementation. Nothing here is thread-safe.
+ *
+ * Every TCP connection is encrypted with CURVE and authorized by our own ZAP handler (RFC 27, a
+ * REP socket on inproc://zeromq.zap.01). Authorization fails closed, because
+ * ZMQ_ZAP_ENFORCE_DOMAIN is set and read back before any port is bound. A peer is identified by
+ * the key from its handshake (the message's User-Id), never by its routing id. */
 #ifndef CHAPTERD_TRANSPORT_H
 #define CHAPTERD_TRANSPORT_H
 
@@ -16,99 +19,106 @@
 struct transport;
 
 enum transport_port { PORT_ROUTER, PORT_XPUB };
-/* Asked at each handshake: may key connect to that port? */
+/* Decide whether the key may connect to that port. Called for each handshake. */
 typedef bool transport_admit(void *context, enum transport_port port,
                              const uint8_t key[KEY_SIZE]);
 
 struct transport_config {
-    const char *listen_host;  /* NULL: dial-only.  "127.0.0.1", "*", "::" */
-    uint16_t listen_port;     /* ROUTER here, XPUB at + 1 */
-    const char *control_path; /* of the ipc socket, made mode 0660; NULL: none */
+    const char *listen_host;  /* such as "127.0.0.1", "*" or "::"; NULL: do not listen */
+    uint16_t listen_port;     /* for ROUTER; XPUB uses the next port */
+    const char *control_path; /* the ipc socket, created with mode 0660; NULL: none */
     uint8_t curve_public[KEY_SIZE];
     uint8_t curve_secret[KEY_SIZE];
     transport_admit *admit;
     void *context;
 };
 
-/* ADDRESS_IN_USE, DENIED, TOO_LARGE (path of the control socket), UNSUPPORTED (no CURVE, or the
- * ZAP domain is not enforced). */
+/* Open the transport. Return ADDRESS_IN_USE or DENIED if a socket cannot be bound, and
+ * TOO_LARGE if the control socket's path is too long. Return UNSUPPORTED if libzmq lacks CURVE
+ * or does not enforce the ZAP domain. */
 enum status transport_open(const struct transport_config *config,
                            struct transport **out) MUST_CHECK;
-void transport_close(struct transport **transport); /* drops what is unsent after 200 ms */
+void transport_close(struct transport **transport); /* drops unsent messages after 200 ms */
 
-/* A link is a handle: one DEALER that I dialled, one peer connected to my ROUTER, or one client
- * of the control socket.  It is never used again within a process.  What is sent to a link that
- * is gone is dropped. */
+/* A handle for one outgoing connection (DEALER), one peer connected to this node's ROUTER, or
+ * one client of the control socket. Handles are never reused within a process. Messages sent to
+ * a closed link are dropped. */
 typedef uint64_t transport_link;
 
 enum transport_kind {
-    TRANSPORT_PEER,      /* from a DEALER or ROUTER link; key is proven */
-    TRANSPORT_PUBLISHED, /* from a SUB; key is the dialled publisher's */
+    TRANSPORT_PEER,      /* from a DEALER or ROUTER link; `key` is authenticated */
+    TRANSPORT_PUBLISHED, /* from a SUB; `key` is the publisher's */
     TRANSPORT_CONTROL,   /* from a client of the control socket */
-    TRANSPORT_UP,        /* a dialled link's handshake is done: greet it */
-    TRANSPORT_DOWN,      /* a dialled link was lost (it redials by itself) */
-    TRANSPORT_DENIED,    /* a dialled link's handshake was refused by the other side */
-    TRANSPORT_TROUBLE,   /* why a dialled link's port cannot be reached; NONE: it can again */
-    TRANSPORT_FLOOD      /* key subscribed to too much: its connections were ended */
+    TRANSPORT_UP,        /* a dialled link completed its handshake */
+    TRANSPORT_DOWN,      /* a dialled link was lost; it reconnects automatically */
+    TRANSPORT_DENIED,    /* the peer rejected a dialled link's handshake */
+    TRANSPORT_TROUBLE, /* why a dialled port is unreachable; TROUBLE_NONE once it works again */
+    TRANSPORT_FLOOD    /* `key` subscribed too much and was disconnected */
 };
 struct transport_message {
     enum transport_kind kind;
-    transport_link link; /* of TRANSPORT_PUBLISHED: the dialled link that belongs to it */
-    bool dialled;        /* I dialled this link */
+    transport_link link; /* for TRANSPORT_PUBLISHED: the dialled link that the SUB belongs to */
+    bool dialled;        /* this node dialled the link */
     uint8_t key[KEY_SIZE];
-    int64_t uid;              /* of a control client, -1 if the system does not tell */
-    const char *from;         /* IP of a peer that dialled me, or where the trouble is; NULL if
-                        * unknown; as long as data */
-    enum transport_port port; /* of TRANSPORT_TROUBLE.  Of PORT_XPUB: the link is up all the
-                               * same, and hears nothing that is published */
+    int64_t uid; /* of a control client; -1 if unknown */
+    /* The IP address of an incoming peer, or the one that has the trouble. NULL if unknown.
+     * Valid for as long as `data`. */
+    const char *from;
+    /* For TRANSPORT_TROUBLE. With PORT_XPUB the link is still up, but receives no published
+     * messages. */
+    enum transport_port port;
     enum trouble trouble;
     struct slice data; /* valid until the next transport_receive */
 };
 
-/* Waits until something can be received: OK, or TIMEOUT after timeout_ms; AGAIN if a signal
- * came. */
+/* Wait until a message can be received. Return OK, TIMEOUT after timeout_ms, or AGAIN if a
+ * signal interrupted the wait. */
 enum status transport_wait(struct transport *transport, int64_t timeout_ms) MUST_CHECK;
-/* The next message, or AGAIN.  Fair between sockets; answers ZAP on the way. */
+/* Get the next message, or return AGAIN if there is none. This serves the sockets round robin
+ * and also answers ZAP requests. */
 enum status transport_receive(struct transport *transport,
                               struct transport_message *out) MUST_CHECK;
-/* OK also if the link is gone; AGAIN if its queue is full, and nothing was sent. */
+/* Send a message. Return OK even if the link is closed. Return AGAIN, without sending, if its
+ * queue is full. */
 enum status transport_send(struct transport *transport, transport_link link, struct slice data);
-/* To all subscribers; topic is the origin's code, "" for the node's own matters. */
+/* Send a message to all subscribers. The topic is the origin's code, or "" for messages about
+ * this node itself. */
 enum status transport_publish(struct transport *transport, const char *topic,
                               struct slice data);
-/* False: nobody would get what is published under that topic now. */
+/* Check whether any subscriber may currently receive that topic. */
 bool transport_has_subscriber(struct transport *transport, const char *topic);
-/* Dials a peer's ROUTER and XPUB; redials by itself with growing pauses.  A name is looked up
- * off this thread, and all its addresses are tried.  INVALID address. */
+/* Connect to a peer's ROUTER and XPUB, and reconnect automatically with backoff. A host name is
+ * resolved on another thread, and all its addresses are tried. Return INVALID for a bad
+ * address. */
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],
                            const char *host, uint16_t port,
                            transport_link *out_link) MUST_CHECK;
 struct transport_topics {
-    size_t count;                          /* 0: everything, as a link begins */
-    char list[ORIGINS_MAX + 1][CODE_SIZE]; /* ascending */
+    size_t count;                          /* 0 means all topics, which is the default */
+    char list[ORIGINS_MAX + 1][CODE_SIZE]; /* sorted */
 };
-/* What a dialled link hears of what is published, from now on and after it was lost. */
+/* Set the topics that a dialled link subscribes to. They persist across reconnections. */
 void transport_subscribe(struct transport *transport, transport_link link,
                          const struct transport_topics *topics);
-/* Ends the connection; a dialled one is not dialled again. */
+/* Close a link. A dialled link does not reconnect. */
 void transport_hang_up(struct transport *transport, transport_link link);
-/* A link that the peer dialled: has its connection ended, or does its handle lead nowhere? */
+/* Check whether an incoming link has been closed or is unknown. */
 bool transport_is_gone(struct transport *transport, transport_link link);
-/* Ends all connections with that key, and admits no new ones for pause_ms. */
+/* Close all connections with that key, and refuse new ones for pause_ms. */
 void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms);
-/* Ends the connections of all peers that dialled this node, and binds again: only keys that are
- * still admitted come back. */
+/* Close all incoming connections and bind the ports again. Only peers whose keys are still
+ * admitted can reconnect. */
 enum status transport_cut_all(struct transport *transport) MUST_CHECK;
 
-/* Of libzmq, as it runs. */
+/* Get the version of the libzmq that is loaded. */
 #define TRANSPORT_VERSION_SIZE 32
 void transport_version(char out_version[TRANSPORT_VERSION_SIZE]);
 
 struct transport_counters {
     uint64_t sent_bytes, received_bytes, sent_messages, received_messages;
-    uint64_t dropped_messages;   /* queue full or link gone */
-    uint64_t refused_handshakes; /* by me */
-    uint64_t cut_connections;    /* of keys with too many, or that misbehave */
+    uint64_t dropped_messages;   /* the queue was full or the link was closed */
+    uint64_t refused_handshakes; /* refused by this node */
+    uint64_t cut_connections;    /* closed for too many connections or for misbehavior */
 };
 void transport_counters(const struct transport *transport, struct transport_counters *out);
 

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* apply.h - the one path by which changes become rows: judge first, then put. */
+/* apply.h - Validate changes from other nodes, then store them as rows.
+ *
+ * sync/events.c and sync/staging.c call this for each list of changes that arrives. Nothing is
+ * stored unless the result matches the digest in the author's signed summary (the head).
+ * own/batch.c calls apply_advance() for this node's own changes. Rows are also written outside
+ * this module, by own/write.c, sync/staging.c, recovery/offers.c and recovery/rejoin.c. */
 #ifndef CHAPTERD_RECORDS_APPLY_H
 #define CHAPTERD_RECORDS_APPLY_H
 
@@ -12,34 +17,37 @@ struct node;
 struct row_version;
 struct store_txn;
 
-#define HORIZON_BATCH 256 /* removals that are looked at at once */
+#define HORIZON_BATCH 256 /* tombstones read at a time */
 
-/* Where changes come from: returns false at the end.  rewind starts over. */
+/* An iterator over a list of changes. `next` returns false at the end, and `rewind` restarts
+ * it. */
 struct change_source {
     bool (*next)(void *context, struct change *out_change);
     void (*rewind)(void *context);
-    /* Is the id in the list?  NULL for lists of a message, whose ids apply.c keeps. */
+    /* Check whether the list has the id. NULL for a message, whose ids apply.c tracks
+     * itself. */
     bool (*has)(void *context, const uint8_t id[ID_SIZE]);
     void *context;
 };
 
-/* Judges the list against my rows in the given tiers, and puts it in those where it leads to
- * the head (R13.8, R13.10).  *out_applied: the tiers that advanced.  *out_paused: those that
- * matched, but are larger than the roster allows.  The others did not match.  After an error
- * the turn has failed. */
+/* Validate the list against the local rows in the given tiers, and store it in each tier that
+ * then matches the head (R13.8, R13.10). *out_applied gets the tiers that advanced. *out_paused
+ * gets those that matched but exceed the roster's limits. The remaining tiers did not match. An
+ * error fails the turn. */
 enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
                        const struct head *head, struct slice envelope,
                        struct change_source *source, unsigned *out_applied,
                        unsigned *out_paused) MUST_CHECK;
-/* The feed's rows were built under a fresh number: from here on they count, and the former ones
- * go, or are kept (kept.h). */
+/* Switch the tiers to the rows that were staged under a new generation. The previous generation
+ * is discarded or retained (retained.h). */
 enum status apply_switch_generation(struct node *node, uint32_t index, unsigned tiers,
                                     uint32_t generation, const struct head *head,
                                     struct slice envelope) MUST_CHECK;
-/* The tiers stand at head now: all that follows the feed is told. */
+/* Record that the tiers have reached the head, and notify everything that depends on the
+ * feed. */
 enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
                           const struct head *head, struct slice envelope) MUST_CHECK;
-/* The version under that number; tiers 0 if there is none. */
+/* Get a record's version in that generation. Its `tiers` is 0 if the record is absent. */
 enum status apply_get_version(struct store_txn *txn, uint32_t generation,
                               const uint8_t id[ID_SIZE],
                               struct row_version *out_version) MUST_CHECK;

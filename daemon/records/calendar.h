@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* calendar.h - the days that HQ's feed has declared or opened. */
+/* calendar.h - Cache the list of count dates, on which every chapter counts its members.
+ *
+ * The first of each month is a count date, and headquarters (HQ) can declare others. HQ opens a
+ * count date by publishing its own signed count (tally) for it. The cache is read from HQ's
+ * records at startup and again after they change. days/ and the commands about count dates
+ * query it. */
 #ifndef CHAPTERD_RECORDS_CALENDAR_H
 #define CHAPTERD_RECORDS_CALENDAR_H
 
@@ -8,7 +13,7 @@
 
 struct node;
 
-#define CALENDAR_DAYS_MAX 4096 /* three centuries of firsts */
+#define CALENDAR_DAYS_MAX 4096 /* three centuries of monthly dates */
 
 struct calendar_day {
     int32_t date;
@@ -17,25 +22,26 @@ struct calendar_day {
 };
 
 struct calendar {
-    int32_t newest; /* that was opened; 0: none */
+    int32_t newest; /* the latest opened date; 0 if none */
     size_t count;
-    struct calendar_day list[CALENDAR_DAYS_MAX]; /* ascending */
+    struct calendar_day list[CALENDAR_DAYS_MAX]; /* sorted by date */
 };
 
-/* Reads HQ's feed anew, and has the tallies of all feeds looked at. */
+/* Reload the calendar from HQ's feed, and schedule a check of the tallies in all feeds. */
 enum status calendar_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* A record of that type was put in the feed, or may have been. */
+/* Note that a record of that type was, or may have been, written to the feed. */
 void calendar_note(struct node *node, uint32_t feed, enum record_type type);
-/* The calendar with all that this turn has put. */
+/* Return the calendar, including this turn's writes. */
 const struct calendar *calendar_of(struct node *node);
 
 const struct calendar_day *calendar_find(const struct calendar *calendar, int32_t date);
 bool calendar_is_opened(const struct calendar *calendar, int32_t date);
-/* The first day that counts after that date: an opened one; after the newest of those, the
- * first of a month or a declared one. */
+/* Return the first count date after `after`. Up to the latest opened date, only opened dates
+ * qualify. After it, the first of each month and the declared dates do. */
 int32_t calendar_next(const struct calendar *calendar, int32_t after);
 
-/* The row of a tally or a day in the feed of origin.  NOT_FOUND. */
+/* Get the row of a tally or a count date from the origin's feed. Return NOT_FOUND if there is
+ * none. */
 enum status calendar_get_row(struct node *node, enum record_type type, const char *origin,
                              const char *code, int32_t date, struct store_row *out) MUST_CHECK;
 

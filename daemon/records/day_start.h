@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_start.h - which days have begun here, by HQ's word or by the own clock, and so must be
- * counted before an own member changes (R23.5 to R23.9). */
+/* day_start.h - Detect that a count date has begun, and hold back edits until it is counted.
+ *
+ * A chapter must count its members as they were at the start of each count date. It learns that
+ * the date has begun from headquarters (HQ) or from its own clock (R23.5 to R23.9). Code that
+ * changes members calls day_start_holds() first, and days/ does the counting. At HQ, this
+ * module also decides whether the clock is reliable enough to open a count date. */
 #ifndef CHAPTERD_RECORDS_DAY_START_H
 #define CHAPTERD_RECORDS_DAY_START_H
 
@@ -9,62 +13,67 @@
 struct beat;
 struct node;
 
-#define DAY_START_RETRY_MS 250 /* of what waits for a count */
+#define DAY_START_RETRY_MS 250 /* retry interval for work that waits for a count */
 
 struct day_start {
-    bool known;    /* last is; not before HQ's feed was held */
-    int32_t last;  /* no tally is owed up to this date */
-    int32_t since; /* the date at which this node first knew days; 0: its clock was unset */
-    bool wanted;   /* a change waits for a count */
+    bool known;    /* `last` is valid; false until HQ's feed has arrived */
+    int32_t last;  /* no tally is due up to this date */
+    int32_t since; /* when this node began to track count dates; 0 if its clock was unset */
+    bool wanted;   /* a change is waiting for a count */
     bool counting;
-    /* By clock_boot_ms, which goes on while a laptop sleeps: */
-    int64_t drained_ms; /* no message waited then */
+    /* These times use clock_boot_ms(), which keeps running while the machine sleeps. */
+    int64_t drained_ms; /* when the incoming queue was last empty */
     struct {
-        int64_t at_ms; /* not later than it came; 0: never */
+        int64_t at_ms; /* the earliest time at which it can have arrived; 0: never */
         uint64_t epoch, seq;
-        bool vouches; /* as the hello before it said */
-    } beat;           /* HQ's newest that HQ itself handed over */
-    /* Of HQ: */
-    int64_t apart_ms;  /* wall clock less boot clock, at the start */
-    int32_t confirmed; /* its operator said that this date has begun */
-    bool no_room;      /* for its tally, within the limits of its feed */
+        bool vouches; /* from the hello that preceded it */
+    } beat;           /* HQ's newest heartbeat that came directly from HQ */
+    /* Used only at HQ. */
+    int64_t apart_ms;  /* wall clock minus boot clock at startup */
+    int32_t confirmed; /* the operator confirmed that this date has begun */
+    bool no_room;      /* a tally would exceed the limits of the feed */
 };
 
 enum status day_start_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* A turn has taken all messages that there are. */
+/* Record that this turn has received every waiting message. */
 void day_start_note_drained(struct node *node);
-/* Keeps last and since up to date. */
+/* Update `last` and `since`. */
 enum status day_start_turn(struct node *node) MUST_CHECK;
-/* No tally is owed up to that date any more. */
+/* Record that no tally is due up to that date. */
 enum status day_start_pass(struct node *node, int32_t date) MUST_CHECK;
 void day_start_note_beat(struct node *node, const struct beat *beat);
-/* While a count is under way nothing changes, whatever is heard meanwhile. */
+/* Mark a count as running or finished. While it runs, members do not change, regardless of any
+ * news from HQ. */
 void day_start_set_counting(struct node *node, bool counting);
 
-/* The date by the own clock; 0 if that is certainly wrong. */
+/* Return today's date by the local clock, or 0 if the clock is obviously wrong. */
 int32_t day_start_today(void);
-/* The first day that counts and is not opened; 0: not known. */
+/* Return the first count date that HQ has not opened yet, or 0 if it is unknown. */
 int32_t day_start_coming(struct node *node);
-/* Has HQ just shown that this day has not begun, though the own clock says that it has? */
+/* Check whether HQ has recently shown that the date has not begun, although the local clock
+ * says that it has. */
 bool day_start_is_denied(struct node *node, int32_t date);
-/* The first day that has begun and is not counted; 0: none. */
+/* Return the first count date that has begun but is not counted yet, or 0 if there is none. */
 int32_t day_start_uncounted(struct node *node);
-/* Must a change of an own member wait?  Then the count begins: ask again in a later turn. */
+/* Check whether a change to one of this chapter's members must wait for a count. If so, request
+ * the count. The caller must try again in a later turn. */
 bool day_start_holds(struct node *node);
-/* The date before which members may lapse: today, but not beyond a day that HQ still awaits. */
+/* Return the date before which memberships may lapse. This is today, or an earlier date if HQ
+ * has yet to open a count date. */
 int32_t day_start_lapse_date(struct node *node, int32_t today);
-/* day_start_holds, for lapses up to that date. */
+/* Like day_start_holds(), for lapses up to that date. */
 bool day_start_holds_lapses(struct node *node, int32_t date);
-/* The name under which a day's own figures wait to be signed; returns out. */
+/* Format the meta key of the unsigned count (draft) for a date. Return `out`. */
 const char *day_start_draft_name(int32_t date, char out[META_NAME_SIZE]);
 
-/* HQ: why it does not trust its clock, for people; NULL: it does. */
+/* HQ: Return a message that says why its clock is not trusted, or NULL if it is trusted. */
 const char *day_start_doubt(struct node *node);
-/* HQ: does a beat of it say that no day is due? */
+/* HQ: Check whether it vouches for its clock, so that its heartbeats mean that no count date is
+ * due. */
 bool day_start_vouches(struct node *node);
-/* HQ: has a day begun that it may open now? */
+/* HQ: Check whether a count date has begun that it may open now. */
 bool day_start_is_due(struct node *node);
-/* HQ: its operator says that the date has begun. */
+/* HQ: Record the operator's confirmation that the date has begun. */
 void day_start_confirm(struct node *node, int32_t date);
 void day_start_note_room(struct node *node, bool has_room);
 

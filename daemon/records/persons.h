@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* persons.h - HQ: whose membership each record is, so that distinct persons can be counted. */
+/* persons.h - Match memberships to people, so that headquarters (HQ) can count distinct people.
+ *
+ * Active individual members with the same e-mail address count as one person, even across
+ * chapters. At HQ, the code that stores or deletes a member calls persons_state(). Large
+ * updates are deferred, and node_turn() works through them with persons_slice(). */
 #ifndef CHAPTERD_RECORDS_PERSONS_H
 #define CHAPTERD_RECORDS_PERSONS_H
 
@@ -8,20 +12,22 @@
 struct node;
 
 struct persons {
-    bool due; /* some feed's are */
+    bool due; /* some feed has deferred work */
 };
 
-/* At HQ: states as which person a membership counts; later, if the turn puts very many.  change
- * has the id, and the newest values of the tiers that it holds.  Other tiers are looked up. */
+/* HQ: Record which person a membership belongs to, or defer that if the turn writes many rows.
+ * `change` has the id and the newest values of its tiers. The other tiers are read from the
+ * store. */
 enum status persons_state(struct node *node, uint32_t index,
                           const struct change *change) MUST_CHECK;
-/* The feed's persons are to be stated anew from seq reached_plus_one on; 0: none are. */
+/* Schedule the feed's rows to be matched again, starting at sequence number reached_plus_one. 0
+ * means that nothing is left to do. */
 enum status persons_mark(struct node *node, uint32_t index,
                          uint64_t reached_plus_one) MUST_CHECK;
-/* Hashes the address in the form in which addresses are compared: NFC, trimmed, lower-cased.
- * False if there is none. */
+/* Hash an e-mail address after normalizing it (NFC, trimmed, lower case). Return false if there
+ * is no usable address. */
 bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE]);
 enum status persons_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-bool persons_slice(struct node *node); /* true if there is more */
+bool persons_slice(struct node *node); /* returns true if work remains */
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* removals.h - more removals within a day than a mistake should make. */
+/* removals.h - Guard against accidental mass removal of members.
+ *
+ * This module counts each chapter's removals over a window of one day. When there are too many,
+ * the commands that remove members ask the operator to confirm, and headquarters (HQ) raises an
+ * alarm. own/write.c and records/apply.c report each removal. */
 #ifndef CHAPTERD_RECORDS_REMOVALS_H
 #define CHAPTERD_RECORDS_REMOVALS_H
 
@@ -12,32 +16,33 @@
 struct node;
 struct store_txn;
 
-/* How many members were removed within a day, of how many, and what HQ told of that. */
+/* The removals in one window, the number of members at its start, and HQ's last alarm. */
 struct removal_window {
-    uint64_t began_s; /* wall clock, of the window; 0: none */
+    uint64_t began_s; /* wall-clock start of the window; 0: none */
     uint64_t records;
     uint64_t removed;
-    uint64_t told_s; /* 0: not */
+    uint64_t told_s; /* when HQ last raised the alarm; 0: it has not */
     uint64_t told_records;
     uint64_t told_removed;
     bool dirty;
 };
 
 struct removals {
-    struct removal_window windows[ORIGINS_MAX]; /* by feed: of the own, and at HQ of all */
-    uint64_t refused; /* since the start, because they were many and not confirmed */
+    struct removal_window windows[ORIGINS_MAX]; /* by feed; a chapter uses only its own */
+    uint64_t refused; /* removals refused since startup for lack of confirmation */
 };
 
-/* If so many more are removed, must the operator confirm that? */
+/* Check whether removing `more` further members needs the operator's confirmation. */
 bool removals_need_confirm(struct node *node, uint64_t more);
-/* The operator has confirmed them: from now on removals are counted anew. */
+/* Record the operator's confirmation and restart the count. */
 void removals_confirmed(struct node *node);
-/* Members of the feed were removed, or (less than 0) put again, in this turn. */
+/* Count members of the feed that this turn removed. A negative number counts restored
+ * members. */
 void removals_note(struct node *node, uint32_t index, int64_t removed);
-/* At HQ: were many removed of late? */
+/* HQ: Check whether the feed has a recent alarm, and get its figures. */
 bool removals_told(const struct node *node, uint32_t index, uint64_t *out_removed,
                    uint64_t *out_records);
-enum status removals_flush(struct node *node) MUST_CHECK; /* before the commit */
+enum status removals_flush(struct node *node) MUST_CHECK; /* call before the commit */
 enum status removals_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 
 #endif

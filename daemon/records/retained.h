@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retained.h - states of closed epochs from which the next epoch does not lead on (R21.20). */
+/* retained.h - Keep old copies of a chapter's data that its recovery would otherwise discard.
+ *
+ * When a chapter recovers, it starts a new period of its history (an epoch) from the state that
+ * headquarters holds. A node may hold changes that this state lacks. records/apply.c then
+ * retains the old rows instead of deleting them (R21.20), and recovery/ offers them back to the
+ * chapter. */
 #ifndef CHAPTERD_RECORDS_RETAINED_H
 #define CHAPTERD_RECORDS_RETAINED_H
 
@@ -15,36 +20,37 @@ struct node;
 struct store_retained;
 struct store_txn;
 
-/* In store_retained.flags. */
-#define RETAINED_MANUAL 4u /* the operator decides what becomes of some rows */
-#define RETAINED_OWN 8u    /* this directory itself stood there */
-#define RETAINED_COPY 16u  /* and the directory was copied: others have all that it had */
+/* Bits of store_retained.flags. */
+#define RETAINED_MANUAL 4u /* the operator must decide what to do with some rows */
+#define RETAINED_OWN 8u    /* it is this directory's own earlier state */
+#define RETAINED_COPY 16u  /* the directory was a copy, so peers have everything that it had */
 
 struct retained {
-    bool any; /* there may be some */
+    bool any; /* the store may hold retained states */
 };
 
 enum status retained_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* A tier of the feed is about to leave its rows for those of head.  *out_retained: its former
- * number is kept, and must not be discarded. */
+/* Retain a tier's rows, if necessary, before they are replaced by those of `head`. If
+ * *out_retained is true, the caller must not discard the old generation. */
 enum status retained_add(struct node *node, uint32_t index, int tier, const struct head *head,
                          bool *out_retained) MUST_CHECK;
-/* Tier federation of the own feed was replaced: tier hq is left and fetched anew, too. */
+/* Retain or discard the hq tier of this node's feed, so that it is fetched again. Call this
+ * after the federation tier was replaced. */
 enum status retained_leave_hq(struct node *node, uint32_t index,
                               const struct head *head) MUST_CHECK;
-/* After tier federation has left that number: if the new rows lack nothing of the kept state,
- * it goes (R21.19). */
+/* Drop the retained state if the new rows contain all of its changes (R21.19). Call this after
+ * the federation tier has switched away from that generation. */
 enum status retained_review(struct node *node, uint32_t index, uint32_t generation,
                             const struct feed_mark *was) MUST_CHECK;
-/* Tier federation of the own feed was fetched back, under that number.  *out_seq: up to there
- * it is what this directory itself had.  Above, what the directory has beside the feed may be
- * older. */
+/* Find the sequence number up to which the federation tier, fetched back into that generation,
+ * matches what this directory had before. Above *out_seq, the data that the directory keeps
+ * outside the feed may be out of date. */
 enum status retained_known(struct node *node, uint32_t generation,
                            uint64_t *out_seq) MUST_CHECK;
-/* The state of that origin at that head; false if it is not kept. */
+/* Find the origin's retained state at that head. Return false if there is none. */
 bool retained_find(struct node *node, const char *origin, uint64_t epoch,
                    const uint8_t hash[HASH_SIZE], struct store_retained *out);
-/* Lets a kept state go. */
+/* Delete a retained state and discard its rows. */
 enum status retained_drop(struct node *node, const struct store_retained *retained) MUST_CHECK;
 
 #endif

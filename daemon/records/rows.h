@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rows.h - the rows of a number, in batches that outlive the transaction's puts. */
+/* rows.h - Iterate over stored rows while writing to the same transaction.
+ *
+ * A write invalidates a store cursor and the values that it returned. This iterator copies the
+ * rows in batches instead. Staging, recovery and changes of field visibility use it to read one
+ * set of rows (a generation) while they write. */
 #ifndef CHAPTERD_RECORDS_ROWS_H
 #define CHAPTERD_RECORDS_ROWS_H
 
@@ -12,12 +16,14 @@ struct change;
 struct node;
 struct rows;
 
-/* Rows of number that hold any of tiers, ascending from the first after seq `after`, in the
- * turn's transaction.  NULL: no memory. */
+/* Open an iterator in the turn's transaction. It returns the generation's rows that hold any of
+ * `tiers`, in order of sequence number and starting after `after`. Return NULL if memory runs
+ * out. */
 struct rows *rows_open(struct node *node, uint32_t generation, unsigned tiers, uint64_t after);
-/* False at the end, and after a failure: see rows_status.  Values live until the next call. */
+/* Get the next row, whose values are valid until the next call. Return false at the end or
+ * after a failure, which rows_status() reports. */
 bool rows_next(struct rows *rows, struct change *out_change);
-void rows_rewind(struct rows *rows); /* to the first of all */
+void rows_rewind(struct rows *rows); /* to the generation's first row, ignoring `after` */
 enum status rows_status(const struct rows *rows);
 void rows_close(struct rows **rows);
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* verify.h - is my copy each origin's state? */
+/* verify.h - Verify in the background that the local data matches what each chapter signed.
+ *
+ * The `verify` command checks every chapter's data through verify_begin(). When changes from a
+ * peer fail validation, node_turn() starts a check of that chapter alone, to find out whether
+ * the local copy is damaged. Both run as jobs that use recount.h. */
 #ifndef CHAPTERD_RECORDS_VERIFY_H
 #define CHAPTERD_RECORDS_VERIFY_H
 
@@ -14,9 +18,9 @@ struct node;
 
 struct verify_difference {
     char origin[CODE_SIZE];
-    uint8_t expected[HASH_SIZE]; /* in the head that the feed stands at */
+    uint8_t expected[HASH_SIZE]; /* the digest in the feed's current head */
     uint8_t actual[HASH_SIZE];
-    const char *reason; /* static text for people */
+    const char *reason; /* a static message for the user */
 };
 
 struct verify_result {
@@ -28,14 +32,14 @@ struct verify_result {
 
 typedef void verify_done(struct node *node, void *context, const struct verify_result *result);
 
-/* Checks every feed, in slices.  deep: by its rows, not only by the stored sums.  done is
- * called once. */
+/* Start checking every feed, in slices. If `deep` is true, read the rows as well as the stored
+ * sums. `done` is called once, at the end. */
 enum status verify_begin(struct node *node, bool deep, verify_done *done,
                          void *context) MUST_CHECK;
-/* Begins the recounts that are on the agenda. */
+/* Start the recounts that are scheduled in pending_work. */
 void verify_turn(struct node *node);
 int64_t verify_next_ms(const struct node *node);
-/* A recount of one feed's tiers, for the replica (INPUT_RECOUNTED). */
+/* Start a recount of one feed's tiers. The fetch planner gets the result as INPUT_RECOUNTED. */
 enum status verify_recount(struct node *node, uint32_t feed, unsigned tiers) MUST_CHECK;
 
 #endif

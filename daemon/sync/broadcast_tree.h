@@ -1,6 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* broadcast_tree.h - over which links a chapter takes each origin's events and beats (R11.2).
- * After Leitão, Pereira, Rodrigues: Epidemic Broadcast Trees, 2007. */
+/* broadcast_tree.h - Prune subscriptions, so that a chapter receives each broadcast only once.
+ *
+ * While headquarters (HQ) forwards another chapter's heartbeats, this node takes that chapter's
+ * changes and heartbeats from HQ alone. HQ is then that chapter's parent in the tree. If HQ
+ * stops delivering, the node subscribes on every connection again (R11.2). node_turn() calls
+ * broadcast_tree_turn() to update the subscriptions.
+ *
+ * The design follows Leitão, Pereira and Rodrigues, "Epidemic Broadcast Trees", 2007. */
 #ifndef CHAPTERD_SYNC_BROADCAST_TREE_H
 #define CHAPTERD_SYNC_BROADCAST_TREE_H
 
@@ -8,22 +14,24 @@
 
 struct broadcast_tree {
     struct {
-        int64_t until_ms; /* HQ is its parent until then */
-        bool pruned;      /* as the subscriptions have it */
-        bool failed;      /* a hint has shown that, and the others are not told yet */
+        int64_t until_ms; /* HQ is the parent until this time */
+        bool pruned;      /* the origin is unsubscribed on the other links */
+        bool failed;      /* HQ missed an event, and the peers have not been told yet */
     } of[ORIGINS_MAX];    /* by feed */
-    size_t feed_count;    /* that the subscriptions know of */
-    int64_t hello_at_ms;  /* the chapters are asked what was missed; 0: no need */
+    size_t feed_count;    /* the number of feeds that the subscriptions cover */
+    int64_t hello_at_ms;  /* when to ask the chapters what was missed; 0: no need */
     int64_t hello_sent_ms;
 };
 
-/* The newest beat of that feed came over that link, whether first or not.  first_ms: when it
- * first came, for one that is repeated becomes no younger. */
+/* Note that the feed's newest heartbeat arrived on the link, possibly as a duplicate. first_ms
+ * is the time of its first arrival, because a repeated heartbeat is no fresher. */
 void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32_t index,
                               int64_t first_ms);
-/* Something of that feed has not come: every link brings it, until HQ hands on a beat. */
+/* Subscribe to the feed on every link until HQ forwards another heartbeat. Call this when part
+ * of the feed failed to arrive. */
 void broadcast_tree_graft(struct node *node, uint32_t index);
-/* Something of that feed from that peer was applied: the topic to publish it under. */
+/* Note that the feed's changes from that peer were applied. Return the topic to forward them
+ * under. */
 const char *broadcast_tree_note_event(struct node *node, uint32_t peer, uint32_t index);
 void broadcast_tree_turn(struct node *node);
 int64_t broadcast_tree_next_ms(const struct node *node);

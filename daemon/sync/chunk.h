@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* chunk.h - the next piece of a feed's rows, for a peer or a local program (R12.5, R12.6). */
+/* chunk.h - Encode the next batch of a chapter's records as one message (R12.5, R12.6).
+ *
+ * sync/serve.c calls this to answer a peer's fetch request. control/node/follow.c calls it for
+ * local programs that follow the changes. */
 #ifndef CHAPTERD_SYNC_CHUNK_H
 #define CHAPTERD_SYNC_CHUNK_H
 
@@ -8,9 +11,9 @@
 
 struct node;
 
-/* Writes a message `changes` with the rows of number after *reached, until it is full.  about:
- * all that it says before them.  Where the rows end, it ends with head, and *out_more is
- * false. */
+/* Write a `changes` message with as many of the generation's rows after *reached as fit, and
+ * advance *reached. `about` has the fields that precede the rows. After the last row, end the
+ * message with `head` and set *out_more to false. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
                         const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, uint64_t *reached,

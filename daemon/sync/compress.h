@@ -1,13 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* compress.h - a chunk of changes as one Zstandard frame (PROTOCOL.md, R18.7; RFC 8878). */
+/* compress.h - Compress and decompress a message of changes as one Zstandard frame.
+ *
+ * sync/serve.c compresses its answers for peers that support it, and messages.c decompresses
+ * them on arrival. See R18.7 in PROTOCOL.md and RFC 8878. */
 #ifndef CHAPTERD_SYNC_COMPRESS_H
 #define CHAPTERD_SYNC_COMPRESS_H
 
 #include "proto/mp.h"
 
-#define COMPRESS_RATIO_MAX 32 /* or a few bytes would cost their receiver much work */
+#define COMPRESS_RATIO_MAX 32 /* keeps a tiny message from costing its receiver much work */
 
-/* Bytes on the heap. */
+/* A buffer on the heap. */
 struct compress_buffer {
     uint8_t *data;
     size_t size;
@@ -15,9 +18,11 @@ struct compress_buffer {
 void compress_buffer_done(struct compress_buffer *bytes);
 
 bool compress_is_frame(struct slice message);
-/* False: it is to be sent as it is.  *out is zero before, and to be freed either way. */
+/* Compress a chunk. Return false if it should be sent uncompressed. *out must be zeroed before
+ * the call and freed after it in either case. */
 bool compress_chunk(struct slice chunk, struct compress_buffer *out);
-/* INVALID, TOO_LARGE: by the size that it states, before anything is unpacked.  NO_MEMORY. */
+/* Decompress a message. Return INVALID for a malformed frame, or NO_MEMORY. Return TOO_LARGE,
+ * before decompressing anything, if the size that the frame declares is over the limit. */
 enum status compress_expand(struct slice message, struct compress_buffer *out) MUST_CHECK;
 
 #endif

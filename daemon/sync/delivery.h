@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* delivery.h - how far HQ has this chapter's own feed, and since when it lacks something. */
+/* delivery.h - Track which of this chapter's changes have not reached headquarters (HQ) yet.
+ *
+ * node_turn() calls delivery_turn() in every iteration of the event loop. The diagnostic
+ * commands use the result to say how long changes have been waiting. */
 #ifndef CHAPTERD_SYNC_DELIVERY_H
 #define CHAPTERD_SYNC_DELIVERY_H
 
@@ -8,14 +11,14 @@
 struct node;
 
 #define DELIVERY_MARKS_MAX 32
-#define DELIVERY_SPACING_MS 1000 /* changes of one second share a mark */
+#define DELIVERY_SPACING_MS 1000 /* changes within one second share a mark */
 
-/* Before HQ has said anything it counts as having all that was here at the start. */
+/* Until HQ reports its position, it is assumed to have every change that existed at startup. */
 struct delivery {
     bool begun;
-    struct replica_claim stored; /* the newest change that HQ said it has */
-    int64_t moved_ms;            /* it said something else before */
-    /* From at_ms on there were changes up to last, and HQ had not all of them. */
+    struct replica_claim stored; /* the newest change that HQ reported having */
+    int64_t moved_ms;            /* when `stored` last changed */
+    /* Each mark says that the changes up to `last` have been waiting for HQ since at_ms. */
     struct {
         struct replica_claim last;
         int64_t at_ms;
@@ -23,9 +26,10 @@ struct delivery {
     size_t mark_count;
 };
 
-/* Each turn: what was written, and what HQ has said. */
+/* Update the marks from this node's writes and HQ's reports. */
 void delivery_turn(struct node *node);
-/* Since when HQ lacks a change of this chapter; 0: it has all, or this is HQ. */
+/* Return the time since which HQ has lacked a change of this chapter. Return 0 if HQ has them
+ * all, or if this node is HQ. */
 int64_t delivery_late_ms(const struct node *node);
 
 #endif

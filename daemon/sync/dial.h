@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dial.h - whom this node dials, where, and who is hung up on. */
+/* dial.h - Open and close this node's outgoing connections to its peers.
+ *
+ * core/peer.h chooses the peers from the list of chapters (the roster). This module connects to
+ * (dials) them and closes the connections that are no longer needed. It runs at startup, after
+ * the roster changes, and when an outgoing connection comes up or goes down. */
 #ifndef CHAPTERD_SYNC_DIAL_H
 #define CHAPTERD_SYNC_DIAL_H
 
@@ -9,17 +13,19 @@ struct link;
 struct node;
 struct roster_entry;
 
-/* Ends the connections of all that dialled this node: only keys of the roster come back. */
+/* Close all incoming connections. Only peers whose keys are still in the roster can
+ * reconnect. */
 void dial_cut(struct node *node);
-void dial_turn(struct node *node); /* dials whom it should, hangs up on the others */
-/* After a link came or went: the same, and remembers where HQ answers. */
+void dial_turn(struct node *node); /* dials the chosen peers and disconnects the others */
+/* Run dial_turn() and store the address at which HQ answers. Call this after a link comes up or
+ * goes down. */
 void dial_follow(struct node *node);
-/* A link on which that chapter's key, or HQ's, is asked for at an address; NULL: it cannot be
- * dialled.  It stays until the trial ends. */
+/* Open a link to test whether the entry's node answers at an address. Return NULL if the
+ * address cannot be dialled. The link stays until dial_end_probe(). */
 struct link *dial_probe(struct node *node, const struct roster_entry *entry,
                         const char *address);
 void dial_end_probe(struct node *node, struct link *link);
-/* That is HQ's address from now on, unless it answers where the roster says. */
+/* Store HQ's address. It is used whenever HQ does not answer at the address in the roster. */
 enum status dial_keep(struct node *node, const char *address) MUST_CHECK;
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* events.h - events as they come: judged, parked, applied, passed on. */
+/* events.h - Validate, apply and forward the changes that peers broadcast.
+ *
+ * An event is a message with a chapter's latest changes and its signed summary of the result
+ * (the head). messages.c passes each event in as it arrives. An event that arrives out of order
+ * is parked until the changes before it have been applied. */
 #ifndef CHAPTERD_SYNC_EVENTS_H
 #define CHAPTERD_SYNC_EVENTS_H
 
@@ -12,14 +16,15 @@ struct wire_event;
 struct wire_list;
 
 void events_on_message(struct node *node, struct link *link, struct slice message);
-/* Calls apply_list with the changes of a message, which have the tiers of list_tiers. */
+/* Call apply_list() with the changes of a message. list_tiers is the set of tiers that the
+ * message carries. */
 enum status events_apply(struct node *node, uint32_t index, unsigned apply_tiers,
                          const struct head *head, struct slice envelope,
                          const struct wire_list *changes, unsigned list_tiers,
                          unsigned *out_applied, unsigned *out_paused) MUST_CHECK;
-/* Publishes the federation tier of an event. */
+/* Publish only the federation tier of an event. */
 void events_publish(struct node *node, const char *topic, const struct wire_event *event);
-/* Applies parked events that follow on now. */
+/* Apply the parked events that now follow on from the feed's state. */
 void events_unpark(struct node *node, uint32_t index);
 
 #endif

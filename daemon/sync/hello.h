@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hello.h - hellos and vectors: who has what? */
+/* hello.h - Tell peers which changes this node has, and learn which changes they have.
+ *
+ * A hello message carries a version vector, which is the node's newest position in each
+ * chapter's changes. Nodes exchange hellos when they connect. After that they periodically send
+ * only a hash of the version vector, and exchange hellos again if the hashes differ
+ * (anti-entropy). node.c and messages.c pass in connection changes and messages, and
+ * hello_turn() runs the timers, including the one for heartbeats. */
 #ifndef CHAPTERD_SYNC_HELLO_H
 #define CHAPTERD_SYNC_HELLO_H
 
@@ -19,10 +25,11 @@ void hello_on_link_down(struct node *node, const struct transport_message *messa
 void hello_on_trouble(struct node *node, const struct transport_message *message);
 void hello_turn(struct node *node);
 int64_t hello_next_ms(const struct node *node);
-/* Sends a hello that the peer answers. */
+/* Send a hello that asks for the peer's hello in reply. */
 void hello_send(struct node *node, struct link *link);
 void hello_on_vector(struct node *node, struct link *link, struct slice message);
-/* False if the hello is dropped.  *out_first: it is the first one on that link. */
+/* Process a hello. Return false if it is dropped. *out_first says whether it is the first on
+ * that link. */
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first);
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pull.h - fetching what is missing: one want, its chunks, and what they lead to. */
+/* pull.h - Fetch missing changes from a peer.
+ *
+ * node_turn() calls pull_plan() to send the fetch requests (`want` on the wire) that
+ * core/replica.h has planned. messages.c passes in the chunks of each answer. A short answer is
+ * applied at once, and a long one goes through staging.h. */
 #ifndef CHAPTERD_SYNC_PULL_H
 #define CHAPTERD_SYNC_PULL_H
 
@@ -11,9 +15,9 @@ struct node;
 struct wire_changes;
 struct wire_refusal;
 
-/* Asks for what is missing, as the replica plans it. */
+/* Run the fetch planner and send its requests. */
 void pull_plan(struct node *node);
-/* A chunk of an answer, which came in a message of that size. */
+/* Process one chunk of an answer. `size` is the size of the message that carried it. */
 void pull_take(struct node *node, const struct link *link, const struct wire_changes *answer,
                size_t size);
 void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *refusal);

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reach_probe.h - can this node be reached from outside?  Another one tries, on request: the address
- * that the roster has of the asker, and no other, at most once a minute (R10.7). */
+/* reach_probe.h - Test whether this node is reachable from outside, by asking a peer to
+ * connect.
+ *
+ * The `doctor` command starts a probe. The peer connects only to the address that the list of
+ * chapters (the roster) has for the requester, and at most once a minute (R10.7). This module
+ * implements both sides. On the wire, the request is called `trial` and the result `tried`. */
 #ifndef CHAPTERD_SYNC_REACH_PROBE_H
 #define CHAPTERD_SYNC_REACH_PROBE_H
 
@@ -16,19 +20,19 @@ struct link;
 struct node;
 
 #define REACH_PROBE_PAUSE_MS 60000
-#define REACH_PROBE_MS 6000        /* of a trial, at most */
-#define REACH_PROBE_ANSWER_MS 8000 /* how long its outcome is waited for */
+#define REACH_PROBE_MS 6000        /* the longest that a probe runs */
+#define REACH_PROBE_ANSWER_MS 8000 /* how long the requester waits for the result */
 
 struct reach_probe {
-    /* made for another */
-    int64_t made_ms[ORIGINS_MAX]; /* the last one, by peer; 0: none */
+    /* The probe that this node runs for a peer. */
+    int64_t made_ms[ORIGINS_MAX]; /* by peer: when its last probe began; 0: never */
     bool runs;
     int64_t began_ms;
     transport_link asker;
-    transport_link link; /* on which it is tried */
-    /* asked for */
+    transport_link link; /* the link that tests the address */
+    /* The probe that this node has requested. */
     int64_t asked_ms; /* 0: never */
-    uint32_t asked;   /* peer */
+    uint32_t asked;   /* the peer that was asked */
     bool answered;
     struct wire_tried outcome;
 };
@@ -38,10 +42,10 @@ void reach_probe_on_outcome(struct node *node, struct link *link, struct slice m
 void reach_probe_turn(struct node *node);
 int64_t reach_probe_next_ms(const struct node *node);
 
-/* Asks a node that is connected, HQ first, unless that was done within the last minute.  False:
- * there is none that could try. */
+/* Request a probe from a connected peer, preferably HQ, unless one was requested within the
+ * last minute. Return false if no connected peer supports probes. */
 bool reach_probe_ask(struct node *node);
-/* Is an outcome still to come? */
+/* Check whether this node is still waiting for a result. */
 bool reach_probe_waits(const struct node *node);
 
 #endif

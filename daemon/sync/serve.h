@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* serve.h - answers to `want`: a walk over a feed's rows, in chunks. */
+/* serve.h - Answer peers' fetch requests with a chapter's records, in chunks.
+ *
+ * messages.c passes in each fetch request (`want` on the wire), which starts a walk over the
+ * rows. node_turn() calls serve_turn() to send the next chunks, as far as each peer's
+ * flow-control credit and rate limit allow. control/node/feeds.c gets the same chunks from
+ * serve_page() to export them to a file. */
 #ifndef CHAPTERD_SYNC_SERVE_H
 #define CHAPTERD_SYNC_SERVE_H
 
@@ -11,7 +16,8 @@ struct link;
 struct node;
 struct walk;
 
-/* How far somebody is who fetches a whole feed page by page, for a file; zeros at first. */
+/* The position of an export that reads a whole feed page by page. Zero it before the first
+ * page. `number` is the generation. */
 struct serve_place {
     uint64_t number, epoch, base, reached, index;
 };
@@ -19,17 +25,18 @@ struct serve_place {
 struct walks {
     struct walk *list[WALKS_MAX];
     size_t count;
-    int64_t serve_at_ms; /* when peers that took too much are served again; 0: none did */
+    int64_t serve_at_ms; /* when to resume serving rate-limited peers; 0: there are none */
 };
 
 void serve_on_want(struct node *node, struct link *link, struct slice message);
 void serve_on_credit(struct node *node, struct link *link, struct slice message);
-/* The next chunk of the whole feed, as the message that an answer to a want has (R12.5, R12.6).
- * NOT_FOUND: this node serves no such feed; AGAIN: it changed too much, begin anew. */
+/* Write the next chunk of the whole feed, in the format of an answer to a fetch request (R12.5,
+ * R12.6). Return NOT_FOUND if this node cannot serve the feed. Return AGAIN if the feed has
+ * changed so much that the caller must start over. */
 enum status serve_page(struct node *node, uint32_t index, enum tier tier,
                        struct serve_place *place, struct mp_writer *writer,
                        bool *out_more) MUST_CHECK;
-bool serve_turn(struct node *node); /* true if a walk could go on at once */
+bool serve_turn(struct node *node); /* returns true if more chunks are ready */
 int64_t serve_next_ms(const struct node *node);
 void serve_drop_all(struct node *node);
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* staging.h - long answers, built under a fresh number chunk by chunk. */
+/* staging.h - Collect a long answer to a fetch request on disk, then validate and apply it.
+ *
+ * sync/pull.c and sync/file.c pass in the chunks. They are stored in a new set of rows (a
+ * generation) that readers do not see, so a fetch can resume after a crash. After the last
+ * chunk, the staged rows are merged into the chapter's current rows or replace them. */
 #ifndef CHAPTERD_SYNC_STAGING_H
 #define CHAPTERD_SYNC_STAGING_H
 
@@ -9,10 +13,10 @@
 struct node;
 struct wire_changes;
 
-/* Puts a chunk into the build of its answer; the last one ends it. */
+/* Stage one chunk. If it is the last, validate and apply the whole answer. */
 void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
                        const struct wire_changes *answer, bool first);
-/* A slice of merging long deltas; true if there is more. */
+/* Do one slice of the work of merging long deltas. Return true if work remains. */
 bool staging_merge_slice(struct node *node);
 
 #endif

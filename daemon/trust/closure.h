@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* closure.h - HQ's own epochs, closed with the recovery key. */
+/* closure.h - Store and spread the proof that headquarters (HQ) was recovered.
+ *
+ * After HQ is restored, its operator uses the recovery key to sign a closure. The closure ends
+ * the old period (epoch) of HQ's changes and names the copy of HQ that may sign the next one.
+ * load.c loads the newest closure, sync/hello.c sends it with every greeting, and messages.c
+ * passes in the closures that arrive. */
 #ifndef CHAPTERD_TRUST_CLOSURE_H
 #define CHAPTERD_TRUST_CLOSURE_H
 
@@ -9,11 +14,12 @@ struct link;
 struct node;
 struct store_txn;
 
-/* What the recovery key said of HQ's own epoch. */
+/* The newest closure of HQ's epoch. */
 struct hq_closure {
-    struct closure stated; /* epoch 0: none */
+    struct closure stated; /* its epoch is 0 if there is none */
     struct signed_closure bytes;
-    bool opened_twice; /* R21.35: HQ was shown a closure of its epoch for another instance */
+    /* HQ received a closure that opens its epoch for another instance (R21.35) */
+    bool opened_twice;
 };
 
 enum status closure_load(struct node *node, struct store_txn *txn) MUST_CHECK;

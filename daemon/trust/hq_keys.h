@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hq_keys.h - HQ's signing keys: a chain of successions from the genesis on. */
+/* hq_keys.h - Keep the history of the signing keys of headquarters (HQ).
+ *
+ * The first key is in the federation's founding document (the genesis). Each later key is
+ * introduced by a succession, which is signed by the previous key or by the recovery key.
+ * trust/roster.c uses this chain to verify HQ's signatures, own/keys.c extends it, and
+ * sync/hello.c sends it to peers. */
 #ifndef CHAPTERD_TRUST_HQ_KEYS_H
 #define CHAPTERD_TRUST_HQ_KEYS_H
 
@@ -15,19 +20,21 @@ struct hq_keys {
     size_t count;
 };
 
-#define KEYS_SIZE_MAX (5 + SUCCESSIONS_MAX * (SUCCESSION_SIZE_MAX + 3)) /* of META_HQ_KEYS */
+/* the largest value of META_HQ_KEYS */
+#define KEYS_SIZE_MAX (5 + SUCCESSIONS_MAX * (SUCCESSION_SIZE_MAX + 3))
 
-/* The key of HQ for a head at (epoch, seq). */
+/* Return the key that HQ must have used for a head at (epoch, seq). */
 const uint8_t *hq_keys_at(const struct node *node, uint64_t epoch, uint64_t seq);
-/* Sends the whole chain, before each hello. */
+/* Send the whole chain. Call this before a hello. */
 void hq_keys_greet(struct node *node, const struct link *link);
 struct slice hq_keys_bytes(const struct signed_succession *succession);
 const uint8_t *hq_keys_newest(const struct node *node);
-/* Is or was it HQ's? */
+/* Check whether the key is a current or former key of HQ. */
 bool hq_keys_have(const struct node *node, const uint8_t key[KEY_SIZE]);
 enum status hq_keys_store(struct node *node) MUST_CHECK;
 bool hq_keys_know(const struct hq_keys *hq_keys, struct slice bytes);
-/* Takes a succession into the chain, in memory; false if it has no place there. */
+/* Add a succession to the chain in memory. Return false if it does not fit into the chain or is
+ * not validly signed. */
 bool hq_keys_extend(struct node *node, struct slice bytes, const struct succession *succession);
 void hq_keys_send(struct node *node, const struct link *link, struct slice bytes);
 

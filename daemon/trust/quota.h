@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* quota.h - is a feed within the limits that the roster gives it? */
+/* quota.h - Enforce the limits on the number and size of a chapter's records.
+ *
+ * Headquarters sets the limits for each chapter. sync/ and records/apply.c check them before
+ * they store that chapter's changes. A violation sets the feed's over_quota flag, which
+ * `status` reports. */
 #ifndef CHAPTERD_TRUST_QUOTA_H
 #define CHAPTERD_TRUST_QUOTA_H
 
@@ -9,10 +13,10 @@ struct head;
 struct node;
 struct node_feed;
 
-/* Is the head within the roster's limits for that feed?  If not, the feed notes it for
- * status. */
+/* Check whether the head's record count is within the roster's limit, and update over_quota. */
 bool quota_allows(struct node *node, struct node_feed *feed, const struct head *head);
-/* Those of the tiers whose rows take more bytes than the roster allows; noted likewise. */
+/* Return those of the given tiers that exceed the roster's byte limit. Set over_quota if any
+ * does. */
 unsigned quota_over_bytes(struct node *node, uint32_t index, unsigned tiers,
                           const struct digest_sum sums[TIERS_PUBLISHED]);
 

@@ -1,5 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roster.h - who belongs, with which keys: HQ's feed of chapter records. */
+/* roster.h - Keep the list of chapters and their keys (the roster), and verify signatures with
+ * it.
+ *
+ * Headquarters (HQ) publishes one record for each chapter. roster_load() reads those records
+ * into memory at startup and after each commit that changes HQ's data. The transport asks
+ * roster_admit() which keys may connect, and sync/ checks here that a message was signed by the
+ * chapter that it names. */
 #ifndef CHAPTERD_TRUST_ROSTER_H
 #define CHAPTERD_TRUST_ROSTER_H
 
@@ -12,13 +18,13 @@ struct node;
 
 struct roster_node {
     struct roster_entry entry;
-    bool present; /* in HQ's feed (self and HQ may be known before) */
+    bool present; /* it is in HQ's feed; this node and HQ have entries before that */
 };
 
 struct roster {
-    struct roster_node **list; /* ascending by code */
+    struct roster_node **list; /* sorted by code */
     size_t count;
-    /* Latest expiry of an unused invitation, s since 1970; 0: there is none. */
+    /* When the last unused invitation expires, in seconds since 1970. 0 if there is none. */
     uint64_t invites_open_until;
 };
 
@@ -26,36 +32,38 @@ struct roster {
 typedef enum status roster_verify(struct slice envelope, const uint8_t key[KEY_SIZE]);
 
 enum status roster_load(struct node *node) MUST_CHECK;
-/* NULL if unknown. */
+/* Return the chapter's entry, or NULL if it is unknown. */
 const struct roster_node *roster_find(const struct node *node, const char *code);
 const struct roster_node *roster_find_key(const struct node *node,
                                           const uint8_t curve_key[KEY_SIZE]);
-/* For people; the code if it has none. */
+/* Return the chapter's display name, or its code if it has no name. */
 const char *roster_name_of(const struct node *node, const char *code);
 void roster_term_of(const struct node *node, const char *code, struct feed_term *out_term);
-/* Is a well-formed head its origin's?  Either a key of that origin signed it, or the roster
- * names it as the closed head. */
+/* Check that a well-formed head is authentic. Either a key of its origin signed it, or the
+ * roster names it as the closed head. */
 bool roster_head_proven(struct node *node, struct slice envelope, const struct head *head);
-/* Did the origin sign the envelope of a head or beat, by a key that is good at (epoch, seq)? */
+/* Check that the origin signed a head or heartbeat with a key that is valid at (epoch, seq). */
 bool roster_signed(const struct node *node, const char *code, uint64_t epoch, uint64_t seq,
                    struct slice envelope, roster_verify *verify);
-/* Puts an entry in force at once: what else comes in this turn is judged by it.  If the turn
- * fails, the former entry is loaded again. */
+/* Apply an entry in memory at once, so that the rest of this turn is validated against it. If
+ * the turn fails, the previous entry is reloaded. */
 void roster_amend(struct node *node, const struct roster_entry *entry);
-/* May that key connect to the port? */
+/* Check whether the key may connect to the port. */
 bool roster_admit(void *node, enum transport_port port, const uint8_t key[KEY_SIZE]);
-bool roster_enrol_open(const struct node *node); /* an unexpired invitation is open */
-/* A well-formed head of this federation, signed by its origin? */
+bool roster_enrol_open(const struct node *node); /* an unused invitation is still valid */
+/* Decode a head. Return true if it is well formed, belongs to this federation, is authentic and
+ * is not below the floor. */
 bool roster_read_head(struct node *node, struct slice envelope, struct head *out_head,
                       uint32_t *out_feed);
-/* Is it a head of HQ before the floor: older than the roster that this chapter joined with? */
+/* Check whether a head of HQ is below the floor, which is the roster that this chapter joined
+ * with. */
 bool roster_below_floor(const struct node *node, const struct head *head);
-/* Did its origin have a newer roster than this node when it signed the head?  Then its key may
- * have changed. */
+/* Check whether the head's origin had a newer roster than this node when it signed. If so, its
+ * key may have changed. */
 bool roster_is_older(const struct node *node, const struct head *head);
-/* After the origin's keys changed: forgets its newest beat if that is of an epoch that the
- * roster does not know, and no good key signed it.  It may be a thief's, and would hide all
- * that come. */
+/* Recheck the origin's newest heartbeat after its keys changed. Forget the heartbeat if its
+ * epoch is unknown to the roster and no valid key signed it. It may come from a stolen key, and
+ * it would make all later heartbeats look old. */
 void roster_recheck_beat(struct node *node, uint32_t index);
 
 #endif

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* signing.h - may this directory sign, as which instance, and with which key? */
+/* signing.h - Decide whether this node may sign changes, and explain why not.
+ *
+ * Every module that writes this chapter's data calls signing_ready() first. A node may not sign
+ * while it recovers from a restore or a fork (core/epoch.h), while its key is outdated or being
+ * changed, or while its chapter is suspended or revoked. Besides signing.c, own/keys.c,
+ * recovery/epoch.c and sync/hello.c also write struct signing. */
 #ifndef CHAPTERD_TRUST_SIGNING_H
 #define CHAPTERD_TRUST_SIGNING_H
 
@@ -7,8 +12,8 @@
 
 struct node;
 
-/* A key that this chapter gave up.  It was good up to (epoch, seq) of the own feed; epoch 0: it
- * is still in force. */
+/* A key that this chapter has retired. It is valid up to (epoch, seq) of this node's feed.
+ * Epoch 0 means that it is still in force. */
 struct void_key {
     uint64_t epoch, seq;
     uint8_t key[KEY_SIZE];
@@ -17,57 +22,62 @@ struct void_key {
 #define VOID_KEYS_MAX 8
 
 struct signing {
-    bool hello_done; /* a hello was completed since the start */
+    bool hello_done; /* a hello has been exchanged since startup */
     struct epoch_own own_epoch;
     enum epoch_phase phase;
-    bool recovering;              /* the phase is not EPOCH_SIGNING */
-    uint64_t proven_seq;          /* the latest of mine that somebody proved (R21.3), 0: none */
-    uint64_t proven_epoch;        /* that head's */
-    uint8_t proven_key[KEY_SIZE]; /* mine when it was proven */
-    uint64_t used_seq;            /* the highest of a closed epoch that somebody proved */
-    uint64_t proven_kept;         /* META_PROVEN_EPOCH */
-    bool fork_seen;               /* my own feed is forked, whatever the store says of it */
-    bool locked_out;      /* HQ: the instance that the roster names is alive elsewhere */
-    uint64_t epoch_first; /* first seq of the epoch that this directory signs in */
+    bool recovering; /* the phase is not EPOCH_SIGNING */
+    /* the newest sequence number of this node's feed that a peer proved (R21.3); 0: none */
+    uint64_t proven_seq;
+    uint64_t proven_epoch;        /* the epoch of proven_seq */
+    uint8_t proven_key[KEY_SIZE]; /* this node's key at the time of that proof */
+    uint64_t used_seq;            /* the highest proved sequence number in a closed epoch */
+    uint64_t proven_kept;         /* the value of META_PROVEN_EPOCH */
+    bool fork_seen;       /* this node's feed is forked, even if the store does not say so */
+    bool locked_out;      /* HQ reports that the instance in the roster is running elsewhere */
+    uint64_t epoch_first; /* the first sequence number of the epoch that this node signs in */
     struct void_key voids[VOID_KEYS_MAX];
     size_t void_count;
-    bool has_next; /* made, and not in force yet */
+    bool has_next; /* `next` has been generated, but is not in force yet */
     struct sign_key next;
-    bool changing; /* HQ: this turn's */
+    bool changing; /* HQ: the key is being changed in this turn */
 };
 
-/* Does this directory have the key that the others know? */
+/* Check whether this directory has the signing key that the other nodes expect. */
 bool signing_own_key_in_force(const struct node *node);
-/* Its key is just being changed: it has the new one when the turn is durable, or when a backup
- * has ended. */
+/* Check whether a key change is in progress. The new key is usable once the turn is durable, or
+ * once a running backup has ended. */
 bool signing_waits(const struct node *node);
-/* For people, when it has a former key. */
+/* Get the error and the remedy for a node whose signing key is outdated. */
 void signing_explain_former(const struct node *node, const char **out_error,
                             const char **out_remedy);
-/* May this node sign now?  OK; or AGAIN (it may soon) or REFUSED, with the reason and a
- * remedy. */
+/* Check whether this node may sign now. Return OK, AGAIN if it may sign soon, or REFUSED.
+ * Unless the result is OK, set an error and a remedy for the user. */
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy);
-/* HQ's roster is not here yet, or is older than the floor: nobody knows who may sign. */
+/* Check whether HQ's roster is missing or older than the one that this chapter joined with. The
+ * node then cannot know which instance may sign. */
 bool signing_roster_missing(const struct node *node);
-/* For people: why it signs nothing while it recovers. */
+/* Get the error and the remedy for a node that is recovering. */
 void signing_explain(const struct node *node, const char **out_error, const char **out_remedy);
-/* In the transaction of a head: the instance is this directory's from then on. */
+/* Record that this directory signs as `instance` from now on. Call this in the transaction that
+ * stores the signed head. */
 enum status signing_signed(struct node *node, uint64_t epoch, uint64_t instance,
                            uint64_t first_seq) MUST_CHECK;
-/* Evidence of my own feed: two heads, or one if b is empty, that no present key proves.  True
- * if it makes this node recover (R14.10). */
+/* Handle evidence about this node's feed that no current key verifies. It consists of two
+ * heads, or one if b is empty. Return true if it forces this node to recover (R14.10). */
 bool signing_on_former_heads(struct node *node, struct slice a, struct slice b);
-/* A proven head or beat of my own feed: do I lack what I signed? */
+/* Record a verified head or heartbeat of this node's feed. If it is ahead of the local state,
+ * this node has lost changes that it signed. */
 void signing_note_proof(struct node *node, uint64_t epoch, uint64_t seq);
-/* A proven head of a closed epoch of mine: its numbers are not used again (R21.17). */
+/* Record a verified head from a closed epoch of this node's feed, so that its sequence numbers
+ * are not reused (R21.17). */
 void signing_note_used(struct node *node, const struct head *head);
-/* The key that the others know. */
+/* Return the public key that the other nodes expect this node to sign with. */
 const uint8_t *signing_key_in_force(const struct node *node);
-/* What the roster says of the own feed. */
+/* Return what the roster says about this node's feed. */
 struct feed_term signing_term(const struct node *node);
-/* Keeps what this directory remembers of itself, in the store and in memory. */
+/* Save the directory's recovery state, in the store and in memory. */
 enum status signing_put(struct node *node, const struct epoch_own *own) MUST_CHECK;
-/* Why this node must recover, or do so anew; EPOCH_SOUND: it need not. */
+/* Return why this node must start or restart recovery, or EPOCH_SOUND if it need not. */
 enum epoch_reason signing_shaken(const struct node *node, const struct feed_term *term);
 enum epoch_phase signing_phase(const struct node *node, const struct feed_term *term);
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.h - the thread that writes a backup from a snapshot of the store. */
+/* backup.h - Run a backup in a background thread.
+ *
+ * The thread reads a snapshot of the store, so the event loop keeps running.
+ * control/node/backup.c starts it for the backup command. io/backup.h writes the file
+ * itself. */
 #ifndef CHAPTERD_TURN_BACKUP_H
 #define CHAPTERD_TURN_BACKUP_H
 
@@ -11,7 +15,7 @@
 struct node;
 struct store;
 
-#define BACKUP_PATH_SIZE 1100 /* of an argument's text, and a NUL */
+#define BACKUP_PATH_SIZE 1100 /* the longest text argument, plus a NUL */
 
 struct backup_job {
     bool has_thread;
@@ -20,18 +24,19 @@ struct backup_job {
     const struct identity *identity;
     struct backup_header header;
     char path[BACKUP_PATH_SIZE];
-    const void *asker; /* whose backup it is */
+    const void *asker; /* the request that started the backup */
     uint64_t size;
     enum status status;
     atomic_bool done;
 };
 
-/* Takes over the job, which is on the heap and has path and asker.  NO_MEMORY: there is no
- * thread for it.  AGAIN: in the next turn.  In both cases the job is freed. */
+/* Start a backup and take ownership of the job, which must be on the heap with `path` and
+ * `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller must retry
+ * in the next turn. In both cases the job is freed. */
 enum status backup_begin(struct node *node, struct backup_job *job) MUST_CHECK;
-/* A backup has a snapshot of the store open. */
+/* Check whether a backup is running, and so has a snapshot of the store open. */
 bool backup_runs(const struct node *node);
-/* Waits until it is written, and forgets it: the store must outlive the thread. */
+/* Wait for the backup to finish and free its job. The store must outlive the thread. */
 void backup_end(struct node *node);
 
 #endif

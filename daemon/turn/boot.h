@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* boot.h - the number of this start, which beats name. */
+/* boot.h - Count the starts of the daemon.
+ *
+ * Heartbeats carry this count, so that peers can order them across restarts. node.c calls
+ * boot_count() at startup, and again from the event loop if the disk was full. */
 #ifndef CHAPTERD_TURN_BOOT_H
 #define CHAPTERD_TURN_BOOT_H
 
 #include "chapterd/status.h"
 #include "daemon/turn/state.h"
 
-/* Counts this start.  Without room members can be looked at all the same: then it is OK, and to
- * be called again (self->boot_counted); until it is counted there are no beats. */
+/* Increment the stored count of starts. A full store also returns OK, so that members can still
+ * be read. In that case self->boot_counted stays false, and the caller must try again later.
+ * The node sends no heartbeats until the start is counted. */
 enum status boot_count(struct node *node) MUST_CHECK;
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* commit.h - how a turn becomes durable, and when the redo log goes into the data file. */
+/* commit.h - Commit the writes of each event loop iteration, and schedule checkpoints.
+ *
+ * One iteration (a turn) is one transaction. At its end, node.c commits it, usually to the redo
+ * log (a write-ahead log), and only then sends the turn's messages. A checkpoint moves the
+ * logged turns into LMDB's data file about a second later. */
 #ifndef CHAPTERD_TURN_COMMIT_H
 #define CHAPTERD_TURN_COMMIT_H
 
@@ -7,20 +11,23 @@
 
 struct node;
 
-/* Has this turn only taken over other nodes' events?  What a loss of power takes of those comes
- * again.  To be asked before the counts that follow from the turn's rows are put. */
+/* Check whether this turn wrote only events from other nodes, which can be fetched again after
+ * a power loss. Call this before storing the counters that are derived from the turn's rows. */
 bool commit_only_copies(const struct node *node);
-/* As store_commit_turn.  only_copies: its flush is left to the next promise or checkpoint. */
+/* Commit the turn, with the statuses of store_commit_turn(). If only_copies is true, the flush
+ * is deferred until the next checkpoint or the next message that needs it. */
 enum status commit_turn(struct node *node, bool only_copies) MUST_CHECK;
-/* The turn's messages leave: after a flush, unless they only pass events on and answer local
- * programs.  Other than OK is fatal. */
+/* Send the turn's messages. Flush the store first, unless the messages only forward events and
+ * answer local programs. Any status other than OK is fatal. */
 enum status commit_send(struct node *node) MUST_CHECK;
-/* As store_checkpoint, for whoever needs a snapshot.  It ends the turn's transaction for
- * reading, and the slices read in it. */
+/* Run store_checkpoint() for a caller that needs an up-to-date snapshot. This ends the turn's
+ * read transaction and invalidates the slices that were read in it. */
 enum status commit_checkpoint(struct node *node) MUST_CHECK;
-/* Between two turns: a checkpoint, if its time has come.  Other than OK is fatal. */
+/* Run a checkpoint if one is due. Call this between turns. Any status other than OK is
+ * fatal. */
 enum status commit_checkpoint_if_due(struct node *node) MUST_CHECK;
-/* timeout_ms (-1: none), or the time until then if that is shorter. */
+/* Return timeout_ms (-1 for no timeout) or the time until the next checkpoint, whichever is
+ * shorter. */
 int64_t commit_wait_ms(const struct node *node, int64_t timeout_ms);
 
 #endif

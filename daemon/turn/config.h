@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.h - how a node is opened. */
+/* config.h - Define the options for opening a node.
+ *
+ * program/run.c fills in a node_config from the command line and the configuration file, and
+ * passes it to node_open(). Tests and the simulator make their own. The settings types let
+ * control commands check and reload the configuration file through a callback. */
 #ifndef CHAPTERD_TURN_CONFIG_H
 #define CHAPTERD_TURN_CONFIG_H
 
@@ -12,21 +16,22 @@
 
 #define CONTROL_PATH_SUFFIX "/" CONTROL_SOCKET_NAME
 
-#define SETTINGS_WRONG_MAX 32 /* more are counted alone */
+#define SETTINGS_WRONG_MAX 32 /* further errors are only counted */
 #define SETTINGS_CHANGES_MAX 16
 
 struct settings_error {
-    size_t line; /* from 1; 0: of the whole file */
+    size_t line; /* counted from 1; 0 for an error in the file as a whole */
     char text[256];
     char remedy[256];
 };
 
 struct settings_wrong {
     size_t count;
-    struct settings_error list[SETTINGS_WRONG_MAX]; /* by their lines */
+    struct settings_error list[SETTINGS_WRONG_MAX]; /* sorted by line */
 };
 
-/* What a configuration file says that is not in force, or was not before it was read. */
+/* The errors in a configuration file, and how it differs from the settings that were in
+ * force. */
 struct settings_report {
     char file[4096];
     struct settings_wrong wrong;
@@ -34,32 +39,35 @@ struct settings_report {
     struct {
         const char *name;
         char from[ADDRESS_SIZE], to[ADDRESS_SIZE];
-        bool restart; /* only a new start puts it in force */
+        bool restart; /* the change takes effect only after a restart */
     } changes[SETTINGS_CHANGES_MAX];
 };
 
-/* The settings of the program around the node, which has the file; the control socket asks for
- * them.  reload puts them in force as far as that goes; text: lines to be looked at in place of
- * the file, SLICE_NONE: the file.  INVALID with what is wrong, or a status of reading it. */
+/* Check the configuration file on behalf of a control command. The program that embeds the node
+ * implements this. If `reload` is true, also apply the settings that can change at run time.
+ * Check `text` instead of the file, unless it is SLICE_NONE. Return INVALID with the errors in
+ * the report, or the status of reading the file. */
 typedef enum status settings_function(bool reload, struct slice text,
                                       struct settings_report *out_report);
 
 struct node_config {
     const char *dir;
-    const char *listen;       /* "HOST:PORT", NULL: as stored at init or join; "" dial-only */
-    const char *advertise;    /* HOST or HOST:PORT that others are told; NULL, "": as stored */
-    const char *control_path; /* NULL: DIR/control.sock; "": none */
-    uint64_t store_size;      /* bytes; 0: STORE_SIZE_DEFAULT */
-    uint32_t log_size;        /* bytes of the redo log; 0: none is used */
-    bool packs;               /* lists of changes travel compressed where the peer can, too */
-    const char *sandbox;      /* what this process is limited by, for people; NULL: nothing */
-    settings_function *settings; /* NULL: there are none */
-    /* The text of a setting as it is in force; "config_file": where they are read.  Or NULL. */
+    const char *listen;    /* "HOST:PORT"; NULL: as stored by init or join; "": do not listen */
+    const char *advertise; /* HOST or HOST:PORT announced to peers; NULL or "": as stored */
+    const char *control_path;    /* NULL: DIR/control.sock; "": none */
+    uint64_t store_size;         /* bytes; 0: STORE_SIZE_DEFAULT */
+    uint32_t log_size;           /* size of the redo log in bytes; 0: no log */
+    bool packs;                  /* compress changes for peers that support it */
+    const char *sandbox;         /* description of the active sandbox; NULL: none */
+    settings_function *settings; /* NULL if there is no configuration file */
+    /* Return a setting's current value as text, or the file's path for "config_file". May be
+     * NULL. */
     const char *(*setting)(const char *name);
-    /* Below the protocol's limits, for tests of long transfers with few records; 0: those. */
+    /* Lower limits, so that tests can make long fetches with few records. 0 selects the
+     * default. */
     size_t chunk_changes_max;  /* EVENT_CHANGES_MAX */
     size_t delta_one_turn_max; /* DELTA_ONE_TURN_MAX */
-    size_t rows_per_slice;     /* ROWS_PER_SLICE, of a merge */
+    size_t rows_per_slice;     /* ROWS_PER_SLICE, when merging a delta */
 };
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds.h - the table of feeds, one for each origin, and that of peers. */
+/* feeds.h - Keep the in-memory tables of feeds and peers.
+ *
+ * A feed is the sequence of signed changes that one chapter, its origin, has made. The node has
+ * one entry for each origin and one for each peer, and the rest of the daemon refers to them by
+ * index. This module also connects the tables to the fetch planner in core/replica.h. */
 #ifndef CHAPTERD_TURN_FEEDS_H
 #define CHAPTERD_TURN_FEEDS_H
 
@@ -8,7 +12,7 @@
 #include "daemon/io/store.h"
 #include "daemon/turn/state.h"
 
-/* A parked event, waiting for the gap before it to be filled. */
+/* An event that arrived out of order. It is parked until the changes before it arrive. */
 struct parked_event {
     struct parked_event *next;
     uint32_t peer;
@@ -17,41 +21,42 @@ struct parked_event {
 };
 
 struct node_feed {
-    struct replica_feed replica; /* replica.feed.origin is its code */
-    struct store_feed stored;    /* as stored (or as this turn will store it) */
-    struct signed_beat beat;     /* newest, for hello */
+    struct replica_feed replica; /* replica.feed.origin is the chapter's code */
+    struct store_feed stored;    /* as stored, or as this turn will store it */
+    struct signed_beat beat;     /* the newest heartbeat, sent in hellos */
     struct parked_event *parked;
     size_t parked_count;
     size_t parked_bytes;
-    bool building; /* a long delta is being merged: nothing else is applied */
+    bool building; /* a long delta is being merged, and nothing else may be applied */
     bool unparking;
-    uint64_t staging_bytes;      /* of the answer that is being built */
-    struct signed_head unproven; /* the last that nobody's key has signed, */
-    uint32_t unproven_times;     /* and how often it came in a row */
-    uint32_t looks_behind;       /* HQ: looks in a row that found it before its closed head */
-    bool begun_before;           /* HQ: its epoch was begun in a life that HQ forgot, */
-    uint32_t closed_for_that;    /* and how often it was closed for that, since the start */
-    bool over_quota;             /* a head beyond the roster's limits was seen */
-    bool met_other_history;      /* the last list met rows of another history */
-    uint64_t fetched_bytes;      /* by want, since the start */
-    uint64_t refused;            /* events and lists of it refused, since the start */
-    uint32_t beat_peer;          /* who handed in the newest beat, NO_PEER: nobody */
-    bool clock_agrees;           /* its newest change bore this node's time when it came */
-    bool persons_due;            /* HQ: the persons of its rows are still to be stated */
-    uint64_t persons_reached;    /* seq up to which that is done */
-    struct rate beats;           /* new ones */
+    uint64_t staging_bytes;      /* bytes received of the answer that is being staged */
+    struct signed_head unproven; /* the last head that no known key had signed */
+    uint32_t unproven_times;     /* how many times in a row that head arrived */
+    /* HQ: consecutive checks that found the feed behind its closed head */
+    uint32_t looks_behind;
+    bool begun_before;        /* HQ: the epoch was already begun before HQ was restored */
+    uint32_t closed_for_that; /* HQ: epochs closed for that reason since startup */
+    bool over_quota;          /* a head exceeded the roster's limits */
+    bool met_other_history; /* the last list of changes collided with rows of another history */
+    uint64_t fetched_bytes; /* received through fetch requests since startup */
+    uint64_t refused;       /* events and lists rejected since startup */
+    uint32_t beat_peer;     /* the peer that delivered the newest heartbeat, or NO_PEER */
+    bool clock_agrees; /* the newest change's timestamp matched the local clock on arrival */
+    bool persons_due;  /* HQ: some rows are not yet in the table of distinct persons */
+    uint64_t persons_reached; /* the sequence number up to which they are */
+    struct rate beats;        /* rate limit for new heartbeats */
 };
 
 #define NO_PEER UINT32_MAX
-#define CLOCKS_APART_S 300 /* less is nobody's trouble */
+#define CLOCKS_APART_S 300 /* a smaller clock difference is harmless */
 
-/* What is known of each origin, and of each peer. */
+/* The state of every origin and every peer. */
 struct feeds {
     struct node_feed *list[ORIGINS_MAX];
-    struct replica_feed *pointers[ORIGINS_MAX]; /* into the same, for the replica */
+    struct replica_feed *pointers[ORIGINS_MAX]; /* point into `list`, for core/replica.c */
     struct replica_peer *peers[ORIGINS_MAX];
     struct replica replica;
-    uint32_t own; /* index of the own feed */
+    uint32_t own; /* index of this node's feed */
     struct hq_beats hq_beats;
 };
 
@@ -60,7 +65,7 @@ static inline struct node_feed *feeds_own(const struct node *node)
     return node->feeds->list[node->feeds->own];
 }
 
-/* Where this node stands in a tier of that feed. */
+/* Return the head that this node holds for one tier of a feed. */
 static inline const struct feed_mark *feeds_mark(const struct node *node, uint32_t index,
                                                  enum tier tier)
 {
@@ -72,22 +77,24 @@ static inline const struct feed_mark *feeds_own_mark(const struct node *node)
     return feeds_mark(node, node->feeds->own, TIER_FEDERATION);
 }
 
-/* Tells the replica what happened.  What it wants done comes with the next plan. */
+/* Pass an input to the fetch planner. Resulting fetch requests come from the next
+ * feeds_plan(). */
 void feeds_tell(struct node *node, const struct replica_input *input);
-/* Whom to ask for what now: effects of kind EFFECT_WANT. */
+/* Get the fetch requests to send now, as effects of kind EFFECT_WANT. */
 void feeds_plan(struct node *node, struct replica_effects *out_wants);
-/* Index of the origin's feed; NO_PEER if there is none. */
+/* Return the index of the origin's feed, or NO_PEER if there is none. */
 uint32_t feeds_find(const struct node *node, const char *origin);
-/* Makes the feed if needed; NO_PEER when ORIGINS_MAX is reached. */
+/* Find or create the origin's feed. Return NO_PEER if ORIGINS_MAX is reached or memory runs
+ * out. */
 uint32_t feeds_make(struct node *node, const char *origin);
 uint32_t feeds_find_peer(const struct node *node, const char *code);
 uint32_t feeds_make_peer(struct node *node, const char *code);
 void feeds_drop_parked(struct node_feed *feed);
-/* Plans hint, beat and vector after the own or another feed advanced. */
+/* Schedule the hint, the heartbeat and the version vector that follow when a feed advances. */
 void feeds_advanced(struct node *node, uint32_t index);
-/* Indices of the feeds, ascending by code; returns how many. */
+/* List the indices of the feeds in order of chapter code, and return their number. */
 size_t feeds_order(const struct node *node, uint32_t out_order[ORIGINS_MAX]);
-/* Head of the federation tier; false if the feed has none. */
+/* Decode the head of the feed's federation tier. Return false if the feed has none. */
 bool feeds_head(const struct node_feed *feed, struct head *out_head);
 
 #endif

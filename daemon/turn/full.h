@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* full.h - what a node does while its store takes nothing: it says so once, and pauses. */
+/* full.h - Log and back off while the store is full or damaged.
+ *
+ * node.c, boot.c and commit.c report each write that fails for these reasons. This module logs
+ * the condition once, and tells the event loop to pause background work after each failure. */
 #ifndef CHAPTERD_TURN_FULL_H
 #define CHAPTERD_TURN_FULL_H
 
@@ -8,12 +11,11 @@
 
 #include <stdbool.h>
 
-#define FULL_PAUSE_MS 1000 /* only what is asked for is written meanwhile */
+#define FULL_PAUSE_MS 1000 /* during the pause, only requested writes are attempted */
 
-/* A turn has just been dropped, or a start not counted: NO_SPACE, or STORE_DAMAGED. */
+/* Record that a write failed with NO_SPACE or STORE_DAMAGED, and start the pause. */
 void full_note(struct node *node, enum status status);
-/* After each commit that found room: says so when the store has taken everything for a
- * while. */
+/* Record a successful commit. Log the recovery once no write has failed for a while. */
 void full_note_room(struct node *node);
 bool full_has_paused(const struct node *node);
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* jobs.h - background work, a slice a turn. */
+/* jobs.h - Run long tasks in small slices, so that they do not block the event loop.
+ *
+ * Garbage collection, verification, erasure and similar tasks queue a job here. node_turn()
+ * runs one slice of one job in each iteration of the event loop (a turn), round robin. */
 #ifndef CHAPTERD_TURN_JOBS_H
 #define CHAPTERD_TURN_JOBS_H
 
@@ -14,47 +17,50 @@ struct node;
 
 struct jobs {
     struct job *first;
-    struct backup_job *backup; /* NULL: none is being written */
+    struct backup_job *backup; /* NULL if no backup is running */
 };
 
 #define JOBS_MAX 64
-#define JOB_PAUSE_MS 10000 /* of a job that writes, after a turn that failed */
+#define JOB_PAUSE_MS 10000 /* how long a writing job waits after a failed turn */
 
-/* What a job does.  It is over when a slice was the last one and that turn is known to be
+/* The callbacks of a job. A job ends only after the turn of its final slice is known to be
  * durable. */
 struct job_kind {
-    /* True: this slice was the last one. */
+    /* Do one slice of work. Return true if it was the final slice. */
     bool (*slice)(struct node *node, struct job *job);
-    /* The turn of the last slice was dropped; may be NULL. */
+    /* Undo the latest slice, whose turn was rolled back. May be NULL. */
     void (*undo)(struct node *node, struct job *job);
     void (*end)(struct node *node, struct job *job); /* may be NULL */
-    void (*release)(struct job *job);                /* frees it */
+    void (*release)(struct job *job);                /* frees the job */
 };
 
-/* The first member of every job. */
+/* The first member of every job's struct. */
 struct job {
     struct job *next;
     const struct job_kind *kind;
-    int64_t resume_ms;       /* not before */
-    uint64_t commits_failed; /* when its last slice began */
-    bool open;               /* the turn of its last slice is not over */
-    bool dropped;            /* that turn was dropped */
+    int64_t resume_ms;       /* the job does not run before this time */
+    uint64_t commits_failed; /* the counter's value when the latest slice began */
+    bool open;               /* the turn of the latest slice is still in progress */
+    bool dropped;            /* that turn was rolled back */
     bool ended;
-    bool stays; /* holds a snapshot: goes on before the others */
+    bool stays; /* keep its place in the queue, because it holds a snapshot */
 };
 
-/* When a turn begins: notes for each job whether the turn of its last slice was dropped. */
+/* Record for each job whether its latest slice was rolled back. Call this at the start of a
+ * turn. */
 void jobs_settle(struct node *node);
-/* Runs a slice of background work; true if there is more to do at once. */
+/* Run one slice. Return true if more work is ready to run. */
 bool jobs_turn(struct node *node);
 int64_t jobs_next_ms(const struct node *node);
 void jobs_drop_all(struct node *node);
-/* Appends the job.  AGAIN: there are too many, and the job stays the caller's. */
+/* Append the job to the queue. Return AGAIN if the queue is full, in which case the caller
+ * still owns the job. */
 enum status jobs_add(struct node *node, struct job *job) MUST_CHECK;
 bool jobs_have(const struct node *node, const struct job_kind *kind);
-/* Frees a job that owns nothing else: for job_kind.release. */
+/* Free a job that owns no other resources. Use this as job_kind.release. */
 void jobs_release(struct job *job);
-/* Adds a job of that kind and size, unless there is one; false if that fails. */
+/* Queue a zeroed job of that kind and size, unless one is already queued. Return false on
+ * failure. */
 bool jobs_once(struct node *node, const struct job_kind *kind, size_t size);
 
 #endif

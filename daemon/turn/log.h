@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* log.h - the one place that writes the log. */
+/* log.h - Write the daemon's log to standard error, as text or as JSON.
+ *
+ * All logging goes through log_event(), which writes one line per event. The most recent lines
+ * are also kept in memory, so that a control command can return them for troubleshooting. */
 #ifndef CHAPTERD_TURN_LOG_H
 #define CHAPTERD_TURN_LOG_H
 
@@ -9,15 +12,16 @@ enum log_level { LOG_ERROR, LOG_WARNING, LOG_NOTICE, LOG_DEBUG };
 
 enum log_form { LOG_AS_TEXT, LOG_AS_JSON };
 
-/* One line to stderr: level, event, then the key=value pairs of format.  Never a member's name
- * or e-mail. */
+/* Log one line with the level and the key=value pairs of `format`, which starts with the event.
+ * Never log a member's name or e-mail address. */
 void log_event(enum log_level level, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* The newest lines, oldest first, each with its line end; they are kept in memory for whoever
- * helps.  Returns the size of all. */
+/* Copy the most recent lines to `out`, oldest first and each with its newline. Return their
+ * total size. */
 #define LOG_KEPT_SIZE (64 * 1024)
 size_t log_recent(char out[LOG_KEPT_SIZE]);
 void log_set_form(enum log_form form);
-void log_set_level(enum log_level level); /* lines above it are left out; LOG_NOTICE at first */
+/* omit less severe lines; the default is LOG_NOTICE */
+void log_set_level(enum log_level level);
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pending_work.h - what one room asks another to do: notes and times, looked at in each turn. */
+/* pending_work.h - Hold the flags and deadlines by which one module schedules work for another.
+ *
+ * A lower layer may not call a higher one, so it sets a flag or a time here instead. The module
+ * that owns the work checks it when node_turn() calls that module, once per iteration of the
+ * event loop (a turn). */
 #ifndef CHAPTERD_TURN_PENDING_WORK_H
 #define CHAPTERD_TURN_PENDING_WORK_H
 
@@ -11,34 +15,36 @@
 struct node;
 
 struct pending_work {
-    bool tick_due;       /* the replica plans in this turn, */
-    int64_t tick_at_ms;  /* or at the latest then */
-    bool roster_changed; /* HQ's feed advanced: reload the roster after the commit */
-    int64_t beat_at_ms;  /* next own beat */
+    bool tick_due;       /* run the fetch planner in this turn */
+    int64_t tick_at_ms;  /* the planner's next deadline */
+    bool roster_changed; /* HQ's feed advanced, so reload the roster after the commit */
+    int64_t beat_at_ms;  /* when to send this node's next heartbeat */
     int64_t last_beat_ms;
     int64_t hints_at_ms;    /* 0: none are due */
-    bool hint[ORIGINS_MAX]; /* by feed: it has advanced since the last */
-    bool hellos_due;        /* to the chapters at which a parent's origins were left out */
+    bool hint[ORIGINS_MAX]; /* by feed: it has advanced since the last hint */
+    bool hellos_due;        /* send hellos on the links that subscribe to only some origins */
     int64_t vector_at_ms;
-    bool vector_known;         /* the vector's hash is of the present state */
-    bool calendar_changed;     /* a tally or a day was put in HQ's feed */
-    bool tallies[ORIGINS_MAX]; /* by feed: it may have some that the ledger lacks */
-    bool tallies_due;          /* some feed may */
-    bool transfers_known;      /* no feed has advanced since the moves were looked at */
+    bool vector_known;         /* the cached hash of the version vector is valid */
+    bool calendar_changed;     /* a tally or a count date was written to HQ's feed */
+    bool tallies[ORIGINS_MAX]; /* by feed: it may have tallies that the ledger lacks */
+    bool tallies_due;          /* some entry of `tallies` is set */
+    bool transfers_known;      /* no feed has advanced since transfers were last checked */
     bool sweep_more;
-    int64_t compact_at_ms; /* due then; 0: not */
+    int64_t compact_at_ms; /* when a compaction is due; 0: none is */
     int64_t compact_not_before_ms;
-    unsigned recount[ORIGINS_MAX]; /* tiers, by feed: the replica doubts my rows */
-    bool recount_due;              /* of some feed */
-    bool dial_due;                 /* a dialled link came or went: perhaps others are wanted */
-    int64_t cut_at_ms; /* somebody lost their place: their connections end then; 0: nobody */
+    unsigned recount[ORIGINS_MAX]; /* by feed: the tiers whose local rows may be damaged */
+    bool recount_due;              /* some entry of `recount` is set */
+    bool dial_due;     /* a dialled link came up or went down, so review the peers */
+    int64_t cut_at_ms; /* when to disconnect peers that left the roster; 0: none did */
 };
 
-/* Plans a compaction: some feed's horizon moved, perhaps while this node did not run. */
+/* Schedule a compaction. Call this when a feed's horizon has moved, or may have moved while the
+ * daemon was stopped. */
 void pending_work_compact(struct node *node);
-/* Plans an own beat for when the last one is spacing_ms old. */
+/* Schedule this node's next heartbeat for spacing_ms after its last one, unless it is due
+ * sooner. */
 void pending_work_beat(struct node *node, int64_t spacing_ms);
-/* Plans to count the feed's own rows anew in these tiers. */
+/* Schedule a recount of the local rows of a feed in these tiers. */
 void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers);
 
 #endif

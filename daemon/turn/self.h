@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* self.h - who this node is: set at the start, never changed by a turn. */
+/* self.h - Hold this node's identity, keys, addresses and configuration.
+ *
+ * node_open() fills in the struct, and every layer reads it through node->self. A few fields
+ * change while the daemon runs. own/keys.c replaces the signing key, sync/dial.c updates
+ * hq_address, and turn/boot.c and sync/beats.c update the count of starts. */
 #ifndef CHAPTERD_TURN_SELF_H
 #define CHAPTERD_TURN_SELF_H
 
@@ -20,14 +24,15 @@ struct self {
     bool is_hq;
     char listen[ADDRESS_SIZE];
     char advertise[ADDRESS_SIZE];
-    char hq_address[ADDRESS_SIZE]; /* where HQ's key last answered: sync/dial.c's */
+    char hq_address[ADDRESS_SIZE]; /* the address at which HQ last answered */
     uint8_t hq_curve[KEY_SIZE];
-    /* HQ's roster when this chapter joined: an older one is not the newest (R16.6). */
+    /* The position of HQ's roster when this chapter joined. An older roster is out of date
+     * (R16.6). */
     uint64_t floor_epoch;
     uint64_t floor_seq;
-    int64_t owner;     /* uid that it runs as */
-    uint64_t boot;     /* this start's number */
-    bool boot_counted; /* durably; else there was no room for it yet */
+    int64_t owner;     /* the uid that the daemon runs as */
+    uint64_t boot;     /* the number of this start */
+    bool boot_counted; /* `boot` is stored; false while the disk is too full for that */
     int64_t started_ms;
 };
 

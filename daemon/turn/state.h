@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* state.h - what a node is made of: a ring of pointers, each to what one file owns. */
+/* state.h - Define struct node, the root of all the daemon's state.
+ *
+ * Nearly every function takes a node. It holds one pointer to the state of each module. The
+ * types are only declared here, so a file must include a module's header to use that module's
+ * state. node_open() in node.c allocates the parts. */
 #ifndef CHAPTERD_TURN_STATE_H
 #define CHAPTERD_TURN_STATE_H
 

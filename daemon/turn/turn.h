@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* turn.h - what a turn has: its transaction, what leaves after its commit, and its counters. */
+/* turn.h - Manage the transaction and the outgoing messages of one event loop iteration.
+ *
+ * One iteration is called a turn, and all its writes form one transaction. Code that runs in a
+ * turn gets the transaction from turn_read() or turn_write(), and queues messages with
+ * turn_send(). node.c sends the messages after the commit. If a write fails, it rolls the turn
+ * back and drops them. */
 #ifndef CHAPTERD_TURN_TURN_H
 #define CHAPTERD_TURN_TURN_H
 
@@ -19,7 +24,7 @@ struct counters {
 };
 #undef COUNTER_FIELD
 
-/* What goes out once the turn is durable. */
+/* A message that is queued until the turn is committed. */
 enum outgoing_kind { OUT_SEND, OUT_PUBLISH };
 
 struct outgoing {
@@ -34,41 +39,42 @@ struct turn {
     struct store *store;
     struct transport *transport;
     struct store_txn txn;
-    uint64_t number; /* of this turn, counted from the start */
-    bool failed;     /* an error inside the puts: drop the turn, reload */
+    uint64_t number; /* of this turn, counted from startup */
+    bool failed;     /* a write failed, so roll back the turn and reload the state */
     enum status error;
-    bool more; /* background work goes on at once */
+    bool more; /* background work is ready, so the next turn must not wait */
     struct outgoing *out;
     size_t out_count, out_capacity;
     size_t out_bytes;
-    bool out_has_hint;       /* it has the form of an event, but says "I have it" */
+    bool out_has_hint; /* a queued event is a hint, which claims that data is stored here */
     struct mp_writer writer; /* scratch for one message */
-    struct id_set *id_set;   /* scratch: ids of one list */
-    struct change *changes;  /* scratch: EVENT_CHANGES_MAX, of one list */
-    int64_t full_since_ms;   /* since then the store is full; 0: it is not */
-    int64_t full_told_ms;    /* newest commit without room since that was logged; 0: none */
+    struct id_set *id_set;   /* scratch: the ids in one list of changes */
+    struct change *changes;  /* scratch: one list of up to EVENT_CHANGES_MAX changes */
+    int64_t full_since_ms;   /* when a write last found the store full; 0: it is not full */
+    int64_t full_told_ms;    /* the last such failure since it was logged; 0: none */
     enum full_cause full_cause;
-    size_t writes_of_events;  /* those of store_writes that other nodes' events made */
-    bool has_signed;          /* the data file has a head of this node */
+    size_t writes_of_events;  /* how many of store_writes() came from other nodes' events */
+    bool has_signed;          /* the data file holds a head signed by this node */
     int64_t checkpoint_at_ms; /* 0: the redo log is empty */
     struct counters counters;
 };
 
-/* The turn's transaction: for writing if it is that already, else for reading.  NULL: there is
- * none, and the turn has failed. */
+/* Return the turn's transaction, and begin a read transaction if none is open. On failure, mark
+ * the turn as failed and return NULL. */
 struct store_txn *turn_read(struct node *node);
-/* The same for writing.  It ends a transaction for reading, and the slices read in it. */
+/* Like turn_read(), but return a write transaction. This ends an open read transaction and
+ * invalidates the slices that were read in it. */
 struct store_txn *turn_write(struct node *node);
-/* Records the first failure inside the turn's puts; returns status. */
+/* Mark the turn as failed if status is not OK, keeping the first error. Return status. */
 enum status turn_check(struct node *node, enum status status);
-/* Copies bytes; they leave after the commit. */
+/* Queue a copy of the bytes, to be sent after the commit. */
 void turn_send(struct node *node, transport_link link, struct slice bytes);
 void turn_publish(struct node *node, const char *topic, struct slice bytes);
 int64_t turn_now(const struct node *node);
-/* The node's scratch writer, emptied; valid until the next call. */
+/* Reset and return the node's scratch writer. Its contents are valid until the next call. */
 struct mp_writer *turn_writer(struct node *node);
 void turn_out_drop(struct node *node);
-/* Sends and publishes what the turn gathered. */
+/* Send and publish the queued messages. */
 void turn_out_flush(struct node *node);
 
 #endif

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* census.h - forgets the counters of a number whose rows are gone. */
+/* census.h - Delete the member counters of a discarded set of rows (a generation).
+ *
+ * discard.c calls this after it has deleted the rows. io/store.h declares the other counter
+ * functions. */
 #ifndef CHAPTERD_STORE_CENSUS_H
 #define CHAPTERD_STORE_CENSUS_H
 

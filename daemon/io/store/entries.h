@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* entries.h - all entries of a store as bytes, for a backup. */
+/* entries.h - Serialize all the store's entries for a backup, and read them back.
+ *
+ * io/backup.c writes and checks the entries, and install.c creates a store from them. */
 #ifndef CHAPTERD_STORE_ENTRIES_H
 #define CHAPTERD_STORE_ENTRIES_H
 
@@ -8,12 +10,13 @@
 typedef enum status entries_put(void *context, struct slice bytes);
 enum status entries_write(struct store *store, entries_put *put, void *context) MUST_CHECK;
 
-/* The others read the next size bytes of fd.  INVALID: they are no store's entries.
- * UNSUPPORTED: this version has another number of tables. */
+/* Check the format of the entries. Like the functions below, this reads the next `size` bytes
+ * of fd. It returns INVALID if they are malformed, and UNSUPPORTED if they have a different
+ * number of tables than this version. */
 enum status entries_check(int fd, uint64_t size) MUST_CHECK;
-/* Makes a new environment of them in directory path. */
+/* Create an LMDB environment from the entries, in the directory `path`. */
 enum status entries_fill(int fd, uint64_t size, const char *path, uint64_t map_size) MUST_CHECK;
-/* EXISTS if they are not those of store. */
+/* Compare the entries with those in the store. Return EXISTS if they differ. */
 enum status entries_match(int fd, uint64_t size, struct store *store) MUST_CHECK;
 
 #endif

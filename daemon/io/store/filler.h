@@ -1,26 +1,28 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* filler.h - a new environment, filled entry by entry: none of its pages ever held anything
- * else. */
+/* filler.h - Bulk-load sorted entries into a new LMDB environment.
+ *
+ * Compaction (compact.c) and restoring a backup (entries.c) use this. The pages of the new
+ * environment have never held other data, so they contain no remains of deleted records. */
 #ifndef CHAPTERD_STORE_FILLER_H
 #define CHAPTERD_STORE_FILLER_H
 
 #include "daemon/io/store/state.h"
 
-/* One that is zero, or closed already, may be closed. */
+/* It is safe to close a filler that is zeroed or already closed. */
 struct filler {
     MDB_env *env;
-    MDB_txn *txn; /* NULL between two transactions */
+    MDB_txn *txn; /* NULL between transactions */
     MDB_dbi tables[TABLE_COUNT];
     size_t puts;  /* in this transaction */
-    size_t bytes; /* of them */
+    size_t bytes; /* the size of those puts */
 };
-/* In directory path, which is there. */
+/* Create the environment in the existing directory `path`. */
 enum status filler_open(const char *path, uint64_t map_size,
                         struct filler *out_filler) MUST_CHECK;
-/* Entries of a table by ascending key; EXISTS otherwise. */
+/* Append an entry. A table's keys must come in ascending order, or this returns EXISTS. */
 enum status filler_put(struct filler *filler, enum table table, struct slice key,
                        struct slice value) MUST_CHECK;
-enum status filler_finish(struct filler *filler) MUST_CHECK; /* syncs it */
+enum status filler_finish(struct filler *filler) MUST_CHECK; /* commits and syncs */
 void filler_close(struct filler *filler);
 
 #endif

@@ -1,15 +1,21 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* map.h - the files that LMDB maps, and what happens when one cannot be read any more. */
+/* map.h - Intercept LMDB's memory mappings, so that disk faults are reported instead of
+ * crashing.
+ *
+ * map.c overrides mmap(). It keeps LMDB's lock table in memory and records where the data file
+ * is mapped, so that it can explain a SIGBUS or SIGSEGV. env.c calls these functions when it
+ * opens an environment. */
 #ifndef CHAPTERD_STORE_MAP_H
 #define CHAPTERD_STORE_MAP_H
 
 #include <lmdb.h>
 #include <stdbool.h>
 
-/* Around mdb_env_open: what is mapped in between is LMDB's. */
+/* Call these before and after mdb_env_open(). Mappings made in between are treated as
+ * LMDB's. */
 void map_begin(void);
 void map_end(void);
-/* LMDB's own doubts go to whom store_on_broken named. */
+/* Route LMDB's failed assertions to the handler that was registered with store_on_broken(). */
 void map_watch(MDB_env *env);
 
 #endif

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* redo.h - the redo log: a small turn is durable by one write and one flush.
+/* redo.h - Make small transactions durable with one write and one flush, in a write-ahead log.
  *
- * LMDB's write transaction stays open over many turns, and the puts and deletes of each are one
- * record of the log.  A *checkpoint* commits that transaction, as durably as ever, so the data
- * file is whole at any moment.  After a crash, and after a turn that failed, the transaction is
- * gone: the records are put into a new one. */
+ * LMDB's write transaction stays open across many iterations of the event loop (turns). table.c
+ * collects each turn's puts and deletes, and txn.c appends them to this redo log as one record.
+ * A *checkpoint* commits the LMDB transaction with a normal flush, so the data file is always
+ * consistent. After a crash or a failed turn, the records are replayed into a new
+ * transaction. */
 #ifndef CHAPTERD_STORE_REDO_H
 #define CHAPTERD_STORE_REDO_H
 
@@ -13,36 +14,39 @@
 
 #include <lmdb.h>
 
-/* Set in the format while the data file names a log.  So a version that knows no log refuses
- * the store, rather than go on without what was acknowledged. */
+/* This bit is set in the stored format number while the data file has a log. A version without
+ * log support then refuses to open the store, instead of losing acknowledged writes. */
 #define FORMAT_WITH_REDO (1ull << 32)
 
 enum redo_state {
-    REDO_NONE,  /* the data file names no log */
-    REDO_OPEN,  /* it names this one, which takes records */
-    REDO_SEALED /* it is of a former run, or room is short: the next checkpoint ends it */
+    REDO_NONE,  /* the data file refers to no log */
+    REDO_OPEN,  /* the log accepts records */
+    REDO_SEALED /* from an earlier run, or space is short; the next checkpoint ends it */
 };
 
 struct redo {
     enum redo_state state;
-    bool lost; /* it was not whole at the start, and the data file does not say so yet */
+    /* the log was incomplete at startup, and the data file does not record that yet */
+    bool lost;
     bool checkpoint_asked;
-    unsigned pause;   /* turns until it is tried again to make one */
-    size_t writes;    /* in the records of this round */
-    size_t body_size; /* of this turn; above REDO_BODY_MAX: it is not gathered any more */
+    unsigned pause;   /* turns to wait before trying again to create a log */
+    size_t writes;    /* puts and deletes logged since the last checkpoint */
+    size_t body_size; /* of this turn's record; collecting stops above REDO_BODY_MAX */
     struct redo_file file;
 };
 
-/* Gathers a write of this turn: a value in two parts, or NULL for a delete. */
+/* Add a write to this turn's record. `value` is an array of two parts, or NULL for a delete. */
 void redo_note(struct redo *redo, unsigned table, struct slice key, const struct slice *value);
-/* Writes this turn's record.  AGAIN: the turn must be a checkpoint instead. */
+/* Append this turn's record. Return AGAIN if the turn must be committed as a checkpoint
+ * instead. */
 enum status redo_append(struct store *store) MUST_CHECK;
-/* Puts the records into a new transaction. */
+/* Replay the records into a new transaction. */
 enum status redo_replay(struct store *store, MDB_txn *txn) MUST_CHECK;
-/* Commits txn, or aborts it.  If there is no log, and room for one of new_size (0: none is
- * wanted), it begins with this checkpoint. */
+/* Commit txn, or abort it on failure. If there is no log, also start one of new_size bytes,
+ * unless new_size is 0 or disk space is short. */
 enum status redo_checkpoint(struct store *store, MDB_txn *txn, uint32_t new_size) MUST_CHECK;
-/* An entry of meta as it is in a store without a log; false: it is not there. */
+/* Convert a meta entry to what it would be in a store without a log. Return false if the entry
+ * must be left out. */
 bool redo_strip(struct slice key, struct slice *value);
 
 #endif

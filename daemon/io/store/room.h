@@ -1,17 +1,21 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* room.h - how much room is left in the map.
- * The last part of the map is kept for removals, by which an operator makes room again: in LMDB
- * they need pages, too. */
+/* room.h - Track the free space in LMDB's map, and reserve some of it for deletions.
+ *
+ * In LMDB even a deletion needs free pages. The last part of the map is therefore reserved, so
+ * that an operator can still remove members from a full store. txn.c measures the free space
+ * before each write transaction, and row.c and origin.c refuse new data when only the reserve
+ * is left. */
 #ifndef CHAPTERD_STORE_ROOM_H
 #define CHAPTERD_STORE_ROOM_H
 
 #include "daemon/io/store.h"
 
-/* Measures the map and sets that part aside, when the store is opened. */
+/* Measure the map and set the size of the reserve. Call this when the store is opened. */
 void room_reserve(struct store *store);
-/* Pages that the next write transaction may use. */
+/* Get the number of pages that the next write transaction may use. */
 enum status room_left(struct store *store, uint64_t *out_pages) MUST_CHECK;
-/* The write transaction has only that part left: it may write only what makes room. */
+/* Check whether only the reserve is left. The transaction may then make only writes that free
+ * space. */
 bool room_is_tight(const struct store *store);
 
 #endif

@@ -1,14 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.h - LMDB's codes in the project's own terms. */
+/* status.h - Convert LMDB's return codes to enum status.
+ *
+ * The files in io/store/ pass the results of their LMDB calls through these functions. */
 #ifndef CHAPTERD_STORE_STATUS_H
 #define CHAPTERD_STORE_STATUS_H
 
 #include "daemon/io/store.h"
 
-/* Also takes errno: LMDB passes on the system's codes. */
+/* Convert an LMDB code or an errno, since LMDB returns both. */
 enum status status_of_lmdb(int code) MUST_CHECK;
-/* After a write: tells that there is no room (NO_SPACE) from a broken disk (IO), which are both
- * EIO to LMDB. */
+/* Convert the result of a write. LMDB reports both a full disk and a failing disk as EIO, and
+ * this tells them apart as NO_SPACE and IO. */
 enum status status_of_write(struct store *store, int code) MUST_CHECK;
 
 #endif

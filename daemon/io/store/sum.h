@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sum.h - forgets the sums of a number whose rows are gone. */
+/* sum.h - Delete the stored checksum of a discarded set of rows (a generation).
+ *
+ * discard.c calls this after it has deleted the rows. io/store.h declares the other functions
+ * for sums. */
 #ifndef CHAPTERD_STORE_SUM_H
 #define CHAPTERD_STORE_SUM_H
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* temporary.h - where a store is made before it takes its place: a crash must not leave half a
- * store under the real name. */
+/* temporary.h - Manage the temporary directories in which new stores are prepared.
+ *
+ * create.c, compact.c and install.c complete a store there before they rename it, so a crash
+ * never leaves a partial store under the real name. */
 #ifndef CHAPTERD_STORE_TEMPORARY_H
 #define CHAPTERD_STORE_TEMPORARY_H
 
@@ -8,9 +10,9 @@
 
 #include <limits.h>
 
-#define TEMPORARY_NAME "db.tmp-" /* and six characters */
-/* Makes a directory beside DIR/db, and first removes those that a crash left there. */
+#define TEMPORARY_NAME "db.tmp-" /* followed by six random characters */
+/* Create a temporary directory next to DIR/db, after removing any that a crash left behind. */
 enum status temporary_make(const char *dir, char out_path[PATH_MAX]) MUST_CHECK;
-void temporary_remove(const char *dir); /* all of them */
+void temporary_remove(const char *dir); /* removes all of them */
 
 #endif

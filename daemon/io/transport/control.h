@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* control.h - the socket that local programs dial. */
+/* control.h - Open and close the Unix socket to which chapterctl and other local programs
+ * connect.
+ *
+ * open.c calls these functions when the transport is opened and closed. */
 #ifndef CHAPTERD_TRANSPORT_CONTROL_H
 #define CHAPTERD_TRANSPORT_CONTROL_H
 

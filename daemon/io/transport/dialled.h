@@ -1,11 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dialled.h - links that this node dials. */
+/* dialled.h - Maintain this node's outgoing (dialled) links.
+ *
+ * Each link has a DEALER socket for direct messages and a SUB socket for broadcasts, both
+ * connected to the same host. sources.c runs the timers that reconnect them. receive.c reports
+ * changes in a link's state to the node. */
 #ifndef CHAPTERD_TRANSPORT_DIALLED_H
 #define CHAPTERD_TRANSPORT_DIALLED_H
 
 #include "daemon/io/transport/dial.h"
 
-/* What was last told of one of its sockets. */
+/* The trouble that was last reported for one socket of a link. */
 struct told {
     enum trouble trouble;
     char at[NUMERIC_SIZE];
@@ -14,31 +18,34 @@ struct dialled {
     transport_link link;
     uint8_t key[KEY_SIZE];
     char host[ADDRESS_SIZE];
-    char address[NUMERIC_SIZE]; /* of host, where both sockets dial; "": none is found yet */
-    unsigned turn;              /* how many addresses of the host are passed over */
+    /* the host's IP address that both sockets use; "" if none yet */
+    char address[NUMERIC_SIZE];
+    unsigned turn; /* how many of the host's addresses to skip */
     struct dial dealer;
     struct dial sub;
     struct topics topics;
-    int64_t grace_at_ms; /* from here on the link is up without the SUB, too */
-    int64_t lost_ms;     /* when the DEALER last lost a connection that stood */
-    bool up;             /* as judged from both sockets */
-    bool up_told;        /* what transport_receive last said of it */
-    bool bounced;        /* it went down since then, even if it is up again */
-    bool denied;         /* to be told */
-    struct told told[2]; /* enum transport_port */
+    int64_t grace_at_ms; /* after this time, the link counts as up even without the SUB */
+    int64_t lost_ms;     /* when the DEALER last lost an established connection */
+    bool up;             /* derived from the state of both sockets */
+    bool up_told;        /* the state that transport_receive() last reported */
+    bool bounced;        /* the link went down since that report, even if it is up again */
+    bool denied;         /* a rejected handshake has yet to be reported */
+    struct told told[2]; /* indexed by enum transport_port */
 };
 enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE],
                          const char *host, uint16_t port, transport_link *out_link) MUST_CHECK;
 struct dialled *dialled_find(struct transport *transport, transport_link link);
-/* What is unsent may still go out for linger_ms. */
+/* Close and free a link. Unsent messages may still be sent for linger_ms. */
 void dialled_close(struct transport *transport, struct dialled *dialled, int linger_ms);
-/* Ends the links to that key, and dials them anew after a pause. */
+/* Disconnect the links to that key, and reconnect them after pause_ms. */
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms);
-/* Reads the monitor of one of its sockets. */
+/* Process the monitor events of one of the link's sockets. */
 void dialled_watch(struct transport *transport, struct dialled *dialled, struct dial *dial);
-/* Redials what is due; returns when to be called again at the latest, INT64_MAX for never. */
+/* Start the reconnections that are due. Return the time of the next deadline, or INT64_MAX if
+ * there is none. */
 int64_t dialled_timers(struct transport *transport, int64_t now_ms);
-/* Fills kind, link and key of a pending UP, DOWN, DENIED or TROUBLE. */
+/* Fill in *out with a pending UP, DOWN, DENIED or TROUBLE report. Return false if there is
+ * none. */
 bool dialled_tell(struct transport *transport, struct transport_message *out);
 bool dialled_has_news(const struct transport *transport);
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guard.h - keys that have to wait, and subscribers: what they ask for, and who too much. */
+/* guard.h - Track subscribers, and temporarily ban peers that misbehave.
+ *
+ * sources.c calls guard_subscriptions() when subscriptions arrive on the XPUB socket. A peer
+ * that sends too many is disconnected and banned for a minute. zap.c checks the bans at each
+ * handshake. */
 #ifndef CHAPTERD_TRANSPORT_GUARD_H
 #define CHAPTERD_TRANSPORT_GUARD_H
 
@@ -9,7 +13,7 @@
 #define PAUSES_MAX 64
 
 struct subscriber {
-    uint64_t since; /* in the order of coming; 0: free */
+    uint64_t since; /* order of arrival; 0 if the slot is free */
     struct connection connection;
     uint8_t key[KEY_SIZE];
     unsigned subscriptions;
@@ -20,17 +24,18 @@ struct pause {
 };
 struct guard {
     struct subscriber subscriber[LINKS_MAX];
-    struct interest interest[LINKS_MAX]; /* of each; apart, so that most is never touched */
-    size_t subscribers_high;             /* no place from here on was ever used */
+    /* by subscriber; kept separate so that most of this memory is never touched */
+    struct interest interest[LINKS_MAX];
+    size_t subscribers_high; /* slots from this index on have never been used */
     uint64_t subscribers_met;
     struct pause pause[PAUSES_MAX];
     size_t pause_next;
     uint8_t flood_key[KEY_SIZE];
-    bool flood; /* to be told */
+    bool flood; /* a flood by flood_key has yet to be reported */
 };
-/* False while the key has to wait. */
+/* Return false while the key is banned. */
 bool guard_admits(struct transport *transport, const uint8_t key[KEY_SIZE]);
-/* Reads the subscriptions that XPUB got, and ends the connections of a key with too many. */
+/* Read the subscriptions that XPUB has received, and disconnect any key that sent too many. */
 void guard_subscriptions(struct transport *transport);
 void guard_forget_all(struct transport *transport);
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* interest.h - which topics one subscriber may want.  In doubt it does. */
+/* interest.h - Estimate which topics a subscriber has subscribed to.
+ *
+ * libzmq does not report this, so guard.c counts each subscriber's subscriptions by the hash of
+ * the topic. A lookup can give a false positive, but never a false negative. */
 #ifndef CHAPTERD_TRANSPORT_INTEREST_H
 #define CHAPTERD_TRANSPORT_INTEREST_H
 
@@ -7,13 +10,13 @@
 
 #define INTEREST_BUCKETS 128
 
-/* All zeros: none.  It counts up to SUBSCRIPTIONS_MAX. */
+/* A zeroed struct has no subscriptions. It can count up to SUBSCRIPTIONS_MAX. */
 struct interest {
-    uint16_t topics[INTEREST_BUCKETS]; /* by their hash */
-    uint16_t prefixes;                 /* which lack the NUL, and so match many */
+    uint16_t topics[INTEREST_BUCKETS]; /* indexed by the topic's hash */
+    uint16_t prefixes; /* subscriptions without the final NUL, which match many topics */
 };
 
-/* A frame as XPUB receives it: 1 or 0 (cancelled), and the topic. */
+/* Count a frame from XPUB. It consists of 1 (subscribe) or 0 (unsubscribe), then the topic. */
 void interest_note(struct interest *interest, struct slice frame);
 bool interest_covers(const struct interest *interest, const char *topic);
 

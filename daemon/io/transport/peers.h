@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peers.h - routing ids of one ROUTER socket, each with the key that its handshake proved. */
+/* peers.h - Map the routing ids of a ROUTER socket to link handles and authenticated keys.
+ *
+ * The transport has one table for incoming peers and one for clients of the control socket.
+ * receive.c adds an entry when a new routing id appears, and send.c looks it up to reply. */
 #ifndef CHAPTERD_TRANSPORT_PEERS_H
 #define CHAPTERD_TRANSPORT_PEERS_H
 
@@ -10,10 +13,10 @@
 #define PEER_BUCKETS 1024
 
 struct peer {
-    transport_link link; /* 0: free */
+    transport_link link; /* 0 if the slot is free */
     struct connection connection;
-    uint64_t used; /* the table's count of uses at the last one: the lowest makes room */
-    uint16_t next; /* in its bucket, index + 1 */
+    uint64_t used; /* peers.used at its last use; the lowest is evicted first */
+    uint16_t next; /* index + 1 of the next entry in the bucket */
     uint8_t routing_id_size;
     uint8_t routing_id[ROUTING_ID_SIZE_MAX];
     uint8_t key[KEY_SIZE];
@@ -21,21 +24,22 @@ struct peer {
 struct peers {
     enum link_kind kind;
     uint64_t used;
-    size_t high;       /* slots that were ever taken */
-    uint16_t free_top; /* of the list of slots given back, index + 1 */
+    size_t high;       /* the number of slots that have ever been used */
+    uint16_t free_top; /* index + 1 of the first slot in the free list */
     uint16_t bucket[PEER_BUCKETS];
     struct peer peer[LINKS_MAX];
 };
-/* The peer of that routing id and key; a new one gets a handle from *serial.  The same id with
- * another key is another peer: the older one is forgotten. */
+/* Find or add the peer with that routing id and key. A new peer gets a handle from *serial. If
+ * the id is known with another key, the old entry is removed. */
 struct peer *peers_meet(struct peers *peers, struct slice routing_id,
                         const uint8_t key[KEY_SIZE], uint64_t *serial, bool *out_new);
 struct peer *peers_find(struct peers *peers, transport_link link); /* NULL if it is gone */
 void peers_forget(struct peers *peers, struct peer *peer);
 void peers_forget_all(struct peers *peers);
-/* Ends the longest unused connection of a key that has more than CONNECTIONS_OF_KEY_MAX. */
+/* Close the least recently used connection of the newest peer's key, if that key has more than
+ * CONNECTIONS_OF_KEY_MAX. */
 void peers_end_surplus(struct transport *transport, const struct peer *newest);
-/* Ends all connections of a key. */
+/* Close all connections of a key. */
 void peers_end_key(struct transport *transport, const uint8_t key[KEY_SIZE]);
 
 #endif

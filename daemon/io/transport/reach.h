@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reach.h - from a host to an address that takes connections, or why there is none.
+/* reach.h - Resolve a host and find an address that accepts connections, or the reason for
+ * failure.
  *
- * A name server that is silent holds getaddrinfo for half a minute and more, so each question
- * has a thread of its own.  It may be forgotten at any time: nobody waits for such a thread,
- * not even the end of the process. */
+ * dialled.c starts a search when a peer stops answering or has no known address yet. An
+ * unresponsive name server can block getaddrinfo() for over 30 seconds, so each search has its
+ * own thread. A search can be abandoned at any time. Nothing waits for its thread, not even the
+ * exit of the process. */
 #ifndef CHAPTERD_TRANSPORT_REACH_H
 #define CHAPTERD_TRANSPORT_REACH_H
 
@@ -17,34 +19,35 @@
 
 struct addrinfo;
 
-#define NUMERIC_SIZE 64       /* an IPv6 address with its zone */
-#define REACH_CONNECT_MS 5000 /* for each address */
-#define REACH_NAME_MS 4000    /* a name server that takes longer counts as silent */
+#define NUMERIC_SIZE 64       /* fits an IPv6 address with its zone */
+#define REACH_CONNECT_MS 5000 /* the timeout for each address */
+#define REACH_NAME_MS 4000    /* a slower name server counts as not answering */
 
 struct reach_answer {
-    enum trouble trouble;       /* TROUBLE_NONE: the address takes connections */
-    char address[NUMERIC_SIZE]; /* that one, or the one that the trouble is about; "" if none */
+    enum trouble trouble;       /* TROUBLE_NONE if the address accepts connections */
+    char address[NUMERIC_SIZE]; /* the address that worked or failed; "" if none */
 };
 
 struct reach;
-/* Asks for a host's address that takes connections at the port.  All addresses are tried in the
- * order of RFC 8305, from the one at `turn` on; those after the first start a quarter of a
- * second later each, or as soon as one fails.  NULL: too many questions are open; ask later. */
+/* Start a search for an address of the host that accepts connections on the port. The addresses
+ * are tried in the order of RFC 8305, starting at index `turn`. Each further attempt starts 250
+ * ms after the previous one, or as soon as one fails. Return NULL if too many searches are
+ * running, in which case the caller should retry later. */
 struct reach *reach_ask(const char *host, uint16_t port, unsigned turn);
-/* Readable when the answer is there; belongs to the question. */
+/* Return a descriptor that becomes readable when the answer is ready. The search owns it. */
 int reach_fd(const struct reach *reach);
 bool reach_is_answered(const struct reach *reach, struct reach_answer *out);
-/* Is it still the name that is looked up, for longer than REACH_NAME_MS? */
+/* Check whether the name lookup is still running after REACH_NAME_MS. */
 bool reach_lacks_name(const struct reach *reach);
-/* For programs that have nothing else to do.  False after timeout_ms; *out then says whether it
- * was the name server or the other machine that was waited for. */
+/* Block until the answer is ready. This is for programs without an event loop. Return false
+ * after timeout_ms. *out then says whether the name server or the host failed to answer. */
 bool reach_wait(const struct reach *reach, int64_t timeout_ms, struct reach_answer *out);
 void reach_forget(struct reach **reach);
 
-/* An address as it stands there, and no name. */
+/* Check whether the host is an IP address rather than a name. */
 bool reach_is_numeric(const char *host);
-/* RFC 8305, section 4: the families take turns, and each keeps the order of the list.  Returns
- * how many there are. */
+/* Order the addresses as in RFC 8305, section 4: alternate between the address families, and
+ * keep the order within each family. Return the number of addresses. */
 size_t reach_order(const struct addrinfo *list, const struct addrinfo **out, size_t size);
 
 #endif

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.h - what all sockets of the transport have in common. */
+/* socket.h - Provide the options and the libzmq wrappers that all the transport's sockets
+ * share.
+ *
+ * Only files in io/transport/ use this header. The HEARTBEAT settings here control ZeroMQ's
+ * keep-alives, not the protocol's signed heartbeats. */
 #ifndef CHAPTERD_TRANSPORT_SOCKET_H
 #define CHAPTERD_TRANSPORT_SOCKET_H
 
@@ -7,42 +11,44 @@
 
 #include <zmq.h>
 
-#define LINGER_MS 200 /* for what is unsent when a socket is closed */
+#define LINGER_MS 200 /* the time allowed for unsent messages when a socket closes */
 #define BACKLOG 1024
 #define HEARTBEAT_MS 10000
-/* A line that fails takes both connections, and the DEALER notices.  This is for a SUB whose
- * connection dies alone. */
+/* A network failure breaks both connections of a link, and the DEALER notices it. This slower
+ * keep-alive is for the case where only the SUB's connection dies. */
 #define SUB_HEARTBEAT_MS 30000
 
 struct socket_option {
     int name;
     int value;
 };
-/* Opens a socket with these options.  NULL, with errno, if that failed. */
+/* Open a socket with these options. On failure, return NULL and set errno. */
 void *socket_open(struct transport *transport, int type, const struct socket_option *options,
                   size_t count);
 void socket_close(void **socket, int linger_ms);
 /* Call after sending on a socket.  Sending can consume the wake-up of its descriptor, so the
  * next poll must ask the socket itself for events. */
 void socket_mark_dirty(struct transport *transport, const void *socket);
-/* As zmq_send, zmq_msg_recv, zmq_bind, zmq_connect and ZMQ_EVENTS, none of which waits here.
- * A signal can interrupt each of them, even between two frames of a message: then the socket
- * would be out of step for ever.  So they are repeated. */
+/* Non-blocking wrappers for zmq_send(), zmq_msg_recv(), zmq_bind(), zmq_connect() and
+ * ZMQ_EVENTS that retry on EINTR. A signal between two frames of a message would otherwise
+ * break the socket's framing permanently. */
 int socket_send(void *socket, struct slice frame, bool more);
 int socket_receive(void *socket, zmq_msg_t *frame);
 int socket_bind(void *socket, const char *endpoint);
 int socket_connect(void *socket, const char *endpoint);
-int socket_events(void *socket); /* 0 if that cannot be told */
-/* Sets ZMQ_MAXMSGSIZE, an int64_t. */
+int socket_events(void *socket); /* 0 on error */
+/* Set ZMQ_MAXMSGSIZE, which takes an int64_t. */
 bool socket_limit(void *socket, int64_t size_max);
-/* "tcp://host:port", IPv6 in brackets; host is shorter than ADDRESS_SIZE. */
+/* Format "tcp://host:port", with an IPv6 address in brackets. The host must be shorter than
+ * ADDRESS_SIZE. */
 #define ENDPOINT_SIZE (ADDRESS_SIZE + 16)
 void socket_endpoint(char out[ENDPOINT_SIZE], const char *host, uint16_t port);
 
 #define CURVE_OVERHEAD 33 /* command name, nonce, MAC and flags around each frame */
-/* Options of every TCP socket.  HEARTBEAT_TIMEOUT ends links to hosts that vanished, TCP_MAXRT
- * ends those to peers that read nothing any more.  The interval is the shorter time: a DEALER
- * whose own heartbeat waits behind its data on a slow line lives on that of the ROUTER. */
+/* The options of every TCP socket. HEARTBEAT_TIMEOUT closes connections to hosts that have
+ * vanished, and TCP_MAXRT those to peers that have stopped reading. The keep-alive interval is
+ * shorter than the timeout. On a slow connection, a DEALER's own keep-alive can be stuck behind
+ * its data, and the ROUTER's keep-alives then keep the connection open. */
 /* clang-format off */
 #define TCP_OPTIONS              \
     { ZMQ_IPV6, 1 },             \

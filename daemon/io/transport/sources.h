@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sources.h - all sockets that are polled, and which of them have something to read. */
+/* sources.h - Poll all the transport's sockets, and track which of them are readable.
+ *
+ * transport_wait() and transport_receive() call sources_poll(). It also runs the transport's
+ * timers and serves the internal sockets, such as those for authentication and monitoring. */
 #ifndef CHAPTERD_TRANSPORT_SOURCES_H
 #define CHAPTERD_TRANSPORT_SOURCES_H
 
@@ -12,7 +15,7 @@ enum source_kind {
     SOURCE_CONTROL,
     SOURCE_DEALER,
     SOURCE_SUB,
-    SOURCE_INNER, /* from here on callers receive nothing */
+    SOURCE_INNER, /* this kind and the following ones are handled inside the transport */
     SOURCE_ZAP = SOURCE_INNER,
     SOURCE_XPUB,
     SOURCE_MONITOR,
@@ -22,9 +25,9 @@ struct source {
     enum source_kind kind;
     struct dialled *dialled;
     struct dial *dial;
-    void *socket; /* NULL for a search */
-    bool ready;   /* until a read finds the socket empty */
-    bool dirty;   /* it was used since it was asked: its descriptor may not tell */
+    void *socket; /* NULL for SOURCE_SEARCH */
+    bool ready;   /* set until a read finds the socket empty */
+    bool dirty;   /* used since its last check, so its descriptor may miss a wake-up */
 };
 /* item[i] is the descriptor of source[i]. */
 struct sources {
@@ -32,12 +35,14 @@ struct sources {
     struct source *source;
     size_t count;
     size_t capacity;
-    size_t cursor; /* the next one to read from */
+    size_t cursor; /* the next source to read from */
     int64_t ask_all_ms;
 };
-/* Makes the list anew if sockets came or went.  Then none is known to be ready. */
+/* Rebuild the list if sockets were opened or closed. After a rebuild, no source is marked as
+ * ready. */
 enum status sources_list(struct transport *transport) MUST_CHECK;
-/* One round: timers, poll until deadline_ms at most, answers.  AGAIN if a signal came. */
+/* Run the timers, poll until deadline_ms at the latest, and serve the internal sockets. Return
+ * AGAIN if a signal interrupted the poll. */
 enum status sources_poll(struct transport *transport, int64_t deadline_ms) MUST_CHECK;
 
 #endif

@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* state.h - what an open transport is.
+/* state.h - Define the state of an open transport, which the files in io/transport/ share.
  *
- * From the ground up: link, status, socket; connection, peers, dialled, guard; zap, listen,
- * control, shed; sources; open, receive, send. */
+ * These are the files' layers, lowest first:
+ *
+ *   1. link, status, socket
+ *   2. connection, peers, dialled, guard
+ *   3. zap, listen, control, accept_limit
+ *   4. sources
+ *   5. open, receive, send */
 #ifndef CHAPTERD_TRANSPORT_STATE_H
 #define CHAPTERD_TRANSPORT_STATE_H
 
@@ -17,25 +22,25 @@ struct transport {
     void *admit_context;
     uint8_t curve_public[KEY_SIZE];
     uint8_t curve_secret[KEY_SIZE];
-    char *listen_host; /* NULL: dial-only */
+    char *listen_host; /* NULL if the node does not listen */
     uint16_t listen_port;
-    int64_t listen_again_ms; /* to bind again what could not be; 0: all is well */
+    int64_t listen_again_ms; /* when to retry a failed bind; 0 if none failed */
     void *zap;
     void *router;
     void *xpub;
     void *control;
-    char *control_path; /* once it is bound */
-    uint64_t serial;    /* of links and of monitors' names */
+    char *control_path; /* set once the socket is bound */
+    uint64_t serial;    /* for link handles and monitor names */
     struct peers peers;
     struct peers clients;
     struct guard guard;
-    struct accept_limit *accept_limit; /* once there was need */
+    struct accept_limit *accept_limit; /* allocated on first use */
     int64_t accept_limit_at_ms;
     struct dialled *dialled[LINKS_MAX];
     size_t dialled_count;
     struct sources sources;
-    bool sources_old; /* sockets came or went */
-    zmq_msg_t held;   /* what the last message's data points into */
+    bool sources_old; /* sockets were opened or closed, so rebuild `sources` */
+    zmq_msg_t held;   /* holds the data of the last message received */
     struct transport_counters counters;
 };
 

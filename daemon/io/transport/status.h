@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.h - libzmq's errors in the project's own terms. */
+/* status.h - Convert libzmq's errno values to enum status.
+ *
+ * The files in io/transport/ call this when opening, binding or using a socket fails. */
 #ifndef CHAPTERD_TRANSPORT_STATUS_H
 #define CHAPTERD_TRANSPORT_STATUS_H
 
