@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* certificate.c - checking a certificate, in the order of PROTOCOL.md. */
+/* certificate.c - Check a certificate, step by step in the order of PROTOCOL.md. */
 #include "proto/certificate.h"
 #include "proto/day.h"
 #include "proto/succession.h"
@@ -15,7 +15,7 @@ struct parts {
     size_t succession_count;
     struct slice tallies[ORIGINS_MAX];
     size_t tally_count;
-    uint8_t keys[1 + SUCCESSIONS_MAX][KEY_SIZE]; /* of HQ */
+    uint8_t keys[1 + SUCCESSIONS_MAX][KEY_SIZE]; /* HQ's signing keys, oldest first */
 };
 
 static const char *take_apart(struct slice bytes, struct parts *out)
@@ -29,7 +29,7 @@ static const char *take_apart(struct slice bytes, struct parts *out)
     if (reader.status != OK)
         return "it is not a certificate";
     if (version != CERTIFICATE_VERSION)
-        return "it is of another version than 1";
+        return "its format version is not 1, the only one that this program can read";
     out->genesis = mp_read_bin(&reader, GENESIS_SIZE_MAX);
     out->succession_count = mp_read_array(&reader, SUCCESSIONS_MAX);
     for (size_t i = 0; i < out->succession_count; i++)
@@ -40,7 +40,7 @@ static const char *take_apart(struct slice bytes, struct parts *out)
         out->tallies[i] = mp_read_bin(&reader, ENVELOPE_SIZE_MAX);
     return mp_reader_finish(&reader) == OK
                ? NULL
-               : "it is cut short, damaged, or goes on after its end";
+               : "it is truncated, damaged, or followed by extra data";
 }
 
 static bool is_after(uint64_t epoch, uint64_t seq, const struct succession *succession)
@@ -49,7 +49,7 @@ static bool is_after(uint64_t epoch, uint64_t seq, const struct succession *succ
                                             : seq > succession->until_seq;
 }
 
-/* R4.12, R4.14: the last key of the chain must be the result's. */
+/* Follow the changes of HQ's key.  The last key must have signed the result (R4.12, R4.14). */
 static const char *follow_keys(struct parts *parts, const struct certificate *certificate)
 {
     const struct day_result *result = &certificate->result;
@@ -63,12 +63,13 @@ static const char *follow_keys(struct parts *parts, const struct certificate *ce
         if (succession_read(bytes, &next) != OK ||
             (succession_verify(bytes, parts->keys[i]) != OK &&
              succession_verify(bytes, certificate->genesis.recovery_key) != OK))
-            return "a change of HQ's key is not signed by the old and the new key";
+            return "a change of HQ's key is not signed by both the old and the new key";
         if (memcmp(next.federation, result->federation, HASH_SIZE) != 0 ||
             strcmp(next.code, "hq") != 0 ||
             (i > 0 && !is_after(next.until_epoch, next.until_seq, &last)) ||
             !is_after(result->epoch, result->seq, &next))
-            return "a change of HQ's key does not belong there";
+            return "a change of HQ's key is out of order or does not belong to this "
+                   "certificate";
         memcpy(parts->keys[i + 1], next.sign_key, KEY_SIZE);
         last = next;
     }
@@ -97,12 +98,12 @@ static const char *check_tally(const struct parts *parts, size_t index, struct c
 
     if (tally_read(parts->tallies[index], tally) != OK ||
         tally_verify(parts->tallies[index], tally->key) != OK)
-        return "a tally is not signed by its key";
+        return "a chapter's member count has an invalid signature";
     if (index > 0 && strcmp(out->tallies[index - 1].code, tally->code) >= 0)
-        return "a chapter is in it twice, or out of order";
+        return "a chapter is listed twice or out of order";
     if (memcmp(tally->federation, out->result.federation, HASH_SIZE) != 0 ||
         tally->date != out->result.terms.date)
-        return "a tally is of another federation or date";
+        return "a chapter's member count belongs to another federation or date";
     out->by_hq[index] = false;
     for (size_t i = 0; i <= parts->succession_count; i++)
         out->by_hq[index] |= memcmp(tally->key, parts->keys[i], KEY_SIZE) == 0;
@@ -110,8 +111,8 @@ static const char *check_tally(const struct parts *parts, size_t index, struct c
         return NULL;
     for (size_t i = 0; i < index; i++)
         if (memcmp(tally->key, out->tallies[i].key, KEY_SIZE) == 0)
-            return "one key signed for two chapters";
-    return strcmp(tally->code, "hq") == 0 ? "HQ's own tally is not signed by HQ" : NULL;
+            return "the same key signed the member counts of two chapters";
+    return strcmp(tally->code, "hq") == 0 ? "HQ's own member count is not signed by HQ" : NULL;
 }
 
 static bool adds_up(const struct certificate *certificate)
@@ -136,18 +137,18 @@ const char *certificate_check(struct slice bytes, struct certificate *out)
     if (problem != NULL)
         return problem;
     if (genesis_read(parts.genesis, &out->genesis) != OK)
-        return "the federation's genesis is malformed";
+        return "the federation's founding record (genesis) is malformed";
     if (day_result_read(parts.result, &out->result) != OK)
         return "the result is malformed";
     genesis_federation(parts.genesis, federation);
     if (memcmp(federation, out->result.federation, HASH_SIZE) != 0)
-        return "the result is not of the federation that the file names";
+        return "the result does not belong to the federation that the file names";
     if ((problem = follow_keys(&parts, out)) != NULL)
         return problem;
     if (!are_listed(&parts, &out->result))
-        return "the tallies are not those that HQ signed";
+        return "the chapters' member counts are not the ones that HQ signed";
     for (size_t i = 0; i < parts.tally_count; i++)
         if ((problem = check_tally(&parts, i, out)) != NULL)
             return problem;
-    return adds_up(out) ? NULL : "the tallies do not add up to the result";
+    return adds_up(out) ? NULL : "the chapters' member counts do not add up to the result";
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.c - the tree of a roll, and its lines. */
+/* roll.c - Build the Merkle tree of a voter roll, and write and check members' proofs. */
 #include "proto/roll.h"
 #include "proto/envelope.h"
 
@@ -30,7 +30,8 @@ static void join(const uint8_t left[HASH_SIZE], const uint8_t right[HASH_SIZE],
     crypto_hash_sha256(out, bytes, sizeof bytes);
 }
 
-/* Level by level, where a last one without a neighbour goes up as it is: the RFC's shape. */
+/* Work level by level.  A last node without a sibling moves up unchanged, which gives the tree
+ * the shape that RFC 6962 defines. */
 void roll_fold(uint8_t (*hashes)[HASH_SIZE], size_t count, size_t index, struct roll_line *line)
 {
     if (count == 0)
@@ -117,9 +118,9 @@ const char *roll_line_parse(struct slice text, struct roll_line *out)
         if (memchr(" \t\r\n", text.data[i], 4) != NULL)
             continue;
         if (text.data[i] >= 0x80) /* libsodium 1.0.18 would read it as _ */
-            return "it has a character that no line has";
+            return "it contains a character that cannot occur in a proof";
         if (count == sizeof letters)
-            return "it is too long for a line of a roll";
+            return "it is too long";
         letters[count++] = (char)text.data[i];
     }
     if (!slice_begins(slice_of(letters, count), slice_of_text(LEAD)))
@@ -127,6 +128,6 @@ const char *roll_line_parse(struct slice text, struct roll_line *out)
     if (sodium_base642bin(bytes, sizeof bytes, letters + LEAD_SIZE, count - LEAD_SIZE, NULL,
                           &size, NULL, BASE64) != 0 ||
         !read_line(slice_of(bytes, size), out))
-        return "it is cut short, or a character is wrong";
+        return "it is truncated, or a character is wrong";
     return NULL;
 }

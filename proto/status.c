@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - the world's failures in words, and the end of our own bugs. */
+/* status.c - Describe status codes, and abort the program when an assertion fails. */
 #include "chapterd/status.h"
 
 #include <stdio.h>

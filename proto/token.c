@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* token.c - genesis, invitations in one line, and addresses. */
+/* token.c - Encode and parse the genesis, invitation tokens and network addresses. */
 #include "proto/token.h"
 #include "proto/words.h"
 
@@ -111,7 +111,7 @@ enum status token_format(const struct token *token, char *out_text, size_t out_s
     return OK;
 }
 
-/* libsodium 1.0.18 takes some bytes above 0x7f for characters of base64. */
+/* Check the alphabet here, because libsodium 1.0.18 accepts some bytes above 0x7f as base64. */
 static bool is_base64url(const char *text, size_t size)
 {
     for (size_t i = 0; i < size; i++)
@@ -184,29 +184,31 @@ enum status token_parse(struct slice text, struct token *out_token, const char *
         if (c == ' ' || c == '\t' || c == '\n' || c == '\r')
             continue;
         if (size + 1 >= sizeof packed)
-            return objection(out_reason, "it is longer than any token");
+            return objection(out_reason, "it is too long");
         packed[size++] = c;
     }
     packed[size] = '\0';
     if (size < 8 || memcmp(packed, "chapterd", 8) != 0)
         return objection(out_reason, "it does not begin with chapterd1.");
     if (size < prefix || memcmp(packed, TOKEN_PREFIX, prefix) != 0)
-        return objection(out_reason, "it is of a newer version: install a newer chapterd");
+        return objection(out_reason,
+                         "it was made by a newer version, so install a newer chapterd");
     if (!is_base64url(packed + prefix, size - prefix) ||
         sodium_base642bin(bytes, sizeof bytes, packed + prefix, size - prefix, NULL, &size,
                           NULL, sodium_base64_VARIANT_URLSAFE_NO_PADDING) != 0)
-        return objection(out_reason,
-                         "it holds a character that no token has, or was cut short");
+        return objection(
+            out_reason,
+            "it contains a character that cannot occur in a token, or it was cut short");
     if (size <= CHECKSUM_SIZE)
         return objection(out_reason, "it was cut short");
     checksum(bytes, size - CHECKSUM_SIZE, sum);
     if (memcmp(sum, bytes + size - CHECKSUM_SIZE, CHECKSUM_SIZE) != 0)
-        return objection(out_reason, "its checksum is wrong: a part is missing or mistyped");
+        return objection(out_reason, "its checksum is wrong, so a part is missing or mistyped");
     if ((token = malloc(sizeof *token)) == NULL)
         return NO_MEMORY;
     if (!token_read(slice_of(bytes, size - CHECKSUM_SIZE), token) ||
         genesis_read(slice_of(token->genesis, token->genesis_size), &genesis) != OK)
-        status = objection(out_reason, "its content is not an invitation");
+        status = objection(out_reason, "it does not contain an invitation");
     else
         *out_token = *token;
     sodium_memzero(token, sizeof *token);

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trouble.c - each trouble has its own words, its own place to look, and a remedy for it. */
+/* trouble.c - Build the explanation and the remedy for each kind of connection problem.
+ *
+ * Keep the texts short.  With a host name filled in, they must fit into the 255 bytes that a
+ * control reply allows for an error or a remedy. */
 #include "proto/trouble.h"
 
 #include "chapterd/limits.h"
@@ -28,9 +31,9 @@ const char *trouble_word(enum trouble trouble)
 struct parts {
     const char *peer;
     char host[ADDRESS_SIZE];
-    const char *at;    /* the IP address, or the host if there is none */
-    unsigned port;     /* the one that has the trouble */
-    const char *moved; /* what to do if the peer has another address now */
+    const char *at;    /* the IP address, or the host name if there is none */
+    unsigned port;     /* the port that has the problem */
+    const char *moved; /* a sentence on what to do if the peer has a new address */
 };
 
 static void take_apart(const struct trouble_place *place, struct parts *out)
@@ -48,34 +51,34 @@ static void take_apart(const struct trouble_place *place, struct parts *out)
     out->at = place->at[0] != '\0' ? place->at : out->host;
     out->port = colon != NULL ? (unsigned)strtoul(colon + 1, NULL, 10) + place->second : 0;
     if (place->joining)
-        out->moved = "it has another address now: ask HQ for a new token";
+        out->moved = "If HQ has a new address, ask for a new token";
     else if (strcmp(place->peer, "hq") == 0)
-        out->moved = "it has another address now: here chapterctl hq HOST:PORT";
+        out->moved = "If HQ has a new address, run chapterctl hq HOST:PORT here";
     else
-        out->moved = "it has another address now: it says so in its chapterd.conf";
+        out->moved = "If that node has a new address, update its chapterd.conf";
 }
 
 static void explain_name(enum trouble trouble, const struct parts *parts, char *text,
                          char *remedy)
 {
     if (trouble == TROUBLE_NAME_SILENT) {
-        (void)snprintf(
-            text, TROUBLE_TEXT_SIZE,
-            "the name %s cannot be resolved here: this machine's name server gives no"
-            " answer",
-            parts->host);
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "the name %s cannot be resolved, because this machine's name server "
+                       "does not answer",
+                       parts->host);
         (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
-                       "getent hosts %s   (no line: correct the name server in /etc/resolv.conf"
-                       " of this machine; nothing is wrong at %s)",
+                       "getent hosts %s   (If it prints nothing, correct the name server in "
+                       "this machine's /etc/resolv.conf. The problem is not at %s.)",
                        parts->host, parts->peer);
         return;
     }
     (void)snprintf(text, TROUBLE_TEXT_SIZE,
-                   "the name %s cannot be resolved: this machine's name server knows no address"
-                   " of it",
+                   "the name %s cannot be resolved, because this machine's name server knows "
+                   "no address for it",
                    parts->host);
     (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
-                   "getent hosts %s   (no line: the name is wrong or gone: ask %s; %s)",
+                   "getent hosts %s   (If it prints nothing, the name is wrong or was deleted, "
+                   "so contact %s. %s.)",
                    parts->host, parts->peer, parts->moved);
 }
 
@@ -84,27 +87,30 @@ static void explain_way(enum trouble trouble, const struct parts *parts, char *t
 {
     switch (trouble) {
     case TROUBLE_HERE:
-        (void)snprintf(text, TROUBLE_TEXT_SIZE,
-                       "this machine has no descriptors or memory left for a connection to %s",
-                       parts->peer);
+        (void)snprintf(
+            text, TROUBLE_TEXT_SIZE,
+            "this machine has too few file descriptors or too little memory to connect to %s",
+            parts->peer);
         (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
-                       "free -m   (memory left: raise LimitNOFILE of the service, and restart"
-                       " it)");
+                       "free -m   (If there is free memory, raise the service's LimitNOFILE "
+                       "and restart it.)");
         return;
     case TROUBLE_NO_ROUTE:
-        (void)snprintf(text, TROUBLE_TEXT_SIZE, "this machine finds no way to %s, where %s is",
-                       parts->at, parts->peer);
-        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
-                       "ip route get %s   (an error: this machine's network; a route: that"
-                       " machine is off, or a firewall on the way forbids it)",
-                       parts->at);
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "this machine has no route to %s, the address of %s", parts->at,
+                       parts->peer);
+        (void)snprintf(
+            remedy, TROUBLE_TEXT_SIZE,
+            "ip route get %s   (If it prints an error, fix this machine's network. If it "
+            "prints a route, the other machine is off or a firewall rejects the connection.)",
+            parts->at);
         return;
     default: /* TROUBLE_SILENT */
         (void)snprintf(text, TROUBLE_TEXT_SIZE, "nothing answers at %s, port %u", parts->at,
                        parts->port);
         (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
-                       "ping -c 3 %s   (an answer: a firewall drops port %u, there or on the"
-                       " way; none: that machine or the network is down, or %s)",
+                       "ping -c 3 %s   (If it gets replies, a firewall is blocking port %u. If "
+                       "not, that machine or the network is down. %s.)",
                        parts->at, parts->port, parts->moved);
         return;
     }
@@ -116,41 +122,42 @@ static void explain_peer(enum trouble trouble, const struct parts *parts, char *
     switch (trouble) {
     case TROUBLE_CLOSED:
         (void)snprintf(text, TROUBLE_TEXT_SIZE,
-                       "the machine at %s answers, but nothing listens on its port %u: the"
-                       " daemon of %s is down, or elsewhere",
+                       "the machine at %s answers, but nothing listens on its port %u. The "
+                       "daemon of %s has stopped or has moved",
                        parts->at, parts->port, parts->peer);
-        (void)snprintf(
-            remedy, TROUBLE_TEXT_SIZE,
-            "at %s: chapterctl status   (no answer: chapterd run --dir DIR; an answer:"
-            " %s)",
-            parts->peer, parts->moved);
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
+                       "at %s: chapterctl status   (If the daemon does not answer, start it "
+                       "with chapterd run --dir DIR. %s.)",
+                       parts->peer, parts->moved);
         return;
     case TROUBLE_MUTE:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "the program at %s, port %u accepts the connection but sends nothing. "
+                       "It is overloaded or has too many connections",
+                       parts->at, parts->port);
         (void)snprintf(
-            text, TROUBLE_TEXT_SIZE,
-            "what listens at %s, port %u takes the connection and says nothing: it is"
-            " full or overloaded",
-            parts->at, parts->port);
-        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
-                       "at %s: chapterctl status   (and its log: journalctl -u chapterd)",
-                       parts->peer);
+            remedy, TROUBLE_TEXT_SIZE,
+            "at %s: chapterctl status   (Also read the log there with journalctl -u chapterd.)",
+            parts->peer);
         return;
     case TROUBLE_OTHER_KEY:
-        (void)snprintf(
-            text, TROUBLE_TEXT_SIZE,
-            "what listens at %s, port %u ends the connection without having proved the"
-            " key of %s: another node or program has its place, or a router forwards"
-            " to a machine that is off",
-            parts->at, parts->port, parts->peer);
-        (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "at %s: chapterctl config show   (%s)",
-                       parts->peer, parts->moved);
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "the program at %s, port %u hangs up without proving that it has the "
+                       "key of %s. Another node or program uses that port, or a router "
+                       "forwards it to a machine that is off",
+                       parts->at, parts->port, parts->peer);
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
+                       "at %s: chapterctl config show   (Check the address. %s.)", parts->peer,
+                       parts->moved);
         return;
     default: /* TROUBLE_REFUSED */
         (void)snprintf(text, TROUBLE_TEXT_SIZE,
-                       "the node of %s at %s answers, and refuses this node's key", parts->peer,
+                       "the node of %s at %s answers but refuses this node's key", parts->peer,
                        parts->at);
-        (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "at %s: chapterctl chapters list",
-                       parts->peer);
+        (void)snprintf(
+            remedy, TROUBLE_TEXT_SIZE,
+            "at %s: chapterctl chapters list   (Check that this chapter is enrolled.)",
+            parts->peer);
         return;
     }
 }
@@ -161,13 +168,13 @@ static const char *brief(enum trouble trouble)
     case TROUBLE_CLOSED:
         return "nothing listens there";
     case TROUBLE_OTHER_KEY:
-        return "something else listens there";
+        return "another program listens there";
     case TROUBLE_MUTE:
-        return "what listens there says nothing";
+        return "the program there sends nothing";
     case TROUBLE_REFUSED:
-        return "it refuses this node's key there";
+        return "this node's key is refused there";
     case TROUBLE_NO_ROUTE:
-        return "the way there is barred";
+        return "the route to it is blocked";
     default:
         return "nothing answers there";
     }
@@ -176,27 +183,28 @@ static const char *brief(enum trouble trouble)
 static void explain_visitor(const struct parts *parts, char *text, char *remedy)
 {
     (void)snprintf(text, TROUBLE_TEXT_SIZE,
-                   "%s reaches port %u of this node, but not port %u, where it is told what is"
-                   " new: it gets that over the first",
+                   "%s can reach port %u of this node but not port %u, which publishes "
+                   "updates. It receives them through the first port instead",
                    parts->peer, parts->port - 1, parts->port);
     (void)snprintf(
         remedy, TROUBLE_TEXT_SIZE,
-        "ss -ltn 'sport = :%u'   (a line with LISTEN: let port %u in like port %u, in"
-        " this machine's firewall and in the router that forwards them)",
+        "ss -ltn 'sport = :%u'   (If it shows LISTEN, open port %u in the same way as port %u, "
+        "in this machine's firewall and in the router that forwards the ports.)",
         parts->port, parts->port, parts->port - 1);
 }
 
 static void explain_second(enum trouble trouble, const struct parts *parts, char *text,
                            char *remedy)
 {
-    (void)snprintf(text, TROUBLE_TEXT_SIZE,
-                   "%s is connected at %s, port %u, but port %u cannot be reached: %s. What it"
-                   " publishes comes over the other port, as far as its version can",
-                   parts->peer, parts->at, parts->port - 1, parts->port, brief(trouble));
+    (void)snprintf(
+        text, TROUBLE_TEXT_SIZE,
+        "%s is connected at %s, port %u, but port %u cannot be reached (%s). Its updates "
+        "arrive through the first port instead, if its version supports that",
+        parts->peer, parts->at, parts->port - 1, parts->port, brief(trouble));
     (void)snprintf(
         remedy, TROUBLE_TEXT_SIZE,
-        "at %s: ss -ltn 'sport = :%u'   (a line with LISTEN: let port %u in like port"
-        " %u, in the firewall there and in the router that forwards them)",
+        "at %s: ss -ltn 'sport = :%u'   (If it shows LISTEN, open port %u in the same way as "
+        "port %u, in that machine's firewall and in the router that forwards the ports.)",
         parts->peer, parts->port, parts->port, parts->port - 1);
 }
 

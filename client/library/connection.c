@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* connection.c - requests and replies over the daemon's control socket (DEALER to its ROUTER).
- * It tells at once if nobody listens, and never waits longer than it may. */
+/* connection.c - Send requests and receive replies over the daemon's control socket.
+ *
+ * A DEALER socket connects to the daemon's ROUTER.  A request fails at once if no daemon is
+ * listening, and never waits longer than its timeout. */
 #include "client/library/connection.h"
 
 #include <errno.h>
@@ -13,10 +15,10 @@
 #include "client/library/socket.h"
 
 #define TIMEOUT_MS_DEFAULT 10000
-#define RETRY_MS 250 /* after AGAIN */
+#define RETRY_MS 250 /* the pause after the daemon answered AGAIN */
 #define TICK_MS 250
 
-/* The codes are those of the protocol. */
+/* The library's codes must equal the protocol's status codes. */
 #define CODE_IS_STATUS(name, text)                                                             \
     _Static_assert((int)CHAPTERD_##name == (int)(name), "a status without its code");
 STATUS_TABLE(CODE_IS_STATUS)
@@ -48,7 +50,7 @@ struct chapterd_client *chapterd_open(const char *socket_path)
     return client;
 }
 
-/* Closes the connection and forgets the requests that wait on it. */
+/* Close the connection and drop its pending requests. */
 static void hang_up(struct chapterd_client *client)
 {
     while (client->count > 0) {
@@ -59,7 +61,7 @@ static void hang_up(struct chapterd_client *client)
         client->first = (client->first + 1) % CHAPTERD_UNDER_WAY_MAX;
         client->count--;
     }
-    /* The events must end first: libzmq would wait for ever on a closed monitor. */
+    /* Stop the monitor's events first, or libzmq would block forever on the closed monitor. */
     if (client->dealer != NULL && client->monitor != NULL)
         (void)zmq_socket_monitor(client->dealer, NULL, 0);
     if (client->monitor != NULL)
@@ -138,46 +140,49 @@ enum chapterd_code connection_no_memory(struct chapterd_client *client)
     return connection_fail(client, CHAPTERD_NO_MEMORY, "out of memory", "");
 }
 
-/* Nothing is under way any more. */
+/* Report that the daemon is unreachable, and drop all pending requests. */
 static enum chapterd_code fail_unreachable(struct chapterd_client *client, const char *error)
 {
     hang_up(client);
-    return connection_fail(client, CHAPTERD_UNREACHABLE, error,
-                           "start the daemon (chapterd run), or name its socket");
+    return connection_fail(
+        client, CHAPTERD_UNREACHABLE, error,
+        "start the daemon with chapterd run, or give the path of its socket");
 }
 
 static enum chapterd_code fail_malformed(struct chapterd_client *client)
 {
     hang_up(client);
     return connection_fail(client, CHAPTERD_INVALID, "the daemon's answer is malformed",
-                           "the library that came with this chapterd");
+                           "use the client library that came with this version of chapterd");
 }
 
 /* --- the connection ----------------------------------------------------------------------- */
 
-/* libzmq retries for ever where nobody listens; a plain connection says so at once. */
+/* Try a plain connection, which fails at once if nothing listens.  libzmq would retry
+ * forever. */
 static enum chapterd_code probe(struct chapterd_client *client)
 {
     int error;
 
     if (strlen(client->path) >= SOCKET_PATH_SIZE)
-        return connection_fail(client, CHAPTERD_TOO_LARGE,
-                               "the socket's path is longer than this system allows",
-                               "a shorter directory for chapterd run --dir DIR");
+        return connection_fail(
+            client, CHAPTERD_TOO_LARGE, "the socket's path is longer than this system allows",
+            "start the daemon with a shorter directory name (chapterd run --dir DIR)");
     error = socket_try(client->path);
     switch (error) {
     case 0:
-    case EAGAIN: /* its queue is full: it is there and busy */
+    case EAGAIN: /* the daemon is running, but its backlog is full */
         return CHAPTERD_OK;
     case ENOENT:
         return fail_unreachable(client, "there is no such socket");
     case ECONNREFUSED:
-        return fail_unreachable(client, "nobody listens on the socket, the daemon has stopped");
+        return fail_unreachable(client,
+                                "nothing listens on the socket, so the daemon has stopped");
     case EACCES:
     case EPERM:
         return connection_fail(client, CHAPTERD_DENIED, "permission denied",
-                               "run this as the user that runs chapterd; status and counts are"
-                               " for the socket's group, too");
+                               "run this as the daemon's user. Members of the socket's group "
+                               "may also run some commands, such as status and counts.");
     default:
         return fail_unreachable(client, strerror(error));
     }
@@ -188,7 +193,7 @@ static bool set_option(void *socket, int option, int value)
     return zmq_setsockopt(socket, option, &value, sizeof value) == 0;
 }
 
-/* Tells when the dealer's connection is lost. */
+/* Set up a monitor that reports when the connection is lost. */
 static bool watch_connection(struct chapterd_client *client)
 {
     char endpoint[64];
@@ -203,7 +208,7 @@ static bool watch_connection(struct chapterd_client *client)
 static enum chapterd_code dial(struct chapterd_client *client)
 {
     const int64_t size_max = CONTROL_SIZE_MAX;
-    /* libzmq takes "@" for an abstract name */
+    /* libzmq would treat a leading "@" as an abstract socket name. */
     const char *prefix = client->path[0] == '@' ? "./" : "";
     char endpoint[SOCKET_PATH_SIZE + sizeof "ipc://./"];
     const enum chapterd_code code = probe(client);
@@ -214,7 +219,7 @@ static enum chapterd_code dial(struct chapterd_client *client)
         return connection_no_memory(client);
     if ((client->dealer = zmq_socket(client->context, ZMQ_DEALER)) == NULL ||
         !set_option(client->dealer, ZMQ_LINGER, 0) ||
-        /* the timeout says how long a daemon may be silent */
+        /* The client's own timeout limits how long the daemon may be silent. */
         !set_option(client->dealer, ZMQ_HANDSHAKE_IVL, 0) ||
         !set_option(client->dealer, ZMQ_SNDTIMEO, (int)client->timeout_ms) ||
         zmq_setsockopt(client->dealer, ZMQ_MAXMSGSIZE, &size_max, sizeof size_max) != 0 ||
@@ -237,7 +242,7 @@ static bool is_readable(void *socket)
 
 /* --- requests ----------------------------------------------------------------------------- */
 
-/* The last question's answer ends here. */
+/* Release the answer to the previous request, and clear its error. */
 static void forget_answer(struct chapterd_client *client)
 {
     free(client->taken);
@@ -274,9 +279,9 @@ enum chapterd_code chapterd_send(struct chapterd_client *client, const char *com
 
     forget_answer(client);
     if (client->count == CHAPTERD_UNDER_WAY_MAX)
-        return connection_fail(client, CHAPTERD_AGAIN, "too many requests are under way",
+        return connection_fail(client, CHAPTERD_AGAIN, "too many requests are pending",
                                "receive an answer first");
-    /* The connection was lost while nobody waited.  The daemon may be back, so connect
+    /* The connection was lost while no request was pending.  The daemon may be back, so connect
      * again. */
     if (client->count == 0 && client->monitor != NULL && is_readable(client->monitor))
         hang_up(client);
@@ -289,7 +294,7 @@ enum chapterd_code chapterd_send(struct chapterd_client *client, const char *com
         return connection_no_memory(client);
     if (request->status != OK)
         return connection_fail(client, CHAPTERD_TOO_LARGE, "the request is too large",
-                               "ask for less at a time");
+                               "split it into smaller requests");
     do {
         sent = zmq_send(client->dealer, request->data, request->size, 0);
     } while (sent < 0 && zmq_errno() == EINTR);
@@ -315,8 +320,8 @@ static struct pending *find_pending(struct chapterd_client *client, uint64_t id)
     return NULL;
 }
 
-/* Finds the request of a reply, and takes the bytes if there is one; a late reply has none.
- * False if the reply is malformed. */
+/* Match a reply with its request and take ownership of *bytes.  A late reply has no request and
+ * is ignored.  Returns false if the reply is malformed. */
 static bool accept_reply(struct chapterd_client *client, uint8_t **bytes, size_t size)
 {
     struct pending *pending;
@@ -376,15 +381,17 @@ static enum chapterd_code take_message(struct chapterd_client *client)
 
 static enum chapterd_code fail_silent(struct chapterd_client *client)
 {
+    const double seconds = ((double)client->timeout_ms + client->extra_ms) / 1000;
     char error[64];
 
-    (void)snprintf(error, sizeof error, "no answer within %g seconds",
-                   ((double)client->timeout_ms + client->extra_ms) / 1000);
+    (void)snprintf(error, sizeof error, "no answer within %g %s", seconds,
+                   client->timeout_ms + client->extra_ms == 1000 ? "second" : "seconds");
     hang_up(client);
-    return connection_fail(client, CHAPTERD_TIMEOUT, error, "more time, or the daemon's log");
+    return connection_fail(client, CHAPTERD_TIMEOUT, error,
+                           "allow more time, or check the daemon's log");
 }
 
-/* Waits until the oldest request has its reply. */
+/* Wait for the reply to the oldest request. */
 static enum chapterd_code await_first(struct chapterd_client *client)
 {
     const int64_t deadline = now_ms() + client->timeout_ms + client->extra_ms;
@@ -400,7 +407,8 @@ static enum chapterd_code await_first(struct chapterd_client *client)
         if (ready > 0 && items[0].revents != 0) {
             code = take_message(client);
         } else if (ready > 0) {
-            code = fail_unreachable(client, "it closed the connection before it answered");
+            code =
+                fail_unreachable(client, "the daemon closed the connection before it answered");
         } else if (client->go_on != NULL && !client->go_on(client->go_on_context)) {
             hang_up(client);
             code = connection_fail(client, CHAPTERD_INTERRUPTED, "interrupted", "");
@@ -411,7 +419,7 @@ static enum chapterd_code await_first(struct chapterd_client *client)
     return code;
 }
 
-/* Why the daemon refused a request, in its own words. */
+/* Copy the error and the remedy from the daemon's refusal. */
 static enum chapterd_code fail_refused(struct chapterd_client *client, uint64_t code,
                                        struct slice result)
 {
@@ -421,7 +429,8 @@ static enum chapterd_code fail_refused(struct chapterd_client *client, uint64_t 
     if (!mp_map_get_text(result, "error", &text) ||
         !slice_copy_text(text, client->error, sizeof client->error))
         (void)snprintf(client->error, sizeof client->error, "%s",
-                       code < STATUS_COUNT ? status_text((enum status)code) : "it failed");
+                       code < STATUS_COUNT ? status_text((enum status)code)
+                                           : "the request failed");
     if (!mp_map_get_text(result, "remedy", &text) ||
         !slice_copy_text(text, client->remedy, sizeof client->remedy))
         client->remedy[0] = '\0';
@@ -436,7 +445,8 @@ enum chapterd_code chapterd_receive(struct chapterd_client *client, const void *
 
     forget_answer(client);
     if (client->count == 0)
-        return connection_fail(client, CHAPTERD_USAGE, "no request is under way", "send one");
+        return connection_fail(client, CHAPTERD_USAGE, "no request is pending",
+                               "send a request first");
     if ((code = await_first(client)) != CHAPTERD_OK)
         return code;
     client->first = (client->first + 1) % CHAPTERD_UNDER_WAY_MAX;
@@ -451,7 +461,7 @@ enum chapterd_code chapterd_receive(struct chapterd_client *client, const void *
     return CHAPTERD_OK;
 }
 
-/* A pause of the question; false if it is to end. */
+/* Pause before a retry.  Returns false if the caller's callback cancels the request. */
 static bool wait_to_retry(const struct chapterd_client *client)
 {
     const struct timespec pause = { 0, RETRY_MS * 1000000L };
@@ -468,7 +478,7 @@ enum chapterd_code chapterd_request(struct chapterd_client *client, const char *
 
     if (client->count > 0) {
         forget_answer(client);
-        return connection_fail(client, CHAPTERD_USAGE, "other requests are under way",
+        return connection_fail(client, CHAPTERD_USAGE, "other requests are pending",
                                "receive their answers first");
     }
     for (;;) {
@@ -476,7 +486,8 @@ enum chapterd_code chapterd_request(struct chapterd_client *client, const char *
 
         if (code == CHAPTERD_OK)
             code = chapterd_receive(client, out_result, out_size);
-        /* AGAIN passes by itself, for example in the first seconds after the daemon's start. */
+        /* AGAIN is temporary.  It occurs, for example, in the first seconds after the daemon
+         * starts. */
         if (code != CHAPTERD_AGAIN || !client->answered || now_ms() >= deadline)
             return code;
         if (!wait_to_retry(client))

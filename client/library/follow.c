@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* follow.c - a feed as it was published: the protocol's message, as values with names. */
+/* follow.c - Follow a feed, and convert the protocol's message into named values. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -66,7 +66,7 @@ static void write_head(struct mp_writer *writer, const struct wire_changes *mess
     mp_write_bin(writer, message->head.data, message->head.size);
 }
 
-/* message NULL: nothing was new. */
+/* Write the answer.  message is NULL if there were no new changes. */
 static enum status write_news(struct mp_writer *writer, struct wire_changes *message,
                               struct slice position)
 {
@@ -91,7 +91,7 @@ static enum status write_news(struct mp_writer *writer, struct wire_changes *mes
     return packed.status != OK ? packed.status : writer->status;
 }
 
-/* The result's message, with what it leads to, becomes the answer. */
+/* Build the answer from the message in the result and from the new position. */
 static enum chapterd_code take_news(struct chapterd_client *client, struct slice result,
                                     const struct chapterd_value **out_answer)
 {
@@ -105,13 +105,14 @@ static enum chapterd_code take_news(struct chapterd_client *client, struct slice
     quiet = mp_take_nil(&reader);
     if (!mp_map_get_text(result, "position", &position) ||
         (!quiet && wire_read_changes(mp_read_bin(&reader, SIZE_MAX), &message) != OK))
-        return connection_fail(client, CHAPTERD_INVALID, "the daemon's answer is malformed",
-                               "the library that came with this chapterd");
+        return connection_fail(
+            client, CHAPTERD_INVALID, "the daemon's answer is malformed",
+            "use the client library that came with this version of chapterd");
     mp_writer_init_heap(&news, CONTROL_SIZE_MAX);
     if (write_news(&news, quiet ? NULL : &message, position) != OK ||
         value_tree_read(&client->tree, mp_writer_bytes(&news)) != OK)
         return connection_no_memory(client);
-    /* The values point into the news, no more into the reply. */
+    /* The values point into the converted answer, so the reply is no longer needed. */
     free(client->taken);
     client->taken = news.data;
     memset(&news, 0, sizeof news);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* questions.c - the questions that have a function of their own, but for changes and follow. */
+/* questions.c - Request the status, the counts and the members, and encode arguments. */
 #include "client/library/questions.h"
 
 #include <stdlib.h>
@@ -30,12 +30,12 @@ enum chapterd_code questions_ask(struct chapterd_client *client, const char *com
         return connection_no_memory(client);
     if (arguments->status != OK)
         return connection_fail(client, CHAPTERD_TOO_LARGE, "the request is too large",
-                               "ask for less at a time");
+                               "split it into smaller requests");
     code = chapterd_request(client, command, arguments->data, arguments->size, &result, &size);
     return code == CHAPTERD_OK ? chapterd_read(client, result, size, out_answer) : code;
 }
 
-/* With one argument at most, which is a text. */
+/* Send a command that takes at most one argument, a string. */
 static enum chapterd_code ask_of(struct chapterd_client *client, const char *command,
                                  const char *name, const char *text,
                                  const struct chapterd_value **out_answer)
@@ -84,7 +84,7 @@ enum chapterd_code chapterd_members(struct chapterd_client *client, const char *
     return code;
 }
 
-/* --- names and texts in turn -------------------------------------------------------------- */
+/* --- pairs of names and values ------------------------------------------------------------ */
 
 size_t questions_count_pairs(const char *const *pairs)
 {
@@ -95,7 +95,7 @@ size_t questions_count_pairs(const char *const *pairs)
     return count;
 }
 
-/* The first name after `last`; NULL: the first of all. */
+/* Find the pair whose name comes next after `last`, or the first pair if last is NULL. */
 static const char *const *next_pair(const char *const *pairs, size_t count, const char *last)
 {
     const char *const *next = NULL;
@@ -118,7 +118,7 @@ void questions_write_pairs(struct mp_writer *writer, const char *const *pairs)
 
     while ((pair = next_pair(pairs, count, pair == NULL ? NULL : pair[0])) != NULL)
         names++;
-    mp_write_map(writer, names); /* of a name that comes twice the first counts */
+    mp_write_map(writer, names); /* if a name occurs twice, the first one wins */
     while ((pair = next_pair(pairs, count, pair == NULL ? NULL : pair[0])) != NULL) {
         mp_write_text(writer, pair[0]);
         if (pair[1] == NULL)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* batch.c - what the database has of the ids is read and deleted; then all goes in by COPY.
+/* batch.c - Read and delete the old rows of a batch's ids, then insert the new rows with COPY.
  *
- * Rows are looked for one by one, by their key.  Given a list of ids, the planner would read a
- * chapter's every row for as long as its statistics have not heard of that chapter. */
+ * Rows are looked up one by one, by key.  Given a list of ids, the planner would scan all of a
+ * chapter's rows until its statistics include that chapter. */
 #include "client/pg/batch.h"
 
 #include <inttypes.h>
@@ -12,14 +12,14 @@
 #include "client/pg/row.h"
 #include "client/pg/sql.h"
 
-#define PIECE_SIZE (32 * 1024) /* the server stores one while the next is hashed here */
+#define PIECE_SIZE (32 * 1024) /* the server stores one piece while the next is hashed here */
 
 struct batch {
     const char *chapter;
     struct batch_entry *entries;
     size_t count;
     struct digest_sum *sums;
-    /* Of each entry: is it in the table record, and with which type in tier federation? */
+    /* For each entry: whether the table `record` has it, and its type in tier federation. */
     bool held[BATCH_MAX];
     uint8_t old_type[BATCH_MAX];
 };
@@ -27,16 +27,16 @@ struct batch {
 static bool fail_damaged(struct pg *pg, const char *chapter)
 {
     return pg_fail(pg, FAILURE_DAMAGED, "chapterd-pg verify --repair",
-                   "a record of %s was changed in the database", chapter);
+                   "a record of %s was modified directly in the database", chapter);
 }
 
-/* An entry begins with its id, so either may be an entry or an id. */
+/* An entry begins with its id, so each argument may be an entry or an id. */
 static int compare(const void *a, const void *b)
 {
     return memcmp(a, b, ID_SIZE);
 }
 
-/* Leaves one entry for each id, ascending. */
+/* Sort the entries by id, and merge those with the same id. */
 static void join_tiers(struct batch *batch)
 {
     struct batch_entry *entries = batch->entries;
@@ -56,7 +56,7 @@ static void join_tiers(struct batch *batch)
     batch->count = last + 1;
 }
 
-/* *out_rows stays NULL if all are new. */
+/* Read the stored records of the batch's ids.  *out_rows stays NULL if all ids are new. */
 static bool fetch_old(struct pg *pg, const struct batch *batch, PGresult **out_rows)
 {
     CLEANUP(mp_writer_done) struct mp_writer ids = { 0 };
@@ -83,7 +83,8 @@ static bool fetch_old(struct pg *pg, const struct batch *batch, PGresult **out_r
     return *out_rows != NULL;
 }
 
-/* A tier that does not change is written again as it was: a member's row needs both. */
+/* Subtract the old records from the sums.  An unchanged tier is written again, because a
+ * member's row needs both tiers. */
 static bool take_old(struct pg *pg, struct batch *batch, const PGresult *rows)
 {
     for (int row = 0; row < PQntuples(rows); row++) {
@@ -105,7 +106,7 @@ static bool take_old(struct pg *pg, struct batch *batch, const PGresult *rows)
     return true;
 }
 
-/* If somebody has deleted a record and left its row, the digest will tell. */
+/* If a record was deleted by hand but its derived row was not, the digest check will notice. */
 static bool delete_old(struct pg *pg, const struct batch *batch)
 {
     const uint8_t *ids[BATCH_MAX];
@@ -135,7 +136,7 @@ static bool delete_old(struct pg *pg, const struct batch *batch)
     return true;
 }
 
-/* A change has one encoding, so these are the bytes that were published. */
+/* A change has only one encoding, so this reproduces the bytes that were published. */
 static void write_record(struct mp_writer *rows, const char *chapter, enum tier tier,
                          const struct change *change)
 {

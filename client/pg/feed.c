@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feed.c - the lists of both tiers are read side by side, by seq, so that a member's row is
- * written once.  The transaction commits only if the rows have the digests of the heads. */
+/* feed.c - Copy one feed's changes into the database.
+ *
+ * The changes of both tiers are merged by sequence number, so that a member's row is written
+ * only once.  The transaction commits only if the rows match the digests in the signed
+ * heads. */
 #include "client/pg/feed.h"
 
 #include <inttypes.h>
@@ -15,16 +18,16 @@
 
 #define PROGRESS_MS 10000
 
-/* What `follow` gives of one tier. */
+/* The list of changes that the `follow` command returns for one tier. */
 struct list {
     char position[POSITION_SIZE];
     uint64_t messages;
     struct mp_writer
-        bytes; /* of the message; the library keeps them only until the next question */
+        bytes; /* a copy of the message, which the library frees at the next request */
     struct wire_changes message;
-    struct change next; /* seq 0: the message has no more */
-    bool ended;         /* no message is to come */
-    struct place place; /* the database's, until the list's head has come */
+    struct change next; /* seq 0: the message has no more changes */
+    bool ended;         /* this was the last message */
+    struct place place; /* the database's position, until the list's head arrives */
     uint64_t old_horizon;
 };
 
@@ -54,7 +57,8 @@ static void step(struct list *list)
 
 static bool fail_moved(struct pg *pg, const struct feed *feed)
 {
-    return pg_fail(pg, FAILURE_MOVED, "it passes by itself; if not: chapterctl status",
+    return pg_fail(pg, FAILURE_MOVED,
+                   "wait for the node to finish. If this persists, run chapterctl status.",
                    "the node is replacing its own copy of %s", feed->chapter);
 }
 
@@ -89,7 +93,8 @@ static bool fetch(struct pg *pg, struct feed *feed, enum tier tier)
     return !list->ended || place_set(&list->place, list->message.head) || node_malformed(pg);
 }
 
-/* The lowest seq that is at hand; 0 at the end, and where a message must be fetched first. */
+/* Return the lowest sequence number that is ready.  Returns 0 at the end, or if another message
+ * must be fetched first. */
 static uint64_t next_seq(const struct feed *feed)
 {
     uint64_t seq = 0;
@@ -105,7 +110,8 @@ static uint64_t next_seq(const struct feed *feed)
     return seq;
 }
 
-/* Up to its base a list names each id once; what changed while it was sent comes again. */
+/* Up to its base, a list has each id once.  A record that changed during the transfer of the
+ * list appears again after the base. */
 static void take_entry(struct feed *feed, uint64_t seq, struct batch_entry *entry)
 {
     bool empty = true;
@@ -186,7 +192,7 @@ static bool read_positions(struct pg *pg, struct feed *feed)
     return rows != NULL;
 }
 
-/* Where no delta leads on in one tier, both begin with nothing. */
+/* If either tier needs a full reload, reload both. */
 static bool begin_lists(struct pg *pg, struct feed *feed)
 {
     FOR_TIERS (tier, feed->tiers) {
@@ -224,7 +230,7 @@ static bool reach_head(struct pg *pg, struct feed *feed, enum tier tier)
     digest_of(&feed->sums[tier], tier, digest);
     return memcmp(digest, head->digest[tier], HASH_SIZE) == 0 ||
            pg_fail(pg, FAILURE_DAMAGED, "chapterctl verify --deep",
-                   "the records of %s do not have the digest that it signed", feed->chapter);
+                   "the records of %s do not match the digest that it signed", feed->chapter);
 }
 
 static bool write_positions(struct pg *pg, struct feed *feed)
@@ -273,7 +279,7 @@ bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *n
         return follow_once(pg, chapter, node, anew);
     if (pg->failure != FAILURE_DAMAGED || anew)
         return false;
-    pg_log(pg, "%s is loaded anew: %s", chapter, pg->error);
+    pg_log(pg, "reloading %s: %s", chapter, pg->error);
     return follow_once(pg, chapter, node, true);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* main.c - chapterd-pg keeps a PostgreSQL database equal to what its node may see.
- * Read run.c, then feed.c. */
+/* main.c - Parse the command line of chapterd-pg, which mirrors a node's data in PostgreSQL.
+ *
+ * To learn the program, read run.c and then feed.c. */
 #include <getopt.h>
 #include <locale.h>
 #include <sodium.h>
@@ -11,7 +12,7 @@
 #include "client/pg/sql.h"
 #include "proto/words.h"
 
-#define NODE_TIMEOUT_MS 60000 /* a large store's compaction must not undo a long load */
+#define NODE_TIMEOUT_MS 60000 /* compacting a large store must not abort a long load */
 
 enum command { INIT, RUN, STATUS, VERIFY, LEAVE, HELP, VERSION, COMMAND_COUNT };
 static const char *const names[] = { "init",  "run",  "status", "verify",
@@ -19,15 +20,17 @@ static const char *const names[] = { "init",  "run",  "status", "verify",
 
 static const char help[] =
     "usage: chapterd-pg [-s SOCKET] [--json] COMMAND\n"
-    "Keeps a PostgreSQL database equal to what this machine's chapterd may see.\n\n"
-    "  init               make the schema chapterd and its roles, or migrate it\n"
-    "  run                follow the node, until stopped\n"
-    "  status [-v]        how far the database is behind; -v: every feed\n"
-    "  verify [--repair]  prove all rows against the signed heads; load anew what differs\n"
-    "  leave              empty the database and sign it off: erasures wait for it no more\n"
-    "  leave NAME         sign off a database that is gone\n\n"
-    "The database is the one that psql would take: PGHOST, PGDATABASE, PGUSER, PGSERVICE,\n"
-    "and ~/.pgpass for a password.  More: man chapterd-pg\n";
+    "Mirror the data of the local chapterd node in a PostgreSQL database.\n\n"
+    "  init               create or migrate the schema chapterd and its roles\n"
+    "  run                keep the database up to date until stopped\n"
+    "  status [-v]        show how far the database is behind (-v: list every chapter)\n"
+    "  verify [--repair]  check all rows against the chapters' signatures\n"
+    "                     (--repair: reload the chapters that differ)\n"
+    "  leave              empty the database and unregister it from the node, so that\n"
+    "                     erasures no longer wait for it\n"
+    "  leave NAME         unregister a database that no longer exists\n\n"
+    "Choose the database as for psql, with PGHOST, PGDATABASE, PGUSER or PGSERVICE.\n"
+    "Put the password in ~/.pgpass. For details, run man chapterd-pg.\n";
 
 struct call {
     enum command command;
@@ -35,7 +38,7 @@ struct call {
     const char *name;
 };
 
-/* Words are not repeated: one may be an address with a password. */
+/* Never echo the arguments, because one of them may be a URL with a password. */
 static bool refuse(struct pg *pg, const char *error)
 {
     return pg_fail(pg, FAILURE_SETUP, "chapterd-pg help", "%s", error);
@@ -46,22 +49,24 @@ static bool parse_words(struct pg *pg, char **words, struct call *call)
     const char *meant;
 
     if (*words == NULL)
-        return refuse(pg, "a command is missing");
+        return refuse(pg, "no command was given");
     while (call->command < COMMAND_COUNT && strcmp(*words, names[call->command]) != 0)
         call->command++;
     if (call->command == COMMAND_COUNT) {
         if ((meant = words_nearest(*words, names, COMMAND_COUNT)) == NULL)
-            return refuse(pg, "there is no such command");
+            return refuse(pg, "unknown command");
         return pg_fail(pg, FAILURE_SETUP, "chapterd-pg help",
-                       "there is no such command; did you mean %s?", meant);
+                       "unknown command. Did you mean %s?", meant);
     }
     if (call->command == LEAVE && words[1] != NULL)
         call->name = *++words;
     if (call->name != NULL && !words_name_valid(call->name, DATABASE_NAME_SIZE))
-        return refuse(pg, "that is no database's name; chapterd-pg status has them");
+        return refuse(pg, "invalid database name. Run chapterd-pg status to list the names.");
     if (words[1] != NULL && call->command != HELP)
-        return refuse(pg, "too many words; the database is named by PGDATABASE or PGSERVICE");
-    return !call->repair || call->command == VERIFY || refuse(pg, "--repair is for verify");
+        return refuse(pg,
+                      "too many arguments. Choose the database with PGDATABASE or PGSERVICE.");
+    return !call->repair || call->command == VERIFY ||
+           refuse(pg, "--repair works only with verify");
 }
 
 static bool parse(struct pg *pg, int argc, char **argv, struct call *call)
@@ -77,9 +82,9 @@ static bool parse(struct pg *pg, int argc, char **argv, struct call *call)
         case 'h':
         case 'V':
             call->command = option == 'h' ? HELP : VERSION;
-            /* psql's -h HOST must not pass for a command that was done. */
+            /* A user may type psql's -h HOST.  That must not look like a successful command. */
             return optind == argc ||
-                   refuse(pg, "the server is named by PGHOST, not by an option");
+                   refuse(pg, "choose the server with PGHOST, not with an option");
         case 'j':
             pg->options.form = OUTPUT_JSON;
             break;
@@ -95,8 +100,8 @@ static bool parse(struct pg *pg, int argc, char **argv, struct call *call)
         case ':':
             return refuse(pg, "-s needs the path of the daemon's socket");
         default:
-            return refuse(pg, "there is no such option; server, user and password come from "
-                              "libpq's environment and files");
+            return refuse(pg, "unknown option. The server, user and password come from libpq's "
+                              "environment variables and files.");
         }
     return parse_words(pg, argv + optind, call);
 }
@@ -128,7 +133,7 @@ int main(int argc, char **argv)
     enum exit_code code;
 
     (void)setlocale(LC_CTYPE, "");
-    (void)setenv("PGCONNECT_TIMEOUT", "10", 0); /* libpq would wait for ever */
+    (void)setenv("PGCONNECT_TIMEOUT", "10", 0); /* libpq would wait forever */
     if (!parse(&pg, argc, argv, &call)) {
         (void)pg_report(&pg);
         return EXIT_USAGE;

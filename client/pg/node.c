@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* node.c - the client library's failures as this program's. */
+/* node.c - Send requests to the daemon, and translate the client library's errors. */
 #include "client/pg/node.h"
 
 #include "client/session/json_mp.h"
@@ -9,16 +9,16 @@ static bool fail(struct pg *pg, enum chapterd_code code)
     const struct chapterd_client *client = pg->client;
 
     if (code == CHAPTERD_DENIED)
-        return pg_fail(pg, FAILURE_SETUP,
-                       "run it as the daemon's user: sudo -u chapterd chapterd-pg ...",
-                       "this user may not follow the daemon at %s", chapterd_socket(client));
+        return pg_fail(
+            pg, FAILURE_SETUP, "run it as the daemon's user: sudo -u chapterd chapterd-pg ...",
+            "this user is not allowed to read from the daemon at %s", chapterd_socket(client));
     if (!chapterd_answered(client))
         return pg_fail(pg, FAILURE_NODE_AWAY, chapterd_remedy(client),
                        "no answer from a daemon at %s: %s", chapterd_socket(client),
                        chapterd_error(client));
     if (code == CHAPTERD_USAGE)
-        return pg_fail(pg, FAILURE_SETUP, "a chapterd that is as new as this chapterd-pg",
-                       "the daemon says: %s", chapterd_error(client));
+        return pg_fail(pg, FAILURE_SETUP, "upgrade chapterd to the version of this chapterd-pg",
+                       "the daemon rejected the request: %s", chapterd_error(client));
     return pg_fail(pg, FAILURE_OTHER, chapterd_remedy(client), "%s", chapterd_error(client));
 }
 
@@ -52,6 +52,7 @@ json_t *node_ask_json(struct pg *pg, const char *command, json_t *arguments)
 
 bool node_malformed(struct pg *pg)
 {
-    return pg_fail(pg, FAILURE_OTHER, "the chapterd-pg that came with this chapterd",
+    return pg_fail(pg, FAILURE_OTHER,
+                   "use the chapterd-pg that came with this version of chapterd",
                    "the daemon's answer is malformed");
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* run.c - round after round: wait for the node's heads, and follow the feeds that differ. */
+/* run.c - Implement `chapterd-pg run`: wait for new heads, and update the feeds that differ. */
 #include <inttypes.h>
 #include <signal.h>
 #include <unistd.h>
@@ -11,18 +11,20 @@
 #include "client/pg/row.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
+#include "proto/words.h"
 
-#define IDLE_MS 2000 /* without news it looks, too: the database may have been replaced */
-/* At least: under load many heads share a transaction, and the daemon keeps most of the disk.
- * A change waits so long at the worst, and should be there within 100 ms. */
+#define IDLE_MS 2000 /* also check when idle, because the database may have been replaced */
+/* The shortest round.  Under load, many heads then share one transaction, which leaves most of
+ * the disk's time to the daemon.  A change waits at most this long, and should be in the
+ * database within 100 ms. */
 #define ROUND_MS 70
-#define HEARD_MS 30000 /* the table about says so often that this program is alive */
-#define LONG_MS 5000   /* after a round that took longer, the log says how far behind it is */
+#define HEARD_MS 30000 /* how often the table `about` records that this program is alive */
+#define LONG_MS 5000   /* after a longer round, log how far behind the database is */
 #define PAUSE_MS_MIN 50
 #define PAUSE_MS_MAX 5000
-#define RESTS_MAX 32 /* where more feeds fail, the fault is hardly theirs */
+#define RESTS_MAX 32 /* if more feeds fail, the cause is probably a general one */
 
-/* A feed that has failed, and is not tried for a while. */
+/* A feed that has failed and is waiting for its retry. */
 struct rest {
     char chapter[CODE_SIZE];
     int64_t pause_ms;
@@ -38,8 +40,8 @@ struct run {
     struct heads heard;
     int64_t heard_due_ms;
     bool has_begun;
-    bool in_step;            /* as far as the log knows */
-    char told[PG_TEXT_SIZE]; /* the failure that it has last */
+    bool in_step;            /* as last reported in the log */
+    char told[PG_TEXT_SIZE]; /* the failure that was logged last */
 };
 
 static void run_done(struct run *run)
@@ -49,14 +51,14 @@ static void run_done(struct run *run)
     heads_done(&run->heard);
 }
 
-/* Any moment is as good as another, and libpq may be waiting for a server that is silent. */
+/* Exiting is safe at any moment, and libpq may be blocked on a server that does not answer. */
 static void end_at_once(int number)
 {
     (void)number;
     _exit(EXIT_OK);
 }
 
-/* The next chapter in which they differ from the node's; NULL at the end. */
+/* Find the next chapter whose heads differ from the node's.  Returns NULL at the end. */
 static const char *next_different(const struct run *run, const struct heads *mine,
                                   const char *chapter)
 {
@@ -88,7 +90,7 @@ static bool write_heard(struct pg *pg, const struct run *run)
                "UPDATE chapterd.about SET heard = now(); SET LOCAL synchronous_commit = off");
 }
 
-/* Before the work, so that SQL can see how much of it there is. */
+/* Record the node's heads before the work starts, so that SQL queries can see the backlog. */
 static bool note_heard(struct pg *pg, struct run *run)
 {
     if (!heads_of_table(pg, "heard", &run->heard))
@@ -109,8 +111,9 @@ static void tell_behind(const struct pg *pg, const struct run *run)
         changes +=
             heads_behind(heads_find(&run->positions, chapter), heads_find(&run->node, chapter));
     if (feeds != 0)
-        pg_log(pg, "%s is behind by %" PRIu64 " change%s, in %zu of %zu feeds", pg->name,
-               changes, changes == 1 ? "" : "s", feeds, run->node.count);
+        pg_log(pg, "%s is behind by %" PRIu64 " %s, in %zu of %zu %s", pg->name, changes,
+               words_plural(changes, "change", "changes"), feeds, run->node.count,
+               words_plural(run->node.count, "feed", "feeds"));
 }
 
 static int64_t longer(int64_t pause_ms)
@@ -136,8 +139,9 @@ static struct rest rest_of(const struct run *run, const char *chapter)
     return first;
 }
 
-/* A node that was restored lacks erasures and who has unsubscribed since, until its peers have
- * brought them back.  Only a revocation takes changes back for good. */
+/* Refuse to move the database back.  A restored node lacks the latest erasures and
+ * unsubscriptions until its peers send them again.  Only a revocation takes changes back
+ * permanently. */
 static bool may_follow(struct pg *pg, const struct run *run, const char *chapter)
 {
     json_auto_t *status = NULL;
@@ -152,14 +156,15 @@ static bool may_follow(struct pg *pg, const struct run *run, const char *chapter
         if (strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
             strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0)
             return true;
-    return pg_fail(pg, FAILURE_OTHER,
-                   "wait until the node has caught up; if it never will: chapterd-pg verify "
-                   "--repair",
-                   "%s has changes of %s that the node lacks, and is not set back", pg->name,
-                   chapter);
+    return pg_fail(
+        pg, FAILURE_OTHER,
+        "wait until the node has caught up. If it never will, run chapterd-pg verify --repair.",
+        "%s has changes from %s that the node lacks. They are kept, and that chapter is not "
+        "updated for now.",
+        pg->name, chapter);
 }
 
-/* A feed that fails does not keep the others waiting. */
+/* Update every feed that differs.  A feed that fails does not hold up the others. */
 static bool follow_all(struct pg *pg, struct run *run)
 {
     struct rest rests[RESTS_MAX];
@@ -191,7 +196,7 @@ static bool follow_all(struct pg *pg, struct run *run)
     return ok;
 }
 
-/* How long to wait for the node's news. */
+/* Return how long to wait for new heads. */
 static int patience_ms(const struct run *run)
 {
     const int64_t now_ms = pg_now_ms();
@@ -212,11 +217,14 @@ static bool connect_and_lead(struct pg *pg, struct run *run)
 {
     bool leads = false;
 
-    /* Who waits for another one to end should know that it could take over. */
+    /* Check the node and the schema first, so that a waiting process knows that it could take
+     * over. */
     if (sql_connect(pg) && heads_of_node(pg, 0, &run->node) && schema_check(pg) &&
         schema_lead(pg, &leads) &&
-        (leads || pg_fail(pg, FAILURE_OTHER, "nothing: this one takes over when that one ends",
-                          "another chapterd-pg is at work on %s", pg->name)))
+        (leads ||
+         pg_fail(pg, FAILURE_OTHER,
+                 "no action is needed. This process takes over when the other one ends.",
+                 "another chapterd-pg is already running on %s", pg->name)))
         return true;
     sql_disconnect(pg);
     return false;
@@ -231,7 +239,8 @@ static bool one_round(struct pg *pg, struct run *run)
     if (!heads_of_node(pg, patience_ms(run), &run->node))
         return false;
     begun_ms = pg_now_ms();
-    /* The node knows of the database before that holds anybody, and that it was set back. */
+    /* Register with the node before the database holds any member.  This also tells the node if
+     * the database was restored to an older state. */
     if (!schema_check(pg) || !note_heard(pg, run) || !confirm(pg, run))
         return false;
     run->has_begun = true;
@@ -244,7 +253,7 @@ static bool one_round(struct pg *pg, struct run *run)
     if (run->rest_count != 0 || pg_now_ms() > begun_ms + LONG_MS) {
         run->in_step = false;
     } else if (!run->in_step) {
-        pg_log(pg, "%s is in step with %s", pg->name, pg->node);
+        pg_log(pg, "%s is in sync with %s", pg->name, pg->node);
         run->in_step = true;
     }
     pg_pause_ms(begun_ms + ROUND_MS - pg_now_ms());
@@ -264,7 +273,8 @@ enum exit_code pg_run(struct pg *pg)
             run.told[0] = '\0';
             continue;
         }
-        /* Later on the same may be a restore or a migration, which pass. */
+        /* Exit only at startup.  Later, the cause may be a restore or a migration, which will
+         * end. */
         if (pg->failure == FAILURE_SETUP && !run.has_begun)
             return pg_report(pg);
         report_once(pg, run.told);

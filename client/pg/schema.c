@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* schema.c - the folder schema has a script for each version, which leads there from the one
- * before.  A script that was released is never changed. */
+/* schema.c - Create, migrate and check the database schema.
+ *
+ * The folder schema/ has one script per version, which migrates from the version before.  Never
+ * change the statements of a released script. */
 #include "client/pg/schema.h"
 
 #include "client/pg/derived.h"
@@ -20,13 +22,13 @@ struct about {
 static bool fail_restoring(struct pg *pg)
 {
     return pg_fail(pg, FAILURE_OTHER,
-                   "let the restore end; if there is none: DROP SCHEMA chapterd CASCADE, then "
-                   "chapterd-pg init",
-                   "the schema in %s is not whole, as while a dump is being restored",
-                   pg->name);
+                   "wait for the restore to finish. If no restore is running, run DROP SCHEMA "
+                   "chapterd CASCADE and then chapterd-pg init.",
+                   "the schema in %s is incomplete. A restore may be in progress.", pg->name);
 }
 
-/* A restore makes a table's key last: what is written before that would be there twice. */
+/* Require the primary keys.  A restore creates them last, and rows written before that would be
+ * duplicated. */
 static bool read_about(struct pg *pg, bool lock, struct about *out)
 {
     CLEANUP(sql_clear) PGresult *rows = NULL;
@@ -45,10 +47,10 @@ static bool read_about(struct pg *pg, bool lock, struct about *out)
     out->left = sql_number(rows, 0, 1) != 0;
     (void)slice_copy_text(sql_bytes(rows, 0, 2), out->node, sizeof out->node);
     (void)slice_copy_text(sql_bytes(rows, 0, 3), out->federation, sizeof out->federation);
-    return out->version <= VERSION ||
-           pg_fail(pg, FAILURE_SETUP, "a newer chapterd-pg",
-                   "the schema in %s is of version %u; this program knows up to %u", pg->name,
-                   out->version, VERSION);
+    return out->version <= VERSION || pg_fail(pg, FAILURE_SETUP, "install a newer chapterd-pg",
+                                              "the schema in %s has version %u, but this "
+                                              "program supports only versions up to %u",
+                                              pg->name, out->version, VERSION);
 }
 
 static bool find_about(struct pg *pg, bool lock, struct about *out)
@@ -61,24 +63,25 @@ static bool find_about(struct pg *pg, bool lock, struct about *out)
 
 static bool is_usable(struct pg *pg, const struct about *about)
 {
-    static const char init[] = "chapterd-pg init, as the database's administrator";
+    static const char init[] = "run chapterd-pg init as the database administrator";
 
     if (about->version == 0)
-        return pg_fail(pg, FAILURE_SETUP, init, "the database %s has no tables of chapterd yet",
+        return pg_fail(pg, FAILURE_SETUP, init, "the database %s has no chapterd tables yet",
                        pg->name);
     if (about->version < VERSION)
         return pg_fail(pg, FAILURE_SETUP, init,
-                       "the schema in %s is of version %u, and must be migrated to %u",
+                       "the schema in %s has version %u and must be migrated to version %u",
                        pg->name, about->version, VERSION);
     if (about->left)
-        return pg_fail(pg, FAILURE_SETUP, "to use it again: chapterd-pg init",
-                       "the database %s was signed off", pg->name);
+        return pg_fail(pg, FAILURE_SETUP, "run chapterd-pg init to use it again",
+                       "the database %s was unregistered with chapterd-pg leave", pg->name);
     if (about->node[0] != '\0' &&
         (strcmp(about->node, pg->node) != 0 || strcmp(about->federation, pg->federation) != 0))
-        return pg_fail(
-            pg, FAILURE_SETUP, "another PGDATABASE, or -s with the socket of that node",
-            "the database %s follows %s of the federation %.8s, and this node is %s of %.8s",
-            pg->name, about->node, about->federation, pg->node, pg->federation);
+        return pg_fail(pg, FAILURE_SETUP,
+                       "set PGDATABASE to another database, or give that node's socket with -s",
+                       "the database %s mirrors the node %s of federation %.8s, but this node "
+                       "is %s of federation %.8s",
+                       pg->name, about->node, about->federation, pg->node, pg->federation);
     return true;
 }
 
@@ -93,7 +96,8 @@ bool schema_begin(struct pg *pg)
 {
     struct about about = { .version = 0 };
 
-    /* Statistics know nothing of rows that this very transaction has loaded. */
+    /* Forbid sequential scans, because the statistics do not cover the rows that this
+     * transaction loads. */
     return sql_script(pg, "BEGIN; SET LOCAL enable_seqscan = off") &&
            read_about(pg, true, &about) && is_usable(pg, &about) &&
            (about.node[0] != '\0' ||
@@ -117,7 +121,7 @@ bool schema_is_led(struct pg *pg, bool *out_led)
 
 /* --- migrating ---------------------------------------------------------------------------- */
 
-/* New tables and columns are filled from the records: the node is not needed for that. */
+/* Fill new tables and columns from the stored records.  This does not need the node. */
 static bool make_rows_anew(struct pg *pg)
 {
     CLEANUP(sql_clear)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* setup.c - init and leave: a database's beginning and end. */
+/* setup.c - Implement `chapterd-pg init` and `chapterd-pg leave`. */
 #include "client/output/print.h"
 #include "client/pg/commands.h"
 #include "client/pg/feed.h"
@@ -21,15 +21,15 @@ enum exit_code pg_init(struct pg *pg)
 
         print_json(stdout, answer);
     } else if (from == 0) {
-        print_line("%s has the schema chapterd now, version %u", pg->name, to);
-        print_line("  who runs chapterd-pg:  createuser --role chapterd_writer chapterd");
-        print_line("  who reads:             createuser --role chapterd_reader NAME");
-        print_line(
-            "  then:                  systemctl enable --now chapterd-pg, or chapterd-pg run");
+        print_line("Created the schema chapterd in %s (version %u). Next steps:", pg->name, to);
+        print_line("  Add the service's user:  createuser --role chapterd_writer chapterd");
+        print_line("  Add each reader:         createuser --role chapterd_reader NAME");
+        print_line("  Start the mirror:        systemctl enable --now chapterd-pg (or "
+                   "chapterd-pg run)");
     } else if (from < to) {
-        print_line("%s: migrated from version %u to %u", pg->name, from, to);
+        print_line("Migrated %s from version %u to %u.", pg->name, from, to);
     } else {
-        print_line("%s is ready, at version %u", pg->name, to);
+        print_line("%s is ready. Its schema has version %u.", pg->name, to);
     }
     return EXIT_OK;
 }
@@ -48,7 +48,8 @@ static bool delete_all(struct pg *pg)
                           " SET signed_off = true, node = NULL, federation = NULL");
 }
 
-/* A database that hears of no more erasures must hold nobody. */
+/* Delete all rows.  An unregistered database receives no more erasures, so it must not keep any
+ * member. */
 static bool empty_database(struct pg *pg)
 {
     CLEANUP(heads_done) struct heads node = { 0 };
@@ -59,8 +60,8 @@ static bool empty_database(struct pg *pg)
         return false;
     if (!sql_connect(pg)) {
         (void)snprintf(pg->remedy, sizeof pg->remedy,
-                       "if the database is gone for good: chapterd-pg leave NAME; chapterd-pg "
-                       "status has the names");
+                       "if the database no longer exists, find its name with chapterd-pg "
+                       "status and run chapterd-pg leave NAME");
         return false;
     }
     if (!schema_check(pg))
@@ -73,8 +74,9 @@ static bool empty_database(struct pg *pg)
     }
     if (!leads)
         return pg_fail(pg, FAILURE_SETUP, "systemctl disable --now chapterd-pg",
-                       "chapterd-pg run is still at work on %s", pg->name);
-    /* The node may never have heard of it; from here on there is a name to sign off. */
+                       "chapterd-pg run is still running on %s", pg->name);
+    /* Register first, in case the node has never seen this database.  Otherwise there would be
+     * no name to unregister. */
     return feed_confirm(pg, &none) && sql_end(pg, schema_begin(pg) && delete_all(pg));
 }
 
@@ -93,9 +95,10 @@ enum exit_code pg_leave(struct pg *pg, const char *name)
 
         print_json(stdout, answer);
     } else {
-        print_line("%s is %ssigned off: erasures wait for it no more", name,
+        print_line("%s was %sunregistered. Erasures no longer wait for it.", name,
                    empties ? "emptied and " : "");
-        print_line("its files, dumps and WAL archives are yours to clear");
+        print_line("Its files, dumps and WAL archives may still hold personal data. Delete "
+                   "them yourself.");
     }
     return EXIT_OK;
 }

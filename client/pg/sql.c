@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sql.c - libpq's calls, and its errors with their remedies. */
+/* sql.c - Wrap libpq's calls, and add remedies to its errors. */
 #include "client/pg/sql.h"
 
 static const char how_to_connect[] =
-    "is the server running, and are database and role made? PGHOST, PGDATABASE, PGUSER or"
-    " PGSERVICE say where it is, a password stands in ~/.pgpass or PGPASSFILE: man chapterd-pg";
+    "check that the server is running and that the database and the role exist. Set PGHOST, "
+    "PGDATABASE, PGUSER or PGSERVICE, and put the password in ~/.pgpass or PGPASSFILE. See man "
+    "chapterd-pg.";
 
-/* Only the message's first part is told: the details may quote a member's row. */
+/* Report only the primary message, because the details may quote a member's row. */
 static bool fail(struct pg *pg, const PGresult *result)
 {
     static const struct {
@@ -17,9 +18,9 @@ static bool fail(struct pg *pg, const PGresult *result)
         { "23505", FAILURE_DAMAGED, "chapterd-pg verify --repair" },
         { "25006", FAILURE_OTHER, "connect to the primary server, not to a standby" },
         { "42501", FAILURE_SETUP,
-          "run init as the database's administrator (postgres), all else as a member of the "
-          "role chapterd_writer" },
-        { "53100", FAILURE_OTHER, "make room on the database's disk" },
+          "run init as the database administrator (postgres), and all other commands as a "
+          "member of the role chapterd_writer" },
+        { "53100", FAILURE_OTHER, "free some space on the database's disk" },
     };
     const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
     const char *text = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
@@ -40,7 +41,7 @@ static bool is_good(struct pg *pg, const PGresult *result)
            fail(pg, result);
 }
 
-/* Takes the results of one command that was sent.  The first failure is the one that counts. */
+/* Collect the results of one command that was sent.  Only the first failure is reported. */
 static bool take_results(struct pg *pg, bool ok)
 {
     for (PGresult *result; (result = PQgetResult(pg->connection)) != NULL; PQclear(result))
@@ -48,7 +49,7 @@ static bool take_results(struct pg *pg, bool ok)
     return ok;
 }
 
-/* After this nobody knows in which state the connection is. */
+/* Report the error and disconnect, because the state of the connection is unknown. */
 static bool give_up(struct pg *pg)
 {
     (void)fail(pg, NULL);
@@ -56,8 +57,8 @@ static bool give_up(struct pg *pg)
     return false;
 }
 
-/* The name has the cluster's identity, not its address: it stays when a standby takes over, and
- * a dump that is restored elsewhere cannot confirm erasures in the place of its original. */
+/* Name the database after the cluster's identifier, not its address.  The name then survives a
+ * failover, and a dump restored elsewhere cannot confirm erasures in place of the original. */
 static bool find_name(struct pg *pg)
 {
     CLEANUP(sql_clear)
@@ -71,7 +72,7 @@ static bool find_name(struct pg *pg)
         return false;
     if (strcmp(PQgetvalue(result, 0, 1), "UTF8") != 0)
         return pg_fail(pg, FAILURE_SETUP, "createdb --encoding UTF8 --template template0 NAME",
-                       "the database's encoding is %s: members' names need UTF8",
+                       "the database's encoding is %s, but members' names need UTF8",
                        PQgetvalue(result, 0, 1));
     (void)snprintf(pg->name, sizeof pg->name, "%s", PQgetvalue(result, 0, 0));
     (void)snprintf(pg->address, sizeof pg->address, "%s:%s", PQhost(pg->connection),
@@ -81,7 +82,7 @@ static bool find_name(struct pg *pg)
 
 bool sql_connect(struct pg *pg)
 {
-    /* Both ends notice within minutes that the other has gone without a word. */
+    /* Keep-alives let both ends notice a dead connection within minutes. */
     static const char *const keys[] = { "client_encoding", "fallback_application_name",
                                         "keepalives_idle", "keepalives_interval", NULL };
     static const char *const values[] = { "UTF8", "chapterd-pg", "30", "10", NULL };
@@ -89,7 +90,7 @@ bool sql_connect(struct pg *pg)
         "SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10;"
         "SET search_path = pg_catalog; SET client_min_messages = error; SET jit = off;"
         "SET default_transaction_isolation = 'read committed';"
-        /* An erasure that was confirmed must not come undone by a crash. */
+        /* A crash must not undo a confirmed erasure. */
         "SELECT set_config('synchronous_commit', 'local', false)"
         " WHERE current_setting('synchronous_commit') = 'off'";
 
@@ -160,7 +161,7 @@ bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
         return give_up(pg);
     for (size_t i = 0; i <= count && PQstatus(connection) == CONNECTION_OK; i++)
         ok = take_results(pg, ok);
-    PQclear(PQgetResult(connection)); /* of the sync */
+    PQclear(PQgetResult(connection)); /* the result of the sync */
     return PQexitPipelineMode(connection) ? ok : give_up(pg);
 }
 

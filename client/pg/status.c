@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - how far the database is behind, and which databases the node knows. */
+/* status.c - Implement `chapterd-pg status`: show the lag and the registered databases. */
 #include <inttypes.h>
 
 #include "client/output/json.h"
@@ -10,8 +10,10 @@
 #include "client/pg/node.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
+#include "proto/words.h"
 
-/* All but the one of that name, unless erasures wait for it. */
+/* List the registered databases.  Leave out the one called name, unless erasures wait for
+ * it. */
 static void print_databases(const json_t *databases, const char *name)
 {
     for (size_t i = 0; i < json_array_size(databases); i++) {
@@ -19,13 +21,13 @@ static void print_databases(const json_t *databases, const char *name)
         const bool awaited = json_is_true(json_object_get(database, "awaited"));
 
         if (awaited || strcmp(json_text(database, "name"), name) != 0)
-            print_line("%s the database %s at %s",
-                       awaited ? "erasures wait for" : "the node knows",
+            print_line("%s the database %s at %s.",
+                       awaited ? "Erasures are waiting for" : "The node has registered",
                        json_text(database, "name"), json_text(database, "address"));
     }
 }
 
-/* all: also those that are in step. */
+/* List the feeds that differ.  With `all`, also list those that are in sync. */
 static json_t *list_feeds(const struct heads *mine, const struct heads *node, bool all,
                           uint64_t *out_behind)
 {
@@ -65,17 +67,19 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
     const long long behind = json_count(status, "behind_changes");
 
     if (behind == 0)
-        print_line("%s at %s is in step with %s: %zu feed%s", pg->name, pg->address, pg->node,
-                   feed_count, feed_count == 1 ? "" : "s");
+        print_line("%s at %s is in sync with %s (%zu %s).", pg->name, pg->address, pg->node,
+                   feed_count, words_plural(feed_count, "feed", "feeds"));
     else
-        print_line("%s at %s is behind %s by %lld change%s", pg->name, pg->address, pg->node,
-                   behind, behind == 1 ? "" : "s");
+        print_line("%s at %s is behind %s by %lld %s.", pg->name, pg->address, pg->node, behind,
+                   words_plural((uint64_t)behind, "change", "changes"));
     for (size_t i = 0; i < json_array_size(feeds); i++)
         if (json_is_true(json_object_get(json_array_get(feeds, i), "ahead")))
-            print_line("it has changes of %s that the node lacks, and waits for the node",
+            print_line("The database has changes from %s that the node lacks, and is waiting "
+                       "for the node to catch up.",
                        json_text(json_array_get(feeds, i), "chapter"));
     if (!json_is_true(json_object_get(status, "running")))
-        print_line("nothing keeps it up: systemctl start chapterd-pg, or chapterd-pg run");
+        print_line("The database is not being updated. Run systemctl start chapterd-pg, or "
+                   "chapterd-pg run.");
     print_databases(json_object_get(status, "databases"), pg->name);
     if (json_array_size(feeds) == 0)
         return EXIT_OK;
@@ -99,7 +103,7 @@ enum exit_code pg_status(struct pg *pg)
         return pg_report(pg);
     if (!sql_connect(pg) || !schema_check(pg) || !heads_of_table(pg, "position", &mine) ||
         !schema_is_led(pg, &running) || !heads_of_node(pg, 0, &node)) {
-        /* Who has lost a database needs its name most. */
+        /* List the databases anyway.  An operator needs the name to unregister a lost one. */
         if (as_json)
             print_json(stdout, known);
         else

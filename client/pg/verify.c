@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* verify.c - three steps, over one snapshot of the database: each head is its chapter's, the
- * records have its digest, and the tables for people are what the records make. */
+/* verify.c - Implement `chapterd-pg verify`.
+ *
+ * Three checks run on one snapshot of the database.  Each head must be signed by its chapter,
+ * the records must match the head's digest, and the derived tables must match the records. */
 #include <inttypes.h>
 #include <sodium.h>
 
@@ -13,16 +15,17 @@
 #include "client/pg/node.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
+#include "proto/words.h"
 
 #define CATCH_UP_MS 10000
-#define ROWS_TOLD "20" /* of one chapter in one table */
+#define ROWS_TOLD "20" /* the most rows to report per chapter and table */
 
 struct proof {
-    struct heads before; /* the node's, before the snapshot was taken, */
-    struct heads after;  /* and after: chapters go on writing */
+    struct heads before; /* the node's heads before the snapshot was taken */
+    struct heads after;  /* and after it, since chapters keep writing */
     struct heads mine;
     json_t *differences;
-    json_t *chapters; /* code -> is it equal? */
+    json_t *chapters; /* maps each code to whether its feed matches */
     uint64_t records;
 };
 
@@ -35,7 +38,7 @@ static void proof_done(struct proof *proof)
     json_decref(proof->chapters);
 }
 
-/* id NULL: it is not about one row.  Takes problem. */
+/* Record a difference.  id is NULL if it is not about one row.  Takes ownership of problem. */
 static bool note(struct pg *pg, struct proof *proof, const char *chapter, const char *table,
                  const char *id, json_t *problem)
 {
@@ -49,7 +52,7 @@ static bool note(struct pg *pg, struct proof *proof, const char *chapter, const 
 
 /* --- heads -------------------------------------------------------------------------------- */
 
-/* Did the node stand there at some time since this began? */
+/* Return whether the node was at the database's position at some time during this check. */
 static bool is_current(const struct proof *proof, const char *chapter)
 {
     FOR_TIERS (tier, TIERS_BOTH) {
@@ -64,7 +67,7 @@ static bool is_current(const struct proof *proof, const char *chapter)
     return true;
 }
 
-/* What is on its way is no difference, so `run` gets some time. */
+/* Changes in transit are not differences, so give `run` some time to catch up. */
 static bool take_snapshot(struct pg *pg, struct proof *proof)
 {
     const int64_t deadline_ms = pg_now_ms() + CATCH_UP_MS;
@@ -96,7 +99,8 @@ static bool is_signed_by(const struct place *place, const json_t *entry, const c
            head_verify(signed_head_bytes(&place->bytes), key) == OK;
 }
 
-/* The node has checked its own heads.  For others the keys are its, never the database's. */
+/* The node has verified its own heads.  Verify any other head with the node's keys, never with
+ * keys from the database. */
 static bool check_heads(struct pg *pg, struct proof *proof, const char *chapter)
 {
     const struct feed_places *mine = heads_find(&proof->mine, chapter);
@@ -104,11 +108,11 @@ static bool check_heads(struct pg *pg, struct proof *proof, const char *chapter)
 
     if (!is_current(proof, chapter) && heads_ahead(mine, node))
         return note(pg, proof, chapter, "position", NULL,
-                    json_string("ahead of the node: a repair may bring back who was erased"));
+                    json_string("ahead of the node, so a repair may bring back erased people"));
     if (!is_current(proof, chapter))
-        return note(pg, proof, chapter, "position", NULL,
-                    json_sprintf("not where the node is: behind by %" PRIu64,
-                                 heads_behind(mine, node)));
+        return note(
+            pg, proof, chapter, "position", NULL,
+            json_sprintf("changes behind the node: %" PRIu64, heads_behind(mine, node)));
     FOR_TIERS (tier, TIERS_BOTH) {
         const struct place *place = &mine->tier[tier];
         json_auto_t *shown = NULL;
@@ -139,9 +143,9 @@ static bool check_records(struct pg *pg, struct proof *proof, const char *chapte
         return false;
     proof->records += recount.sum[TIER_FEDERATION].count;
     if (recount.unreadable != 0)
-        return note(
-            pg, proof, chapter, "record", NULL,
-            json_sprintf("rows that contradict their own bytes: %" PRIu64, recount.unreadable));
+        return note(pg, proof, chapter, "record", NULL,
+                    json_sprintf("rows whose columns do not match their bytes: %" PRIu64,
+                                 recount.unreadable));
     FOR_TIERS (tier, TIERS_BOTH) {
         const struct head *head = &heads_find(&proof->mine, chapter)->tier[tier].head;
         const struct digest_sum *sum = &recount.sum[tier];
@@ -152,8 +156,8 @@ static bool check_records(struct pg *pg, struct proof *proof, const char *chapte
                            : memcmp(digest, head->digest[tier], HASH_SIZE) == 0)
             continue;
         if (!note(pg, proof, chapter, "record", NULL,
-                  json_sprintf("tier %s: not the signed digest; %" PRIu64
-                               " records of %" PRIu64,
+                  json_sprintf("tier %s does not match the signed digest (records: %" PRIu64
+                               " found, %" PRIu64 " signed)",
                                tier_name((enum tier)tier), sum->count, head->count[tier])))
             return false;
     }
@@ -265,14 +269,17 @@ static void print_proof(const struct pg *pg, const struct proof *proof, bool rep
         print_json(stdout, answer);
         return;
     }
-    print_line("%zu of %zu feeds in %s are what their chapters signed; %" PRIu64 " records", ok,
-               feeds, pg->name, proof->records);
+    print_line(
+        "%zu of %zu %s in %s %s (%" PRIu64 " %s).", ok, feeds,
+        words_plural(feeds, "feed", "feeds"), pg->name,
+        words_plural(ok, "matches what its chapter signed", "match what their chapters signed"),
+        proof->records, words_plural(proof->records, "record", "records"));
     if (ok == feeds)
         return;
     (void)table_print_objects(&pg->options, columns, sizeof columns / sizeof columns[0],
                               proof->differences);
-    print_line("%s", repaired ? "these feeds were loaded anew"
-                              : "to load these feeds anew: chapterd-pg verify --repair");
+    print_line("%s", repaired ? "These feeds were reloaded."
+                              : "Run chapterd-pg verify --repair to reload these feeds.");
 }
 
 enum exit_code pg_verify(struct pg *pg, bool repair)

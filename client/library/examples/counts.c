@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* counts.c - counts [SOCKET]: the federation's members by country, and who is not in step.
- * cc counts.c $(pkg-config --cflags --libs chapterd-client) */
+/* counts.c - Print the federation's members by country, and the chapters that are not in sync.
+ *
+ * Build: cc counts.c $(pkg-config --cflags --libs chapterd-client)
+ * Usage: counts [SOCKET] */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
