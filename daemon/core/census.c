@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* census.c - what one member counts for. */
+/* census.c - Map a member to the counters that include it. */
 #include "daemon/core/census.h"
 
 #include <string.h>

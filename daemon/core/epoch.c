@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* epoch.c - who may sign an origin's feed, when HQ opens its next epoch, and what is issued
- * again. */
+/* epoch.c - Decide who may sign a feed, when HQ opens a new epoch, and which offered changes
+ * are written again. */
 #include "daemon/core/epoch.h"
 
 #include <string.h>
@@ -14,14 +14,14 @@ const char *epoch_reason_name(enum epoch_reason reason)
     return names[reason];
 }
 
-/* R21.4: a node that has signed nothing yet takes the roster's instance for its own. */
+/* R21.4: A node that has signed nothing yet adopts the roster's instance. */
 static bool is_mine(const struct epoch_own *own, const struct feed_term *term)
 {
     return own->instance == 0 || term->instance == own->instance;
 }
 
-/* R21.2 h: a head of the epoch in force exists that was signed in another life of this
- * directory. */
+/* R21.2 h: Check whether the current epoch has a head that this directory signed and then lost,
+ * for example in a restore. */
 static bool was_begun(const struct epoch_own *own, const struct feed_term *term,
                       const struct feed_mark *mine, uint64_t proven_epoch)
 {
@@ -36,8 +36,8 @@ static bool is_named(const struct epoch_own *own, const struct feed_term *term)
     return own->wanted != 0 ? own->wanted == term->instance : is_mine(own, term);
 }
 
-/* R21.2 f: HQ held nothing when it closed the epoch before, but I have something.  If I ask
- * again, HQ closes at my head. */
+/* R21.2 f: Check whether HQ held nothing when it closed the previous epoch, although this node
+ * has data. If the node asks again, HQ closes the epoch at this node's head. */
 static bool was_closed_at_nothing(const struct epoch_own *own, const struct feed_term *term,
                                   const struct feed_mark *mine)
 {
@@ -45,7 +45,7 @@ static bool was_closed_at_nothing(const struct epoch_own *own, const struct feed
            mine->epoch < term->epoch;
 }
 
-/* The letters are the lines of R21.2. */
+/* The letters refer to the cases of R21.2. */
 enum epoch_reason epoch_shaken(const struct epoch_own *own, const struct feed_term *term,
                                const struct feed *feed, uint64_t proven_epoch,
                                uint64_t proven_seq)
@@ -64,7 +64,7 @@ enum epoch_reason epoch_shaken(const struct epoch_own *own, const struct feed_te
         return EPOCH_SUPERSEDED; /* d */
     if (term->epoch != 0 && term->epoch < mine->epoch)
         return EPOCH_FORGOTTEN; /* e */
-    /* R21.3: while I fetch my feed back, that others hold more is no proof. */
+    /* R21.3: While this node fetches its feed back, it is normal for peers to hold more. */
     if (mine->epoch < term->epoch && term->closed_seq != 0 && proven_epoch <= term->epoch &&
         proven_epoch != term->epoch)
         return EPOCH_SOUND;
@@ -79,7 +79,8 @@ enum epoch_phase epoch_phase_of(const struct epoch_own *own, const struct feed_t
 {
     const struct feed_mark *mine = &feed->tier[TIER_FEDERATION];
 
-    /* Without a roster the node signs in epoch 1 alone: a later one may be over. */
+    /* Without a roster, the node may sign only in epoch 1. A later epoch may have been
+     * closed. */
     if (own->wanted == 0 &&
         (term->epoch == mine->epoch || (term->epoch <= 1 && mine->epoch <= 1)))
         return EPOCH_SIGNING;
@@ -93,8 +94,9 @@ enum epoch_phase epoch_phase_of(const struct epoch_own *own, const struct feed_t
     return EPOCH_FETCHING;
 }
 
-/* HQ waits only for a head that it may take: one of the epoch in force, or one of an earlier
- * epoch that is neither beyond nor beside the closed head. */
+/* Check whether HQ can accept the requester's head, and so should wait for it. The head must be
+ * in the current epoch, or in an earlier one without passing or contradicting the closed
+ * head. */
 static bool is_taken(const struct epoch_request *request, const struct feed_term *term)
 {
     return request->head_hash != NULL && request->head_epoch <= term->epoch &&
@@ -118,8 +120,8 @@ enum epoch_answer epoch_answer(const struct epoch_request *request,
     return EPOCH_GRANTED;
 }
 
-/* Of two offers of the same version, the one with tier hq counts as the later: HQ may offer a
- * row with it that a chapter offered without. */
+/* Of two offers of the same version, the one with the hq tier ranks higher. HQ may offer a row
+ * with that tier after a chapter offered it without. */
 static bool is_higher(const struct epoch_surplus *surplus, const struct epoch_offered *offered)
 {
     const int order = feed_compare(surplus->epoch, surplus->seq, offered->epoch, offered->seq);
@@ -127,8 +129,8 @@ static bool is_higher(const struct epoch_surplus *surplus, const struct epoch_of
     return order > 0 || (order == 0 && surplus->with_hq && !offered->with_hq);
 }
 
-/* Where the closed state had the version that is held: R21.16 may have put it once more since,
- * and changed nothing by that. */
+/* Return the sequence number that the held version had in the closed state. R21.16 may have
+ * rewritten it unchanged since then. */
 static uint64_t seq_in_closed_state(const struct epoch_surplus *surplus)
 {
     const struct epoch_offered *offered = &surplus->offered;
@@ -138,7 +140,7 @@ static uint64_t seq_in_closed_state(const struct epoch_surplus *surplus)
     return only_put_once_more ? offered->seq : surplus->held_seq;
 }
 
-/* The letters are the lines of R21.24; line a is the caller's. */
+/* The letters refer to the cases of R21.24. The caller handles case a. */
 enum epoch_verdict epoch_surplus(const struct epoch_surplus *surplus)
 {
     const struct epoch_offered *offered = &surplus->offered;
@@ -147,15 +149,15 @@ enum epoch_verdict epoch_surplus(const struct epoch_surplus *surplus)
     const uint64_t closed_version = seq_in_closed_state(surplus);
 
     if (surplus->seq <= surplus->horizon)
-        return SURPLUS_NONE; /* b: its removal may be forgotten: absence says nothing */
+        return SURPLUS_NONE; /* b: its tombstone may have expired */
     if (surplus->held && surplus->seq <= closed_version &&
         closed_version <= surplus->closed_seq)
-        return SURPLUS_NONE; /* c: a later version of the closed epochs is here */
+        return SURPLUS_NONE; /* c: the closed epochs have a later version */
     if (was_offered && !is_higher(surplus, offered))
         return SURPLUS_NONE; /* d */
     if (surplus->horizon >= surplus->first_seq)
         return SURPLUS_MANUAL; /* e */
     if (in_epoch && surplus->held_seq != offered->put_seq)
-        return SURPLUS_NONE; /* f: its users changed it in this epoch */
+        return SURPLUS_NONE; /* f: a user changed it in this epoch */
     return surplus->same ? SURPLUS_NOTED : SURPLUS_REISSUE; /* g, h */
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feed.c - which heads were accepted, and what a further head is to them. */
+/* feed.c - Remember a feed's accepted heads, and classify new heads against them. */
 #include "daemon/core/feed.h"
 
 #include <string.h>
@@ -134,16 +134,17 @@ bool feed_epoch_leaps(const struct feed_mark *mark, const struct feed_term *term
     return epoch > from && epoch - from > EPOCH_LEAP_MAX;
 }
 
-/* R13.4 b, the exception: HQ may hold tier hq further than tier federation, and so beyond the
- * closed head.  An origin that fetches its feed back takes that, too. */
+/* The exception in R13.4 b. HQ's copy of the hq tier may be ahead of the federation tier, and
+ * so past the closed head. A recovering origin accepts it anyway. */
 static bool is_taken_back(const struct feed *feed, enum tier tier, const struct feed_term *term,
                           const struct head *head)
 {
     return tier == TIER_HQ && feed->recovering && head->seq > term->closed_seq;
 }
 
-/* From the closed head only the epoch in force leads on.  HQ may have closed at a head of an
- * earlier epoch than the last: then heads of that last one look newer, and lead away. */
+/* Only the current epoch continues from the closed head. HQ may have closed at a head from
+ * before the previous epoch. Heads of the previous epoch then look newer, but lead into an
+ * abandoned history. */
 static bool leaves_closed_head(const struct feed *feed, enum tier tier,
                                const struct feed_term *term, const struct head *head)
 {
@@ -154,14 +155,15 @@ static bool leaves_closed_head(const struct feed *feed, enum tier tier,
            !is_taken_back(feed, tier, term, head);
 }
 
-/* A delta may lead from one epoch to the next; from earlier ones only a snapshot does. */
+/* A delta can cross from one epoch into the next. From any earlier epoch, a snapshot is
+ * needed. */
 static bool crosses(const struct feed *feed, const struct feed_mark *mine,
                     const struct feed_term *term, const struct head *head)
 {
     return head->epoch == term->epoch && feed_on_line(feed, mine, term);
 }
 
-/* R13.4: the first line of its table that fits decides.  The letters are those lines. */
+/* The letters refer to the rows of the table in R13.4. The first row that matches decides. */
 enum feed_verdict feed_judge(const struct feed *feed, enum tier tier,
                              const struct feed_term *term, const struct head *head,
                              uint64_t since, const struct feed_mark **out_other)
@@ -186,7 +188,7 @@ enum feed_verdict feed_judge(const struct feed *feed, enum tier tier,
         !(memcmp(head->hash, mine->hash, HASH_SIZE) == 0 &&
           feed_is_closed_head(term, head->epoch, head->seq, head->hash)))
         return FEED_FROZEN; /* e */
-    /* Heads of a closed epoch are evidence only: they freeze nothing (R14.3). */
+    /* Heads of a closed epoch are only evidence, and do not freeze the feed (R14.3). */
     if (head->epoch == term->epoch && (other = feed_conflict(feed, head)) != NULL) {
         *out_other = other;
         return FEED_FORK; /* f */

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* freshness.c - is a feed current?  By its own beats, and HQ's that they echo. */
+/* freshness.c - Derive a feed's freshness from its heartbeats and the HQ heartbeats they
+ * echo. */
 #include "daemon/core/freshness.h"
 #include "proto/bug.h"
 
@@ -15,7 +16,7 @@ const char *freshness_state_name(enum feed_state state)
 void freshness_note_hq(struct hq_beats *beats, uint64_t boot, uint64_t counter, int64_t now_ms)
 {
     if (freshness_hq_age(beats, boot, counter, now_ms) >= 0)
-        return; /* R15.8: one that is repeated becomes no younger */
+        return; /* R15.8: a repeated heartbeat is no fresher */
     beats->list[beats->next].boot = boot;
     beats->list[beats->next].counter = counter;
     beats->list[beats->next].at_ms = now_ms;
@@ -33,8 +34,8 @@ int64_t freshness_hq_age(const struct hq_beats *beats, uint64_t boot, uint64_t c
     return -1;
 }
 
-/* R15.8: the beat that is echoed may have been lost on its way here.  Then the newest earlier
- * one of the same boot counts: whoever echoes a later beat was alive after that one, too. */
+/* R15.8: The echoed heartbeat may never have reached this node. Use the newest earlier one of
+ * the same boot, because a node that echoes a later heartbeat was also alive after that one. */
 static int64_t age_at_most(const struct hq_beats *beats, uint64_t boot, uint64_t counter,
                            int64_t now_ms)
 {
@@ -64,7 +65,7 @@ int64_t freshness_left_ms(const struct replica_feed *feed, const struct hq_beats
                           bool is_hq, int64_t now_ms, bool *out_proven)
 {
     const int64_t arrived = feed->beat.boot != 0 ? fresh_left(now_ms - feed->beat_at_ms) : 0;
-    /* HQ knows all that it sent. */
+    /* HQ knows every heartbeat that it sent, so it needs an exact match. */
     const int64_t echoed = fresh_left((is_hq ? freshness_hq_age : age_at_most)(
         beats, feed->beat.hq_boot, feed->beat.hq_counter, now_ms));
 
@@ -91,17 +92,17 @@ enum feed_state freshness_state(const struct replica_feed *feed, const struct hq
     if (feed->ended && replica_end_missed(feed, TIER_FEDERATION))
         return STATE_BEHIND;
     if (feed->ended && !feed->revoked)
-        return STATE_STALE; /* suspended: nothing of it is taken, for now */
+        return STATE_STALE; /* suspended, so no changes are accepted for now */
     if (feed->ended || !feed->fetchable)
         return STATE_REVOKED;
-    /* Only what is signed counts: a peer's claim is no proof that there is more. */
+    /* Use only signed positions. A peer's claim does not prove that there are more changes. */
     if (replica_claim_newer(&feed->tier[TIER_FEDERATION].proven, mine))
         return STATE_BEHIND;
     if (feed->beat.boot == 0)
         return STATE_STALE;
     if (feed_compare(feed->beat.epoch, feed->beat.seq, mine->epoch, mine->seq) > 0)
         return STATE_BEHIND;
-    /* While HQ is away, a beat's arrival is enough; the status says so. */
+    /* While HQ is offline, the arrival of a heartbeat is enough. The status reports this. */
     if (freshness_left_ms(feed, beats, is_hq, now_ms, &proven) > 0)
         return STATE_CURRENT;
     return BUG(STALE_SHOWN_CURRENT) ? STATE_CURRENT : STATE_STALE;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* health.c - does a chapter keep the federation's rules? */
+/* health.c - Check a chapter against each of the federation's rules. */
 #include "daemon/core/health.h"
 
 static struct health_finding judge_members(const struct health_facts *facts, uint64_t least)
@@ -26,7 +26,7 @@ static struct health_finding judge_days(const struct health_facts *facts, uint64
 
 static struct health_finding judge_seats(const struct health_facts *facts, uint64_t count)
 {
-    /* A new chapter is not blamed for the time before it. */
+    /* A vacancy cannot start before the chapter's first count date. */
     const int32_t first =
         facts->day_count == 0 ? facts->today : facts->days[facts->day_count - 1].date;
     struct health_finding finding = { .since = facts->today };
@@ -61,7 +61,7 @@ void health_judge(const struct rules *rules, const struct health_facts *facts,
         finding->broken &= rule[kind].set;
         if (!finding->broken)
             continue;
-        if (finding->since < rule[kind].since) /* no rule is broken before it is made */
+        if (finding->since < rule[kind].since) /* a violation cannot predate its rule */
             finding->since = rule[kind].since;
         if (health.state == HEALTH_GOOD || finding->since < health.since)
             health.since = finding->since;

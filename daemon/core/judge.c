@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* judge.c - do these changes lead my rows to that head? */
+/* judge.c - Apply changes to a copy of the sums, and compare the result with a head. */
 #include "daemon/core/judge.h"
 
 #include <string.h>

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pause.c - how long nothing is asked of a peer that failed. */
+/* pause.c - Compute exponential backoff with jitter. */
 #include "daemon/core/pause.h"
 #include "chapterd/limits.h"
 #include "proto/bug.h"
 
-/* xorshift64*: jitter needs no more, and a seed repeats it. */
+/* xorshift64* is good enough for jitter, and is reproducible from a seed. */
 uint64_t pause_jitter(uint64_t *random_state, uint64_t below)
 {
     uint64_t x = *random_state;

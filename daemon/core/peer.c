@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peer.c - whom a node dials. */
+/* peer.c - Choose the peers to dial: HQ, the next chapter in the ring, and more by hashing. */
 #include "daemon/core/peer.h"
 
 #include <string.h>
@@ -18,7 +18,8 @@ static bool chosen_already(const size_t *indices, size_t count, size_t index)
     return false;
 }
 
-/* The first that can be dialled after self in code order, wrapping; count if there is none. */
+/* Return the first chapter after self in code order that can be dialled, wrapping around.
+ * Return `count` if there is none. */
 static size_t ring_next(const char *self, const struct roster_entry *const *roster,
                         size_t count)
 {

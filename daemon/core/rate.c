@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rate.c - buckets of tokens. */
+/* rate.c - Implement token buckets. */
 #include "daemon/core/rate.h"
 
 #define PER_TOKEN 1000
@@ -7,7 +7,7 @@
 static void fill_up(struct rate *rate, const struct rate_limit *limit, int64_t now_ms)
 {
     const uint64_t passed_ms = now_ms > rate->at_ms ? (uint64_t)(now_ms - rate->at_ms) : 0;
-    const uint64_t most_ms = rate->used / limit->per_second + 1; /* then all are back */
+    const uint64_t most_ms = rate->used / limit->per_second + 1; /* time for a full refill */
     const uint64_t back = (passed_ms < most_ms ? passed_ms : most_ms) * limit->per_second;
 
     rate->used -= back < rate->used ? back : rate->used;

@@ -1,22 +1,23 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* replica.c - what to fetch from whom, and when to try again. */
+/* replica.c - Plan fetch requests: what to fetch, from which peer, and when to retry. */
 #include "daemon/core/replica.h"
 
 #include <string.h>
 
 #include "proto/bug.h"
 
-#define CLAIM_FAILURES_MAX 3 /* then a peer's claim counts for nothing until its next hello */
-#define RECOUNT_FAILURES 4   /* each time after so many, rows are counted anew */
-#define FAILED_PEERS_FEW 4   /* so many peers that failed are no reason to pause for all */
+#define CLAIM_FAILURES_MAX 3 /* then a peer's claim is ignored until its next hello */
+#define RECOUNT_FAILURES 4   /* recount the local rows after every this many failures */
+#define FAILED_PEERS_FEW 4   /* from this many failed peers on, back off from all of them */
 
-/* Whom to ask: the peer with the highest sum.  Each weight outdoes all that are lower. */
+/* Weights for choosing a peer. The highest sum wins, and each weight exceeds the sum of the
+ * lower ones. */
 enum preference {
     PREFER_NOBODY = -1, /* that peer cannot be asked */
     PREFER_HQ = 2,
     PREFER_ORIGIN = 4,
-    PREFER_UNFAILED = 8,     /* none of its lists was a mismatch */
-    PREFER_CLOSED_STATE = 16 /* HQ, which must hold the closed state that is to replace mine */
+    PREFER_UNFAILED = 8,     /* none of its answers was a mismatch */
+    PREFER_CLOSED_STATE = 16 /* HQ, which holds the closed state that replaces the local one */
 };
 
 static void emit(struct replica_effects *effects, struct replica_effect effect)
@@ -36,7 +37,8 @@ static bool is_beyond_end(const struct replica_feed *feed, uint64_t epoch, uint6
            feed_compare(epoch, seq, feed->until.epoch, feed->until.seq) > 0;
 }
 
-/* R4.4: my copy goes further than where HQ revoked the chapter, so I go back to there. */
+/* R4.4: Check whether the local copy must roll back to the point where HQ revoked the
+ * chapter. */
 static bool goes_back(const struct replica_feed *feed, int tier)
 {
     const struct feed_mark *mark = &feed->feed.tier[tier];
@@ -51,19 +53,20 @@ bool replica_end_missed(const struct replica_feed *feed, enum tier tier)
                            goes_back(feed, (int)tier));
 }
 
-/* The closed state takes the place of mine, of the own feed: see feed.h. */
+/* Check whether the closed state is replacing this node's own state (see feed.h). */
 static bool is_replaced(const struct replica_feed *feed, int tier)
 {
     return feed->feed.replacing && tier == TIER_FEDERATION;
 }
 
-/* Is what a peer claims worth fetching?  Damaged rows are mended by the head where I stand. */
+/* Check whether a peer's claim is worth fetching. For damaged rows, even a claim of the current
+ * head is. */
 static bool is_wanted(const struct replica_claim *claim, const struct replica_feed *feed,
                       int tier)
 {
     const struct feed_mark *mark = &feed->feed.tier[tier];
 
-    if (is_replaced(feed, tier)) /* HQ has it, whatever it claims */
+    if (is_replaced(feed, tier)) /* HQ has the closed state, regardless of its claim */
         return claim->seq != 0;
     if (is_beyond_end(feed, claim->epoch, claim->seq))
         return false;
@@ -95,8 +98,8 @@ static void raise_proven(struct replica_feed *feed, int tier, uint64_t epoch, ui
         *proven = (struct replica_claim){ epoch, seq };
 }
 
-/* Aims at the newest head that is proven, or claimed by a peer that is up: so a liar's claim
- * goes with the liar. */
+/* Set the target to the newest position that is verified or that a connected peer claims. A
+ * false claim therefore disappears when its peer disconnects. */
 static void retarget(struct replica *replica, uint32_t index, int tier)
 {
     struct replica_feed *feed = replica->feeds[index];
@@ -163,7 +166,8 @@ static void end_pull(struct replica *replica, struct replica_pull *pull)
     replica->pulls -= !BUG(PULLS_LEAK);
 }
 
-/* If many peers fail, the fault is hardly theirs: then all are asked less often. */
+/* Back off from a peer. If many peers fail, the cause is probably elsewhere, so back off from
+ * all of them. */
 static struct pause *pause_peer(struct replica *replica, uint32_t index, int tier,
                                 uint32_t peer, int64_t now_ms)
 {
@@ -189,8 +193,8 @@ static void fail_pull(struct replica *replica, uint32_t index, struct replica_pu
 
         if (BUG(NEVER_RETRIED))
             feed->tier[tier].retry_at_ms = INT64_MAX / 2;
-        /* HQ alone holds what my own tier hq lacks.  If I gave HQ's claim up because answers
-         * were lost, I would begin the epoch without that. */
+        /* Only HQ holds what this node's hq tier lacks. If lost answers made the node drop HQ's
+         * claim, it would begin the new epoch without that data. */
         if (pause->failures >= CLAIM_FAILURES_MAX && !(feed->own && tier == TIER_HQ)) {
             replica->peers[pull->peer]->claim[index][tier] = (struct replica_claim){ 0, 0 };
             retarget(replica, index, tier);
@@ -222,14 +226,14 @@ static bool has_mismatched(const struct replica_tier *state, uint32_t peer)
     return false;
 }
 
-/* Tier federation comes from any peer that claims more than I have; tier hq from its origin
- * alone. */
+/* The federation tier can come from any peer that claims to be ahead. The hq tier can come only
+ * from its origin. */
 static int preference_of(const struct replica *replica, uint32_t index, int tier, uint32_t i)
 {
     const struct replica_feed *feed = replica->feeds[index];
     const struct replica_tier *state = &feed->tier[tier];
     const struct replica_peer *peer = replica->peers[i];
-    /* HQ stands for the origin of my own feed: it has both tiers, and the closed head. */
+    /* For this node's feed, HQ acts as the origin. It has both tiers and the closed head. */
     const bool origin = strcmp(peer->code, feed->own ? "hq" : feed->feed.origin) == 0;
     const bool claims = is_wanted(&peer->claim[index][tier], feed, tier);
     const uint32_t failures = peer->pause[index][tier].failures;
@@ -237,12 +241,12 @@ static int preference_of(const struct replica *replica, uint32_t index, int tier
 
     if (!peer->up)
         return PREFER_NOBODY;
-    /* Whoever signed a head has both its tiers, whatever its last claim was. */
+    /* The signer of a head has both its tiers, regardless of its last claim. */
     if (tier == TIER_HQ ? !origin || (feed->own && !claims) : !claims)
         return PREFER_NOBODY;
     if (!has_mismatched(state, i) && failures < 2)
         sum += PREFER_UNFAILED;
-    /* After failures every other time, so that others are asked, too. */
+    /* After failures, prefer HQ only on every second attempt, so that other peers are tried. */
     if (is_replaced(feed, tier) && origin && (failures < 2 || state->attempts % 2 == 0))
         sum += PREFER_CLOSED_STATE;
     if (failures < 2)
@@ -250,8 +254,9 @@ static int preference_of(const struct replica *replica, uint32_t index, int tier
     return sum;
 }
 
-/* Among equals each attempt begins with another peer.  If all that could be asked pause,
- * *out_at_ms is when the first does no more; INT64_MAX: there is nobody to ask. */
+/* Choose the best peer, rotating among equals with each attempt. If all candidates are in
+ * backoff, *out_at_ms is when the first becomes available. It is INT64_MAX if there is no
+ * candidate. */
 static bool choose_peer(const struct replica *replica, uint32_t index, int tier, int64_t now_ms,
                         uint32_t *out_peer, int64_t *out_at_ms)
 {
@@ -264,7 +269,7 @@ static bool choose_peer(const struct replica *replica, uint32_t index, int tier,
         const int sum = preference_of(replica, index, tier, i);
         const int64_t until_ms = replica->peers[i]->pause[index][tier].until_ms;
 
-        /* Else it would hold all places for wants, one feed after the other. */
+        /* Limit a silent peer to one request. It could otherwise occupy every request slot. */
         if (sum == PREFER_NOBODY ||
             (replica->peers[i]->silent && replica->peers[i]->wants != 0))
             continue;
@@ -283,8 +288,8 @@ static bool marks_equal(const struct feed_mark *a, const struct feed_mark *b)
     return a->epoch == b->epoch && a->seq == b->seq && memcmp(a->hash, b->hash, HASH_SIZE) == 0;
 }
 
-/* Both tiers are asked for at once where they stand at the same head and come from the origin;
- * not after failures: an origin that recovers may have them at different heads. */
+/* Request both tiers together if they are at the same head and come from the origin. Stop that
+ * after failures, because a recovering origin may have them at different heads. */
 static bool can_ask_for_both(const struct replica_feed *feed, int tier, bool from_origin)
 {
     const struct feed_mark *mine = feed->feed.tier;
@@ -311,7 +316,7 @@ static void start_pull(struct replica *replica, uint32_t index, int tier, uint32
     pull->active = true;
     pull->peer = peer;
     pull->request = ++replica->next_request;
-    /* A frozen epoch can be left only by a snapshot, or by the very head at which HQ closed
+    /* The only ways out of a frozen epoch are a snapshot and the exact head at which HQ closed
      * it. */
     if (feed->feed.freeze != FREEZE_NONE && !feed->own && feed->tier[tier].failures > 0)
         feed->tier[tier].snapshot = true;
@@ -337,8 +342,8 @@ static void note_time(struct replica_effects *effects, int64_t at_ms)
         effects->next_ms = at_ms;
 }
 
-/* A want waits at a peer that had left one without any answer.  Nobody else is kept waiting
- * for that. */
+/* Check whether a request is waiting on a peer that has timed out before, while a responsive
+ * peer is available. */
 static bool somebody_is_better(const struct replica *replica, uint32_t index, int tier,
                                int64_t now_ms)
 {
@@ -378,7 +383,7 @@ static void plan_tier(struct replica *replica, uint32_t index, int tier, int64_t
     if (tier == TIER_HQ && feed->pull[TIER_FEDERATION].active &&
         (feed->pull[TIER_FEDERATION].tiers & TIERS_HQ))
         return;
-    /* Nothing more is taken of a frozen feed; but damaged rows can be mended, once HQ has
+    /* A frozen feed accepts no more changes. Damaged rows can still be repaired, once HQ has
      * closed the epoch at their head. */
     if ((feed_frozen(&feed->feed, state->target.epoch) && !feed->own && !state->damaged) ||
         !(is_wanted(&state->target, feed, tier) || goes_back(feed, tier) ||
@@ -391,7 +396,7 @@ static void plan_tier(struct replica *replica, uint32_t index, int tier, int64_t
         return;
     }
     if (replica->pulls >= PULLS_MAX)
-        return; /* the end of one plans again */
+        return; /* the planner runs again when a fetch ends */
     start_pull(replica, index, tier, peer, now_ms, effects);
     if (feed->pull[tier].active)
         note_time(effects, feed->pull[tier].deadline_ms);
@@ -417,7 +422,7 @@ static void on_claim(struct replica *replica, const struct replica_input *input,
         *claim = (struct replica_claim){ input->epoch, input->seq };
         if (!replica_claim_newer(claim, &feed->feed.tier[tier]))
             continue;
-        /* The event itself is probably on its way: wait as long as for a gap. */
+        /* The event is probably still in flight, so wait as long as for a gap. */
         if (!input->first && !replica_claim_newer(&state->target, &feed->feed.tier[tier]) &&
             state->retry_at_ms < now_ms && feed->feed.tier[tier].seq != 0)
             state->retry_at_ms = now_ms + GAP_WAIT_MS +
@@ -458,7 +463,7 @@ static void on_advanced(struct replica *replica, const struct replica_input *inp
         else
             state->target = (struct replica_claim){ mark->epoch, mark->seq };
     }
-    /* A relay hands over tier federation alone: then there is tier hq to fetch. */
+    /* Other peers forward only the federation tier, so the hq tier may still be missing. */
     if (input->tiers & TIERS_FEDERATION)
         raise_proven(feed, TIER_HQ, feed->feed.tier[TIER_FEDERATION].epoch,
                      feed->feed.tier[TIER_FEDERATION].seq);
@@ -467,7 +472,7 @@ static void on_advanced(struct replica *replica, const struct replica_input *inp
                      feed->feed.tier[TIER_FEDERATION].seq, now_ms);
 }
 
-/* Is there anybody left whose list was no mismatch yet? */
+/* Check whether any candidate peer has not sent a mismatch yet. */
 static bool others_left(const struct replica *replica, uint32_t index, int tier)
 {
     for (uint32_t i = 0; i < replica->peer_count; i++)
@@ -489,17 +494,18 @@ static void on_mismatch(struct replica *replica, const struct replica_input *inp
 
         if (!has_mismatched(state, input->peer) && state->mismatches < MISMATCH_PEERS_MAX)
             state->mismatch_peer[state->mismatches++] = input->peer;
-        /* Rows that were sound may be damaged by now: after some failures they are counted
-         * anew. */
+        /* The rows may have been damaged since the last recount, so recount after repeated
+         * failures. */
         if ((!state->counted || (input->answer && state->failures != 0 &&
                                  state->failures % RECOUNT_FAILURES == 0)) &&
             feed->feed.tier[tier].seq != 0)
             recount |= 1u << tier;
-        /* What came unasked must not hold up what I ask for. */
+        /* An unsolicited event must not delay this node's own requests. */
         if (!input->answer)
             continue;
-        /* One mismatch is enough between epochs, for my own feed, and from the origin.  Most
-         * chapters reach HQ alone: then the second from there is enough. */
+        /* Ask for a snapshot after mismatches from two peers. One is enough across epochs, for
+         * this node's feed, or from the origin. Most chapters can reach only HQ, so a second
+         * failure from the only candidate is also enough. */
         if (state->mismatches >= 2 || feed->own ||
             (state->failures != 0 && !others_left(replica, input->feed, tier)) ||
             state->target.epoch > feed->feed.tier[tier].epoch ||
@@ -507,7 +513,7 @@ static void on_mismatch(struct replica *replica, const struct replica_input *inp
             state->snapshot = true;
         state->answered = 0;
         (void)pause_peer(replica, input->feed, tier, input->peer, now_ms);
-        /* My rows are counted before the next peer is asked. */
+        /* Leave time for the recount before the next peer is asked. */
         if ((recount & (1u << tier)) && state->retry_at_ms < now_ms + RETRY_MS_MIN)
             state->retry_at_ms = now_ms + RETRY_MS_MIN;
     }
@@ -527,7 +533,7 @@ static void on_recounted(struct replica *replica, const struct replica_input *in
         state->damaged = !input->clean && !BUG(DAMAGE_IGNORED);
         if (state->damaged) {
             state->snapshot = true;
-            state->mismatches = 0; /* my rows were wrong, not the lists */
+            state->mismatches = 0; /* the local rows were wrong, not the answers */
             state->retry_at_ms = 0;
             if (state->target.seq == 0)
                 state->target = (struct replica_claim){ feed->feed.tier[tier].epoch,
@@ -549,7 +555,8 @@ static void on_peer_down(struct replica *replica, const struct replica_input *in
             if (pull->active && pull->peer == input->peer)
                 fail_pull(replica, (uint32_t)i, pull, now_ms);
             retarget(replica, (uint32_t)i, tier);
-            /* When it is back, it is asked at once; but if it had failed, others go first. */
+            /* On reconnection the peer may be asked at once, but past failures still rank it
+             * lower. */
             peer->pause[i][tier].until_ms = 0;
         }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfer.c - the next step of a move (R24.6 to R24.8). */
+/* transfer.c - Decide the next step of a member's transfer (R24.6 to R24.8). */
 #include "daemon/core/transfer.h"
 #include "proto/bug.h"
 
@@ -14,7 +14,8 @@ bool transfer_waits(const struct transfer_view *view)
            (view->old.state == TRANSFER_OFFERED || view->old.state == TRANSFER_RELEASED);
 }
 
-/* A feed is still current 90 s after its node went; an answer to a question is not. */
+/* A feed still counts as current for 90 s after its node goes offline. A recent answer is
+ * better proof that the new chapter is online. */
 static bool is_answer_fresh(const struct transfer_view *view)
 {
     const uint64_t asked_ms = view->old.asked_ms;
@@ -27,7 +28,7 @@ static enum transfer_step after_offer(const struct transfer_view *view)
 {
     if (!view->is_at_old)
         return STEP_END;
-    if (view->new.state == TRANSFER_ARRIVED) /* a restored chapter forgot that it had let go */
+    if (view->new.state == TRANSFER_ARRIVED) /* a restore lost the record of the release */
         return STEP_RELEASE;
     if (view->new.state == TRANSFER_REFUSED || view->other_revoked)
         return STEP_NOTE_REFUSAL;
@@ -61,7 +62,7 @@ enum transfer_step transfer_next_at_old(const struct transfer_view *view)
         return after_offer(view);
     case TRANSFER_RELEASED:
         return after_release(view);
-    case TRANSFER_WITHDRAWN: /* stays until it is known whether the member arrived all the same */
+    case TRANSFER_WITHDRAWN: /* keep it until it is known whether the member arrived anyway */
         return (view->new.state == TRANSFER_TAKEN || transfer_is_twice(view)) &&
                        !view->other_revoked
                    ? STEP_WAIT

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.c - a node's store and keys in one file, and a directory made of it. */
+/* backup.c - Write, check and restore backup files. backup.h describes the format. */
 #include "daemon/io/backup.h"
 
 #include "daemon/io/file.h"
@@ -25,7 +25,7 @@
 
 static const uint8_t magic[MAGIC_SIZE] = "chapterd bak 2";
 
-/* Hash of the first size bytes. */
+/* Hash the first `size` bytes of the file. */
 static enum status hash_file(int fd, uint64_t size, uint8_t out_hash[HASH_SIZE])
 {
     static uint8_t piece[PIECE_SIZE];
@@ -50,7 +50,7 @@ static enum status hash_file(int fd, uint64_t size, uint8_t out_hash[HASH_SIZE])
 
 /* --- writing ------------------------------------------------------------------------------ */
 
-/* Collects what is to be written into large pieces, and hashes it. */
+/* Buffers the output into large writes, and hashes it. */
 struct sink {
     int fd;
     uint64_t size;
@@ -70,7 +70,7 @@ static struct sink *sink_new(int fd)
     return sink;
 }
 
-/* The secret keys went through it. */
+/* Wipe the buffer, because the secret keys passed through it. */
 static void sink_free(struct sink **sink)
 {
     if (*sink != NULL)
@@ -157,14 +157,14 @@ static enum status fill(int fd, struct store *store, const struct identity *iden
     return OK;
 }
 
-/* Gives the whole file its own name, unless there is a file of that name. */
+/* Give the finished file its final name, unless that name exists. */
 static enum status give_name(const char *part, const char *path)
 {
     if (renameat2(AT_FDCWD, part, AT_FDCWD, path, RENAME_NOREPLACE) == 0)
         return OK;
     if (errno != EINVAL && errno != ENOSYS)
         return status_of_errno(errno);
-    if (link(part, path) != 0) /* where the file system cannot rename like that */
+    if (link(part, path) != 0) /* the file system lacks RENAME_NOREPLACE */
         return status_of_errno(errno);
     return unlink(part) == 0 ? OK : status_of_errno(errno);
 }
@@ -182,7 +182,7 @@ enum status backup_write(struct store *store, const struct identity *identity,
         return TOO_LARGE;
     if (lstat(path, &there) == 0)
         return EXISTS;
-    /* Never write to a file that is there: its maker may still hold it open. */
+    /* Never write to an existing file, because its creator may still have it open. */
     (void)unlink(part);
     fd = open(part, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0)
@@ -287,7 +287,7 @@ static enum status read_backup(int fd, struct backup *out)
     return OK;
 }
 
-/* Leaves the file at the first entry. */
+/* On success, the file is positioned at the first entry. */
 static enum status check_entries(const struct backup *backup)
 {
     const enum status status = entries_check(backup->fd, backup->data_size);
@@ -321,8 +321,8 @@ enum status backup_restore(int fd, const char *dir)
         status = check_entries(&backup);
     if (status != OK)
         return status;
-    /* The keys come last: without them a directory is no node's, and the same backup can be
-     * restored there again. */
+    /* Write the keys last. A directory without them is not a node yet, so an interrupted
+     * restore can be repeated there. */
     if ((status = identity_prepare(dir)) != OK ||
         (status = store_install(dir, backup.fd, backup.data_size)) != OK)
         return status;

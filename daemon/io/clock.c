@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* clock.c - the clocks of the system. */
+/* clock.c - Read the system's clocks with clock_gettime(). */
 #include "daemon/io/clock.h"
 
 #include <time.h>

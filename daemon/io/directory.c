@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* directory.c - the lock of a node's directory. */
+/* directory.c - Lock a node's data directory with flock(). */
 #include "daemon/io/directory.h"
 
 #include "daemon/io/file.h"
@@ -14,7 +14,7 @@
 
 #define LOCK_NAME "lock"
 
-/* 0 while the holder of the lock has not written it yet. */
+/* Return 0 if the lock's holder has not written its process id yet. */
 static long read_pid(int fd)
 {
     char text[32];
@@ -55,7 +55,8 @@ enum status directory_lock(const char *dir, int *out_fd, long *out_pid)
         close(fd);
         return status;
     }
-    /* The lock holds without it: on a full disk members can still be looked at. */
+    /* The lock works without the process id, so members can still be read when the disk is
+     * full. */
     if ((status = write_pid(fd)) != OK && status != NO_SPACE) {
         close(fd);
         return status;
@@ -65,7 +66,7 @@ enum status directory_lock(const char *dir, int *out_fd, long *out_pid)
     return OK;
 }
 
-/* The file stays: removing it would let two processes hold locks on two files of one name. */
+/* Do not remove the file. Two processes could then each lock a different file of that name. */
 void directory_unlock(int *fd)
 {
     if (*fd < 0)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fault.c - outside of tests nothing fails on purpose.
- * Kept apart from all other code, so that a test can bring its own. */
+/* fault.c - Provide the default fault_at(), which injects no faults.
+ *
+ * Keep this file free of other code, so that a test can link its own version. */
 #include "daemon/io/fault.h"
 
 bool fault_at(const char *point)

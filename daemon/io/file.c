@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* file.c - files that are whole or not there, and errno as a status. */
+/* file.c - Write files atomically, and convert errno to a status. */
 #include "daemon/io/file.h"
 
 #include <errno.h>
@@ -97,7 +97,7 @@ enum status file_sync_parent(const char *path)
     return status_of_errno(error);
 }
 
-/* The mode is set before there is anything to read, and the umask has no say in it. */
+/* Set the mode before writing any data, and regardless of the umask. */
 static enum status fill(int fd, unsigned mode, struct slice data)
 {
     enum status status;
@@ -118,8 +118,8 @@ enum status file_write_safely(const char *path, unsigned mode, struct slice data
 
     if (length < 0 || (size_t)length >= sizeof temporary)
         return TOO_LARGE;
-    /* Always the same name: the next writer overwrites what a killed one left.  There is only
-     * one at a time, because the directory is locked. */
+    /* The temporary name is fixed, so the next writer overwrites what a killed one left behind.
+     * The directory lock ensures that there is only one writer. */
     fd = open(temporary, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (fd < 0)
         return status_of_errno(errno);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* full.c - why nothing more can be written to a node's directory, and what helps. */
+/* full.c - Diagnose why the store cannot be written. */
 #include "daemon/io/full.h"
 
 #include <errno.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* identity.c - a node's keys: made once, kept in two files that only their owner may read. */
+/* identity.c - Read and write a node's key files, and format the recovery key. */
 #include "daemon/io/identity.h"
 
 #include "daemon/io/file.h"
@@ -15,13 +15,14 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* A file is one line: the word, a space, the secret in hex; the public half follows from it. */
+/* A key file is one line: a keyword, a space and the secret in hex. The public key is derived
+ * from the secret. */
 #define SIGN_FILE "keys/sign"
 #define SIGN_WORD "chapterd-sign-1"
 #define NEXT_FILE "keys/sign.next"
 #define CURVE_FILE "keys/curve"
 #define CURVE_WORD "chapterd-curve-1"
-#define SEED_SIZE 32 /* of Ed25519 and of Curve25519 alike */
+#define SEED_SIZE 32 /* for both Ed25519 and Curve25519 */
 #define LINE_SIZE 128
 _Static_assert(SEED_SIZE == crypto_sign_SEEDBYTES, "signing keys are kept as 32 bytes");
 _Static_assert(SEED_SIZE == crypto_box_SECRETKEYBYTES, "CURVE keys are kept as 32 bytes");
@@ -51,8 +52,8 @@ static enum status make_one_directory(const char *path, mode_t mode)
     return file_sync_parent(path);
 }
 
-/* Its group may pass through to the control socket, whatever the umask: all else in there is
- * for the owner alone.  A directory that was there keeps its mode. */
+/* Let the group traverse the directory to reach the control socket, regardless of the umask.
+ * Everything else in it is for the owner only. An existing directory keeps its mode. */
 static enum status make_node_directory(const char *dir)
 {
     if (mkdir(dir, 0700) != 0)
@@ -131,7 +132,7 @@ static enum status read_key(const char *dir, const char *name, const char *word,
 
     if (status != OK)
         return status;
-    /* O_NONBLOCK: a FIFO in a key's place must not hang the daemon. */
+    /* O_NONBLOCK keeps a FIFO in place of a key file from blocking the daemon. */
     fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
     if (fd < 0 || fstat(fd, &found) != 0)
         return status_of_errno(errno);
@@ -167,8 +168,8 @@ enum status identity_prepare(const char *dir)
     return make_one_directory(path, 0700);
 }
 
-/* The signing key comes last.  If a creation is cut short, the directory has none, and can be
- * made again. */
+/* Write the signing key last. If creation is interrupted, the directory has none, and creation
+ * can be repeated. */
 enum status identity_create(const char *dir, struct identity *out_identity)
 {
     CLEANUP(identity_wipe) struct identity identity = { 0 };
@@ -287,7 +288,7 @@ enum status identity_promote_next(const char *dir)
     return file_sync_parent(present);
 }
 
-/* --- keys apart from files ------------------------------------------------------------ */
+/* --- key generation and the recovery key ---------------------------------------------- */
 
 void identity_make_sign_key(struct sign_key *out_key)
 {
@@ -299,12 +300,12 @@ void identity_make_sign_key(struct sign_key *out_key)
 }
 
 #define RECOVERY_PREFIX "recovery1-"
-#define RECOVERY_TAG "chapterd rec 1\0" /* and its NUL: 16 bytes */
+#define RECOVERY_TAG "chapterd rec 1\0" /* 16 bytes with the final NUL */
 #define RECOVERY_CHECK_SIZE 3
-#define RECOVERY_SIZE (SEED_SIZE + RECOVERY_CHECK_SIZE) /* 35 bytes are 56 characters exactly */
+#define RECOVERY_SIZE (SEED_SIZE + RECOVERY_CHECK_SIZE) /* 35 bytes are exactly 56 characters */
 #define RECOVERY_GROUP 4
 
-/* Crockford's: none of I, L, O and U, which are misread */
+/* Crockford's base32 omits I, L, O and U, which are easily misread. */
 static const char recovery_alphabet[] = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
 
 static void recovery_check(const uint8_t seed[SEED_SIZE], uint8_t out[RECOVERY_CHECK_SIZE])
@@ -343,7 +344,7 @@ void identity_format_recovery(const struct sign_key *key, char out_text[128])
     sodium_memzero(&bits, sizeof bits);
 }
 
-/* 0 to 31, or -1.  People write O for 0, and I or L for 1. */
+/* Return 0 to 31, or -1. Accept O for 0, and I or L for 1. */
 static int recovery_digit(char character)
 {
     const char *found;

@@ -1,12 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* leaves.c - two piles: one is filled while a thread works the other off.  They share
- * nothing, so there is no lock, and no thread is left when the work is done. */
+/* leaves.c - Sum digest leaves with double buffering.
+ *
+ * The caller fills one pile while a thread processes the other. They share no data, so no lock
+ * is needed. No thread remains once the work is done. */
 #include "daemon/io/leaves.h"
 
 #include <signal.h>
 #include <string.h>
 
-#define LEAVES_FEW 256 /* are summed at once, and no pile's memory is touched */
+#define LEAVES_FEW 256 /* up to this many are summed directly, without touching a pile */
 
 _Static_assert(RECORD_SIZE_MAX <= LEAVES_VALUES_SIZE, "a pile must fit the largest value");
 
@@ -29,7 +31,8 @@ static void wait_for_thread(struct leaves *leaves)
     leaves->running = false;
 }
 
-/* A thread that has not ended yet has no processor of its own: then the turn does the work. */
+/* Hand the full pile to a thread. If the previous thread is still running, it has no processor
+ * to itself, so do the work here instead. */
 static void hand_over(struct leaves *leaves)
 {
     struct leaves_pile *pile = &leaves->pile[leaves->filled];
@@ -40,7 +43,7 @@ static void hand_over(struct leaves *leaves)
         (void)work_off(pile);
         return;
     }
-    (void)sigfillset(&all); /* signals are to wake the turn */
+    (void)sigfillset(&all); /* signals must go to the event loop's thread */
     (void)pthread_sigmask(SIG_SETMASK, &all, &before);
     leaves->running = pthread_create(&leaves->thread, NULL, work_off, pile) == 0;
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);

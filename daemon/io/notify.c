@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notify.c - datagrams to systemd.  One that is lost is made up for by the next: no failure
- * here is the daemon's. */
+/* notify.c - Send notifications to systemd.
+ *
+ * Errors are ignored, because the next datagram makes up for a lost one. */
 #include "daemon/io/notify.h"
 
 #include "daemon/io/clock.h"
@@ -14,11 +15,11 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#define FEEDS_IN_TIMEOUT 4 /* a turn may be late, and a datagram may be lost */
+#define FEEDS_IN_TIMEOUT 4 /* allows for a late turn or a lost datagram */
 
 static int notify_fd = -1;
-static int64_t interval_ms;      /* 0: nobody watches */
-static _Thread_local bool ready; /* nobody watches before */
+static int64_t interval_ms;      /* 0 if there is no watchdog */
+static _Thread_local bool ready; /* the watchdog starts only after READY=1 */
 static int64_t fed_ms;
 
 static void send_text(const char *text)
@@ -27,7 +28,7 @@ static void send_text(const char *text)
         (void)send(notify_fd, text, strlen(text), MSG_NOSIGNAL | MSG_DONTWAIT);
 }
 
-/* A path, or a name of the abstract space after '@'. */
+/* `name` is a path, or '@' followed by a name in the abstract namespace. */
 static int open_socket(const char *name)
 {
     struct sockaddr_un address = { .sun_family = AF_UNIX };
@@ -48,7 +49,7 @@ static int open_socket(const char *name)
     return -1;
 }
 
-/* The watchdog may be meant for another process, which started this one. */
+/* Return the watchdog's timeout, or 0 if there is none or it is meant for a parent process. */
 static int64_t watchdog_ms(void)
 {
     const char *timeout_us = getenv("WATCHDOG_USEC");

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* place.c - rights of a node's files, and room on their disk. */
+/* place.c - Check file permissions and free disk space. */
 #include "daemon/io/place.h"
 
 #include "daemon/io/file.h"
@@ -10,7 +10,7 @@
 #include <sys/statvfs.h>
 #include <unistd.h>
 
-/* What has gone meanwhile is no fault. */
+/* A file that has disappeared in the meantime is not a fault. */
 static enum place_fault look_at(const char *path)
 {
     struct stat found;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sandbox.c - files, by Landlock: the node changes its own directory, reads the system's, and
- * starts no program.  System calls are sandbox_calls.c's. */
+/* sandbox.c - Restrict file access with Landlock.
+ *
+ * The daemon may change its data directory, write backups and read the system's directories. It
+ * may not execute programs. sandbox_calls.c restricts the system calls. */
 #include "daemon/io/sandbox.h"
 
 #include "chapterd/status.h"
@@ -18,11 +20,11 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* Some systems' headers are too old to have it. */
+/* Older kernel headers lack this flag. */
 #ifndef LANDLOCK_ACCESS_FS_TRUNCATE
 #define LANDLOCK_ACCESS_FS_TRUNCATE (1ULL << 14)
 #endif
-#define VERSION_REFER 2 /* without it nothing can be renamed to another directory */
+#define VERSION_REFER 2 /* older versions forbid renames between directories */
 #define VERSION_TRUNCATE 3
 
 #define READS (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_READ_DIR)
@@ -39,7 +41,7 @@
 #define ON_FILES                                                                               \
     (LANDLOCK_ACCESS_FS_READ_FILE | LANDLOCK_ACCESS_FS_WRITE_FILE | LANDLOCK_ACCESS_FS_TRUNCATE)
 
-/* To resolve names the C library reads resolv.conf, nsswitch.conf and modules of its own. */
+/* To resolve host names, the C library reads resolv.conf, nsswitch.conf and its own modules. */
 static const char *const system_places[] = {
     "/bin", "/boot", "/dev", "/etc", "/lib",  "/lib32", "/lib64",
     "/nix", "/proc", "/run", "/sys", "/sbin", "/usr",   "/var/run",
@@ -92,7 +94,7 @@ static bool is_systems(const char *path)
     return false;
 }
 
-/* A backup may go to any disk. */
+/* Allow writes outside the system's directories, because a backup may go to any disk. */
 static void allow_all_but_systems(const struct ruleset *ruleset)
 {
     DIR *root = opendir("/");
@@ -124,7 +126,8 @@ static bool limit_files(const struct sandbox_places *places)
         allow(&ruleset, places->backup_dir, READS | FILES);
     else
         allow_all_but_systems(&ruleset);
-    /* The rule is for its directory: an editor may put a new file in the old one's place. */
+    /* Allow the file's whole directory, because an editor may replace the file with a new
+     * one. */
     if (snprintf(config, sizeof config, "%s", places->config) < (int)sizeof config)
         allow(&ruleset, dirname(config), LANDLOCK_ACCESS_FS_READ_FILE);
     return syscall(SYS_landlock_restrict_self, ruleset.fd, 0) == 0;
@@ -133,7 +136,8 @@ static bool limit_files(const struct sandbox_places *places)
 void sandbox_enter(const struct sandbox_places *places, struct sandbox *out_sandbox)
 {
     memset(out_sandbox, 0, sizeof *out_sandbox);
-    /* Both need it: no program that is started gets back what was taken. */
+    /* Both Landlock and seccomp require this. It keeps a new program from regaining
+     * privileges. */
     if (prctl(PR_SET_NO_NEW_PRIVS, 1L, 0L, 0L, 0L) != 0)
         return;
     out_sandbox->files = limit_files(places);

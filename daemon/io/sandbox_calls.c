@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sandbox_calls.c - system calls, by seccomp: those that no node makes fail with EPERM.
- * This is a list of what is denied, not of what is allowed.  Libraries differ in the calls that
- * they make for the same thing, and a node that dies of one is worse than one without a
- * sandbox. */
+/* sandbox_calls.c - Make the system calls that a node never needs fail with EPERM.
+ *
+ * This is a deny list, not an allow list. Libraries differ in the calls that they use for the
+ * same task, and a node that dies of a denied call is worse than one without a sandbox. */
 #include "daemon/io/sandbox_calls.h"
 
 #ifdef CHAPTERD_HAVE_SECCOMP
@@ -17,7 +17,7 @@
 #include <unistd.h>
 
 static const char *const denied[] = {
-    /* other programs, and what others do */
+    /* running programs and inspecting other processes */
     "execve",
     "execveat",
     "process_vm_readv",
@@ -25,7 +25,7 @@ static const char *const denied[] = {
     "process_madvise",
     "kcmp",
     "pidfd_getfd",
-    /* the kernel itself */
+    /* the kernel and the hardware */
     "init_module",
     "finit_module",
     "delete_module",
@@ -53,7 +53,7 @@ static const char *const denied[] = {
     "vm86",
     "vm86old",
     "personality",
-    /* what the file system looks like */
+    /* mounts, namespaces and special files */
     "mount",
     "umount",
     "umount2",
@@ -72,7 +72,7 @@ static const char *const denied[] = {
     "fanotify_init",
     "mknod",
     "mknodat",
-    /* keys of the kernel, the clock, the machine's name */
+    /* kernel keyrings, the clock and the host name */
     "add_key",
     "request_key",
     "keyctl",
@@ -85,7 +85,7 @@ static const char *const denied[] = {
     "stime",
     "sethostname",
     "setdomainname",
-    /* who this is */
+    /* changing identity */
     "setuid",
     "setgid",
     "setreuid",
@@ -95,7 +95,7 @@ static const char *const denied[] = {
     "setgroups",
     "setfsuid",
     "setfsgid",
-    "setuid32", /* where those above take 16 bits */
+    "setuid32", /* on systems where the calls above take 16-bit ids */
     "setgid32",
     "setreuid32",
     "setregid32",
@@ -111,12 +111,12 @@ static bool deny(scmp_filter_ctx filter, const char *name, int error)
 {
     const int number = seccomp_syscall_resolve_name(name);
 
-    return number == __NR_SCMP_ERROR || /* no kernel of this architecture has it */
+    return number == __NR_SCMP_ERROR || /* this architecture lacks the call */
            seccomp_rule_add(filter, SCMP_ACT_ERRNO((uint16_t)error), number, 0) == 0;
 }
 
-/* New threads are allowed, new processes are not.  No filter sees what clone3() is asked for;
- * when it is missing, the C library calls clone(). */
+/* Allow new threads but not new processes. A filter cannot see the flags of clone3(), so make
+ * it fail with ENOSYS. The C library then falls back to clone(). */
 static bool deny_processes(scmp_filter_ctx filter)
 {
     return TRACED_BY_ITSELF ||
@@ -138,9 +138,9 @@ static void give_up_raw_packets(void)
     (void)syscall(SYS_capset, &header, rights);
 }
 
-/* Families after AF_NETLINK: raw packets, virtual machines, the kernel's ciphers.  Where the C
- * library calls socketcall(), no filter sees the family: all sockets would be denied.  There
- * a daemon of root's at least gives up its right to raw packets. */
+/* Deny the socket families after AF_NETLINK, such as raw packets, virtual machines and kernel
+ * ciphers. If the C library uses socketcall(), a filter cannot see the family and would deny
+ * all sockets. In that case, at least make a daemon that runs as root drop CAP_NET_RAW. */
 static bool deny_sockets(scmp_filter_ctx filter)
 {
     if (seccomp_syscall_resolve_name("socketcall") >= 0) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* apply.c - the one path by which changes become rows: judge first, then put. */
+/* apply.c - Validate a list of changes from a peer, store it, and advance the feed. */
 #include "daemon/records/apply.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
@@ -30,7 +30,7 @@ static void version_of(const struct store_row *row, struct row_version *out_vers
     memcpy(out_version->value, row->value, sizeof out_version->value);
 }
 
-/* --- judging ------------------------------------------------------------------------------ */
+/* --- validating --------------------------------------------------------------------------- */
 
 enum status apply_get_version(struct store_txn *txn, uint32_t generation,
                               const uint8_t id[ID_SIZE], struct row_version *out_version)
@@ -49,7 +49,7 @@ enum status apply_get_version(struct store_txn *txn, uint32_t generation,
     return status;
 }
 
-/* The versions of both tiers, which may live under different numbers. */
+/* Get a record's version in both tiers, which may be in different generations. */
 static enum status get_versions(struct node *node, const struct node_feed *feed,
                                 const uint8_t id[ID_SIZE], struct row_version *out_version)
 {
@@ -83,7 +83,8 @@ static bool list_has(struct node *node, const struct change_source *source,
                                : id_set_has(node->turn->id_set, id);
 }
 
-/* R13.8, step 5: removals that the head's horizon passes go, unless the list replaces them. */
+/* R13.8, step 5: Subtract the tombstones that the head's horizon has passed, unless the list
+ * replaces them. */
 static enum status judge_horizon(struct node *node, const struct node_feed *feed, int tier,
                                  const struct head *head, const struct change_source *source,
                                  struct judge *judge)
@@ -123,15 +124,15 @@ static bool tiers_apart(const struct node_feed *feed)
            feed->replica.feed.tier[0].seq != feed->replica.feed.tier[1].seq;
 }
 
-/* The tiers shared their rows until one of them was flipped.  The rows that this one left are
- * swept bit by bit, so some may still be there. */
+/* Check whether the tiers are in different generations. They shared one until a tier was
+ * switched, and garbage collection may not have deleted all of that tier's old rows yet. */
 static bool generations_apart(const struct node_feed *feed)
 {
     return feed->stored.tier[0].generation != 0 && feed->stored.tier[1].generation != 0 &&
            feed->stored.tier[0].generation != feed->stored.tier[1].generation;
 }
 
-/* Does another record stand at the change's seq? */
+/* Check whether another record is stored at the change's sequence number. */
 static enum status is_taken(struct node *node, uint32_t generation, const struct change *change,
                             bool *out_taken)
 {
@@ -149,8 +150,8 @@ static enum status is_taken(struct node *node, uint32_t generation, const struct
     return OK;
 }
 
-/* R13.8, step 1.  Both tiers share their rows, so an origin that signs two records at one seq
- * contradicts itself, even if each is in another tier. */
+/* R13.8, step 1. The tiers share their rows. An origin that signs two records with one sequence
+ * number therefore contradicts itself, even if they are in different tiers. */
 static enum status seq_is_taken(struct node *node, const struct node_feed *feed,
                                 const struct judge *judge, const struct change *change,
                                 bool *out_taken)
@@ -164,7 +165,7 @@ static enum status seq_is_taken(struct node *node, const struct node_feed *feed,
     return status;
 }
 
-/* Then one tier may still have rows of another history. */
+/* When the head is in another epoch, a tier may still have rows from another history. */
 static bool crosses_epochs(const struct node_feed *feed, const struct head *head)
 {
     const struct feed_mark *marks = feed->replica.feed.tier;
@@ -173,7 +174,8 @@ static bool crosses_epochs(const struct node_feed *feed, const struct head *head
            (marks[1].seq != 0 && marks[1].epoch != head->epoch);
 }
 
-/* R13.9: a removal that the head's horizon has passed is in no state there. */
+/* R13.9: Check for a tombstone that the head's horizon has passed. It is not part of the head's
+ * state. */
 static bool is_forgotten(const struct change *change, const struct head *head)
 {
     const enum tier tier = change->tiers & TIERS_FEDERATION ? TIER_FEDERATION : TIER_HQ;
@@ -204,7 +206,7 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
     while (source->next(source->context, &change)) {
         struct row_version old;
 
-        /* A build's rows are unique by their index; a message's are checked here. */
+        /* Reject duplicate ids in a message. The index already makes staged rows unique. */
         if (count++ < EVENT_CHANGES_MAX && !id_set_add(node->turn->id_set, change.id)) {
             judge->contradiction = true;
             return OK;
@@ -231,9 +233,9 @@ static enum status judge_list(struct node *node, struct node_feed *feed, unsigne
     return OK;
 }
 
-/* --- putting ------------------------------------------------------------------------------ */
+/* --- storing ------------------------------------------------------------------------------ */
 
-/* The tiers in which the change is newer than what is held. */
+/* Return the tiers in which the change is newer than the stored version. */
 static unsigned news_of(const struct judge *judge, unsigned tiers, const struct change *change,
                         const struct row_version *old)
 {
@@ -274,14 +276,14 @@ static enum status put_tiers(struct node *node, const struct node_feed *feed, un
     return status;
 }
 
-/* The value that the census counts: only members have one. */
+/* Return the value that the census counts. Only members have one. */
 static struct slice counted(enum record_type type, bool held, struct slice federation_value)
 {
     return held && type == RECORD_MEMBER ? federation_value : SLICE_NONE;
 }
 
-/* While the own feed is fetched back: if a member was removed since the copy was made, what
- * this node alone had of that member goes, too. */
+/* While this node fetches its feed back, delete the private fields of each member who was
+ * removed after the copy was made. */
 static enum status follow_removal(struct node *node, const struct node_feed *feed,
                                   unsigned news, const struct change *change)
 {
@@ -325,8 +327,8 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     return node->self->is_hq && !BUG(PERSON_LOST) ? persons_state(node, index, &put) : OK;
 }
 
-/* R13.20, while the own feed is fetched back: the horizon passes the removal of a member that
- * the copy still had, so the member is taken for erased. */
+/* R13.20: While this node fetches its feed back, the horizon may pass the tombstone of a member
+ * that the copy still had. Presume that this member was erased. */
 static enum status follow_horizon(struct node *node, const struct node_feed *feed, int tier,
                                   const uint8_t id[ID_SIZE])
 {
@@ -367,7 +369,7 @@ static enum status drop_behind_horizon(struct node *node, const struct node_feed
     return OK;
 }
 
-/* Tiers without a number get one; both share it when they are of one epoch. */
+/* Give a generation to each tier that has none. Tiers in the same epoch share one. */
 static enum status give_generations(struct node *node, struct node_feed *feed, unsigned tiers,
                                     const struct head *head)
 {
@@ -431,7 +433,7 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
 
     FOR_TIERS (tier, tiers) {
         status = signed_head_set(&feed->stored.tier[tier].head, envelope);
-        ASSERT(status == OK); /* head_read took it: it fits */
+        ASSERT(status == OK); /* head_read() accepted it, so it fits */
         if (head->horizon > feed->stored.tier[tier].horizon)
             pending_work_compact(node);
         feed->stored.tier[tier].horizon = head->horizon;
@@ -466,8 +468,7 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
     *out_paused = 0;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         from[tier] = feed->replica.feed.tier[tier].seq;
-        if (feed->replica.tier[tier]
-                .damaged) /* R13.11: only apply_switch_generation mends it */
+        if (feed->replica.tier[tier].damaged) /* R13.11: only a generation switch repairs it */
             tiers &= ~(1u << tier);
     }
     if (tiers == 0) {
@@ -493,9 +494,10 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
     return OK;
 }
 
-/* --- flipping ----------------------------------------------------------------------------- */
+/* --- switching generations ---------------------------------------------------------------- */
 
-/* A list that replaces all rows does not say who went.  The counts say how many, at least. */
+/* A snapshot does not say which members were removed. The drop in the count is a lower
+ * bound. */
 static void note_shrinking(struct node *node, uint32_t index, uint64_t before)
 {
     const uint64_t now = census_members(node, node->feeds->list[index], MEMBER_NONE);
@@ -544,7 +546,7 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
             status = switch_tier_generation(node, index, tier, generation, head);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
         note_shrinking(node, index, members);
-    /* If tier hq came in the same list, it has just been replaced, too. */
+    /* If the hq tier came in the same list, it has already been replaced. */
     if (status == OK && feed->replica.feed.replacing && tiers == TIERS_FEDERATION)
         status = retained_leave_hq(node, index, head);
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)

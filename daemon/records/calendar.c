@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* calendar.c - the days that HQ's feed has declared or opened. */
+/* calendar.c - Read the count dates from HQ's feed into a sorted list. */
 #include "daemon/records/calendar.h"
 #include "daemon/io/store.h"
 #include "daemon/turn/feeds.h"
@@ -13,7 +13,8 @@
 
 #include <string.h>
 
-/* Of the first day that is not before date.  Mostly the newest are asked for. */
+/* Return the index of the first entry on or after `date`. Search from the end, because most
+ * queries are for recent dates. */
 static size_t place_of(const struct calendar *calendar, int32_t date)
 {
     size_t place = calendar->count;
@@ -54,8 +55,8 @@ int32_t calendar_next(const struct calendar *calendar, int32_t after)
                : first;
 }
 
-/* The calendar's entry for a record of that date; NULL if its id is another, or no room is
- * left. */
+/* Find or add the entry for a record of that date. Return NULL if the record has the wrong id
+ * or the calendar is full. */
 static struct calendar_day *enter(struct node *node, const struct change *change, int32_t date)
 {
     struct calendar *calendar = node->calendar;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* census.c - what a turn adds to the counters of members, gathered before it is put. */
+/* census.c - Batch a turn's updates to the member counters in a hash table. */
 #include "daemon/core/census.h"
 #include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
@@ -26,7 +26,7 @@ static int compare_slots(const void *left, const void *right)
     return memcmp(a->key, b->key, CENSUS_KEY_SIZE);
 }
 
-/* In the store's order, so that the next counter mostly lies in the same page. */
+/* Write in the store's key order, so that consecutive counters are usually on the same page. */
 enum status census_flush(struct node *node)
 {
     enum status status = OK;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_start.c - which days have begun here.
+/* day_start.c - Work out which count dates have begun at this node.
  *
- * A count by the own clock is a draft: it costs nothing, and is thrown away if HQ shows that it
- * came too early.  A count that was left out can't be made up for.  So in doubt a node
- * counts. */
+ * A count that the local clock triggers is only a draft. It is cheap, and is discarded if HQ
+ * shows that it came too early. A missed count cannot be made up later, so a node counts when
+ * in doubt. */
 #include "daemon/records/day_start.h"
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
@@ -20,11 +20,12 @@
 
 #include <stdio.h>
 
-#define DAYS_UNTIL_2024 19723 /* from 1970; a clock that shows less was never set */
-#define UNDER_WAY_MS 10000    /* a beat that comes so soon after midnight may be from before */
+#define DAYS_UNTIL_2024 19723 /* since 1970; an earlier date means an unset clock */
+/* a heartbeat this soon after midnight may have been sent before it */
+#define UNDER_WAY_MS 10000
 #define JUMP_MS 3600000
-#define TRUSTED_DAYS 40  /* beyond HQ's newest day */
-#define DRAFTED_DAYS 400 /* the same; a clock in the next century makes no more drafts */
+#define TRUSTED_DAYS 40  /* how far past its latest count date HQ trusts its clock */
+#define DRAFTED_DAYS 400 /* how far past that date a clock can trigger drafts */
 
 int32_t day_start_today(void)
 {
@@ -45,7 +46,7 @@ static bool has_jumped(const struct node *node)
     return jump_ms > JUMP_MS || jump_ms < -JUMP_MS;
 }
 
-/* --- what HQ is heard to say -------------------------------------------------------------- */
+/* --- news from HQ ------------------------------------------------------------------------- */
 
 void day_start_note_drained(struct node *node)
 {
@@ -53,7 +54,8 @@ void day_start_note_drained(struct node *node)
     node->day_start->drained_ms = clock_boot_ms();
 }
 
-/* The beat may have waited in a socket since then, while this process stood still. */
+/* Date the heartbeat to when the queue was last empty. It may have waited in a socket since
+ * then, while this process was suspended. */
 void day_start_note_beat(struct node *node, const struct beat *beat)
 {
     struct day_start *day_start = node->day_start;
@@ -64,7 +66,7 @@ void day_start_note_beat(struct node *node, const struct beat *beat)
     day_start->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
 }
 
-/* What HQ's newest hello said, while its beats come; else NULL. */
+/* Return what HQ's latest hello said, or NULL if HQ has sent no recent heartbeat. */
 static const struct contact *hq_heard(const struct node *node)
 {
     const int64_t at_ms = node->day_start->beat.at_ms;
@@ -92,7 +94,7 @@ bool day_start_is_denied(struct node *node, int32_t date)
                date_midnight(date) * 1000 + UNDER_WAY_MS;
 }
 
-/* --- where this node stands --------------------------------------------------------------- */
+/* --- this node's progress ----------------------------------------------------------------- */
 
 enum status day_start_load(struct node *node, struct store_txn *txn)
 {
@@ -135,8 +137,9 @@ enum status day_start_pass(struct node *node, int32_t date)
     return node->day_start->known && date > node->day_start->last ? set_last(node, date) : OK;
 }
 
-/* Until a day was opened, the clock alone says which is the first.  It may have been ahead at
- * an earlier start; and under an HQ that knows no days, none is to be made up for. */
+/* Check whether to restart tracking from today. Until HQ opens a count date, the local clock
+ * alone sets the start, and it may have been ahead in an earlier run. Also, no counts are due
+ * for the time in which HQ did not support count dates. */
 static bool begins_anew(const struct node *node, int32_t today)
 {
     const int32_t since = node->day_start->since;
@@ -148,7 +151,7 @@ static bool begins_anew(const struct node *node, int32_t today)
            (hq != NULL && !hq->knows_days);
 }
 
-/* R23.10: nobody signs a past that it never saw. */
+/* R23.10: A node never signs counts for dates before it began to track them. */
 enum status day_start_turn(struct node *node)
 {
     struct day_start *day_start = node->day_start;
@@ -166,7 +169,7 @@ enum status day_start_turn(struct node *node)
     return put_date(node, META_DAYS_SINCE, day_start->since);
 }
 
-/* The date after which the clock may begin days. */
+/* Return the date after which the local clock may begin count dates. */
 static int32_t base_of(struct node *node)
 {
     const int32_t newest = calendar_of(node)->newest;
@@ -200,8 +203,8 @@ static bool is_counted(struct node *node, int32_t date)
            store_get_meta(&node->turn->txn, day_start_draft_name(date, name), &value) == OK;
 }
 
-/* The last date that the own clock may begin.  Lapses for a later day than the coming one would
- * spoil that one: HQ makes none by a clock that it saw jump. */
+/* Return the last date that the local clock may begin. Lapses for a date after the coming count
+ * date would falsify that count, so HQ goes no further once its clock has jumped. */
 static int32_t last_by_clock(struct node *node)
 {
     return node->self->is_hq && has_jumped(node) ? day_start_coming(node)
@@ -294,7 +297,7 @@ bool day_start_is_due(struct node *node)
 void day_start_confirm(struct node *node, int32_t date)
 {
     node->day_start->confirmed = date;
-    /* If the clock would open still another day, the operator has not agreed with it. */
+    /* Trust the clock again only if it would open no further date than the confirmed one. */
     if (calendar_next(calendar_of(node), date) > day_start_today())
         node->day_start->apart_ms = clocks_apart_ms();
 }

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* erased.c - what is remembered of who was erased: keyed hashes, by which a person cannot come
- * back unnoticed, and nothing else. */
+/* erased.c - Store and look up the keyed hashes of erased members. */
 #include "daemon/records/erased.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/persons.h"
@@ -12,7 +11,7 @@
 #include <sodium.h>
 #include <string.h>
 
-/* Keyed, so that a copy of the list alone tells nobody's address. */
+/* The hash is keyed, so that a copy of the list alone does not reveal any address. */
 static void hash_of(const struct node *node, enum erased_kind kind, struct slice value,
                     uint8_t out_hash[ERASED_HASH_SIZE])
 {
@@ -25,7 +24,7 @@ static void hash_of(const struct node *node, enum erased_kind kind, struct slice
     crypto_generichash_final(&state, out_hash, ERASED_HASH_SIZE);
 }
 
-/* An address or a name is the same one, however it is written. */
+/* Normalize addresses and names, so that differences in case or Unicode form do not matter. */
 static struct slice normal_of(enum erased_kind kind, struct slice value,
                               uint8_t buffer[PERSON_HASH_SIZE])
 {
@@ -66,7 +65,8 @@ enum status erased_find(struct node *node, enum erased_kind kind, struct slice v
     return OK;
 }
 
-/* [time], [time, ERASED_BY_RECOVERY] or, of an id, [time, who, seq of the removal] */
+/* The value is [time] or [time, ERASED_BY_RECOVERY]. For an id it is [time, who, sequence
+ * number of the tombstone]. */
 static enum status put_note(struct node *node, enum erased_kind kind,
                             const uint8_t hash[ERASED_HASH_SIZE], const char *who, uint64_t seq)
 {
@@ -94,7 +94,7 @@ enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const c
     return put_note(node, ERASED_ID, hash, who, seq);
 }
 
-/* The fields by which a person is recognised who comes again. */
+/* The fields that identify an erased person who is added again. */
 static const struct trait {
     const char *field;
     enum erased_kind kind;
@@ -178,7 +178,7 @@ static enum status count_presumed(struct node *node)
                         : status;
 }
 
-/* values: what is known of the member; SLICE_NONE for a tier that is not. */
+/* `values` has what is known about the member, with SLICE_NONE for an unknown tier. */
 static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
                            const struct slice values[TIERS_ALL])
 {

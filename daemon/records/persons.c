@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* persons.c - HQ: whose membership each record is, so that distinct persons can be counted.
+/* persons.c - Maintain HQ's table of distinct persons.
  *
- * Persons are stated in the turn that puts their records.  If a turn puts very many, or after a
- * flip, that is left for later: the table is in the order of hashes, so a few thousand persons
- * would write every page of it.  How far this has come is durable: a crash forgets nobody. */
+ * A membership is normally matched to its person in the turn that stores it. After a generation
+ * switch, or when a turn stores very many rows, that work is deferred. The table is ordered by
+ * hash, so a few thousand updates would rewrite all its pages. Progress is stored, so a crash
+ * loses no work. */
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -17,7 +18,7 @@
 #include <unicase.h>
 #include <uninorm.h>
 
-/* What NFC and lower case make of a text that is ASCII, as nearly all addresses are. */
+/* A fast path for NFC and lower case when the text is ASCII, as nearly all addresses are. */
 static bool lower_ascii(struct slice text, uint8_t *out, size_t capacity)
 {
     if (text.size > capacity)
@@ -32,7 +33,7 @@ static bool lower_ascii(struct slice text, uint8_t *out, size_t capacity)
     return true;
 }
 
-/* The table holds hashes, so that it tells no address. */
+/* The table holds only hashes, so it contains no readable addresses. */
 bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE])
 {
     uint8_t normal[1024];
@@ -53,14 +54,14 @@ bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE])
     } else if ((lower = u8_tolower(email.data, email.size, NULL, UNINORM_NFC, normal, &size)) !=
                normal) {
         free(lower);
-        return false; /* too long for an address, or no memory: it counts as one of its own */
+        return false; /* too long, or out of memory: count it as a separate person */
     }
     crypto_generichash(out_hash, PERSON_HASH_SIZE, normal, size, NULL, 0);
     return true;
 }
 
-/* The member's value of that tier: the change's if it has one, else the stored one, else
- * SLICE_NONE. */
+/* Get the member's value in that tier from the change, or else from the store. It is SLICE_NONE
+ * if there is none. */
 static enum status value_of_tier(struct node *node, const struct node_feed *feed, int tier,
                                  const struct change *change, struct slice *out_value)
 {
@@ -86,7 +87,7 @@ static enum status value_of_tier(struct node *node, const struct node_feed *feed
     return OK;
 }
 
-/* A membership as it is to be counted. */
+/* How one membership is counted. */
 struct statement {
     uint8_t id[ID_SIZE];
     enum person_form form;
@@ -109,7 +110,7 @@ static enum status state(struct node *node, const struct node_feed *feed,
     if (value.size != 0)
         member_facts_of(value, &facts);
     if (facts.kind == KIND_INDIVIDUAL && facts.status == MEMBER_ACTIVE) {
-        /* A chapter may have chosen to tell everybody, or HQ, or nobody. */
+        /* The chapter may share the address with everyone, only with HQ, or not at all. */
         const bool open =
             mp_map_get_text(value, "email", &email) && persons_email_hash(email, out->hash);
 
@@ -140,7 +141,7 @@ static bool is_removal(const struct change *change)
     return false;
 }
 
-/* The simulator makes slices small, so that they matter with few members. */
+/* The simulator sets small slices, so that a few members are enough to exercise them. */
 static size_t turn_max(const struct node *node)
 {
     const size_t rows = node->self->config.rows_per_slice / 4;
@@ -155,7 +156,7 @@ static size_t slice_max(const struct node *node)
     return rows < PERSONS_SLICE ? rows : PERSONS_SLICE;
 }
 
-/* Whoever is removed is forgotten at once.  What is left for later is found by its seq. */
+/* Removals are never deferred. Deferred rows are found later by their sequence numbers. */
 static bool is_for_later(const struct node *node, const struct node_feed *feed,
                          const struct change *change)
 {
@@ -214,8 +215,8 @@ enum status persons_load(struct node *node, struct store_txn *txn)
     return OK;
 }
 
-/* Reads as which persons the next rows of a tier count.  Nothing is written while the cursor is
- * open. */
+/* Work out the persons for the next rows of a tier. The caller writes them afterward, because
+ * nothing may be written while the cursor is open. */
 static enum status gather(struct node *node, const struct node_feed *feed, int tier,
                           struct statement out[PERSONS_SLICE], size_t *out_count,
                           uint64_t *out_reached)
@@ -244,7 +245,7 @@ static int compare_statements(const void *a, const void *b)
                   PERSON_HASH_SIZE);
 }
 
-/* The rows of both tiers are gone through: a person depends on both, whichever was flipped. */
+/* Scan the rows of both tiers. A person depends on both, and either may have been switched. */
 static enum status refresh_slice(struct node *node, uint32_t index)
 {
     struct node_feed *feed = node->feeds->list[index];
@@ -279,7 +280,7 @@ bool persons_slice(struct node *node)
 {
     if (!node->persons->due)
         return false;
-    if (store_rows_put(&node->turn->txn) > turn_max(node)) /* there is more important work */
+    if (store_rows_put(&node->turn->txn) > turn_max(node)) /* this turn is already busy */
         return true;
     node->persons->due = false;
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* recount.c - what the rows of one snapshot add up to, against the stored sums, the signed
- * heads, the index of ids and the census of that same snapshot. */
+/* recount.c - Recompute a feed's sums from a snapshot, and compare them with the stored sums,
+ * the signed heads, the id index and the census. */
 #include "daemon/records/recount.h"
 #include "daemon/core/census.h"
 #include "daemon/turn/feeds.h"
@@ -12,7 +12,7 @@
 
 #define GROUPS_START 1024 /* a power of two */
 
-/* Census groups of the rows: open addressing. */
+/* A census counter, recomputed from the rows. The hash table uses open addressing. */
 struct group {
     uint8_t key[CENSUS_KEY_SIZE];
     uint64_t count; /* 0: free */
@@ -23,14 +23,14 @@ struct recount {
     struct store_feed record;
     unsigned tiers;
     enum recount_depth depth;
-    unsigned done;    /* tiers whose rows were gone through */
-    uint64_t reached; /* in the pass under way */
+    unsigned done;    /* the tiers that have been scanned */
+    uint64_t reached; /* the last sequence number of the current pass */
     struct digest_sum sum[TIERS_PUBLISHED];
     bool index_wrong;
     struct group *groups;
     size_t group_capacity;
     size_t group_count;
-    uint64_t rows; /* gone through */
+    uint64_t rows; /* scanned so far */
 };
 
 /* --- groups ------------------------------------------------------------------------------- */
@@ -176,8 +176,8 @@ uint64_t recount_rows(const struct recount *recount)
 
 /* --- the rows ----------------------------------------------------------------------------- */
 
-/* A pass goes through one number's rows.  The next one is for the first tier that is left, and
- * for the other one if they share their rows. */
+/* A pass scans the rows of one generation. Return the tiers of the next pass: the first
+ * remaining tier, plus the other one if they share a generation. */
 static unsigned next_pass(const struct recount *recount, uint32_t *out_generation)
 {
     const unsigned left = recount->tiers & ~recount->done;

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* removals.c - more removals within a day than a mistake should make.  The chapter that makes
- * them must confirm them; HQ raises an alarm for every feed.
+/* removals.c - Count each feed's removals per day, to catch mass removals.
  *
- * Each feed has a window of a day, which begins with a removal: how many members there were,
- * and how many of them are gone.  It is stored with the changes themselves:
+ * A chapter must confirm its own mass removals, and HQ raises an alarm for those of any
+ * chapter. A feed's one-day window starts with a removal. It records how many members there
+ * were and how many have been removed. It is stored in the same transaction as the changes:
  *
  *   "removals.fr" -> [began, records, removed, told, told records, told removed]
- *                    times in seconds since 1970 */
+ *
+ * Times are in seconds since 1970. */
 #include "daemon/records/removals.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/census.h"
@@ -20,7 +21,7 @@
 #include <string.h>
 
 #define WINDOW_S 86400
-#define TOLD_FOR_S (7 * 86400) /* how long an alarm of HQ stays */
+#define TOLD_FOR_S (7 * 86400) /* how long HQ's alarm lasts */
 #define META_REMOVALS "removals."
 #define VALUE_SIZE_MAX 64
 
@@ -32,7 +33,7 @@ static void key_of(const struct node_feed *feed, char out[sizeof META_REMOVALS +
 
 /* --- the window --------------------------------------------------------------------------- */
 
-/* A clock that was set back ends the window, too. */
+/* The window also ends if the clock is set back. */
 static bool is_over(const struct removal_window *window, uint64_t now_s)
 {
     return window->began_s == 0 || now_s < window->began_s ||
@@ -63,7 +64,8 @@ void removals_confirmed(struct node *node)
     node->removals->refused = 0;
 }
 
-/* Once a window.  If enough members are put again within it, the alarm ends. */
+/* Raise the alarm, and log it once per window. It ends if enough members are restored within
+ * the window. */
 static void tell(const char *origin, struct removal_window *window, uint64_t now_s)
 {
     const bool told = window->told_s >= window->began_s;
@@ -97,7 +99,7 @@ void removals_note(struct node *node, uint32_t index, int64_t removed)
         if (removed <= 0)
             return;
         window->began_s = now_s;
-        /* The census has them no more. */
+        /* The census no longer includes the removed members. */
         window->records = census_members(node, feed, MEMBER_NONE) + (uint64_t)removed;
         window->removed = 0;
     }

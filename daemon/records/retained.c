@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retained.c - states of closed epochs from which the next epoch does not lead on. */
+/* retained.c - Decide which states of closed epochs to retain, and when to drop them. */
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
 #include "daemon/trust/roster.h"
@@ -22,7 +22,8 @@ enum status retained_load(struct node *node, struct store_txn *txn)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Is no state of that origin kept yet?  The operator's do not count. */
+/* Check whether the origin has no retained state yet, apart from any that wait for the
+ * operator. */
 static enum status is_first_left(struct store_txn *txn, const char *origin, bool *out_first)
 {
     struct store_retained retained;
@@ -37,7 +38,8 @@ static enum status is_first_left(struct store_txn *txn, const char *origin, bool
     return status == NOT_FOUND ? OK : status;
 }
 
-/* A copied directory has signed nothing since, and others have what it fetched. */
+/* A copied directory has signed nothing since the copy, and peers have everything that it
+ * fetched. */
 static unsigned retained_flags(const struct node *node, const struct node_feed *feed)
 {
     if (!feed->replica.own)
@@ -60,13 +62,13 @@ static bool must_keep(const struct node *node, const struct node_feed *feed, int
     if (feed->replica.own)
         return feed->replica.feed.replacing || node->signing->own_epoch.wanted != 0;
     roster_term_of(node, feed->stored.origin, &term);
-    /* R14.11: nobody could prove to the origin what a void key signed. */
+    /* R14.11: A state that a retired key signed could not be proved to its origin. */
     return head->epoch > mark->epoch && !feed_on_line(&feed->replica.feed, mark, &term) &&
            roster_signed(node, feed->stored.origin, mark->epoch, mark->seq,
                          signed_head_bytes(&feed->stored.tier[tier].head), head_verify);
 }
 
-/* Is it tier hq without tier federation of the same state? */
+/* Check whether this is the hq tier and the federation tier is not in the same state. */
 static bool is_alone(const struct node_feed *feed, int tier)
 {
     const struct feed_mark *marks = feed->replica.feed.tier;
@@ -91,20 +93,21 @@ static enum status count_retained(struct store_txn *txn, const char *origin, siz
     return status == NOT_FOUND ? OK : status;
 }
 
-/* What becomes of a state that a tier is about to leave. */
+/* What to do with the state that a tier is about to leave. KEPT_ retains it, and GOES_ discards
+ * it. */
 enum kept_rule {
     KEPT_AS_NEW,
-    KEPT_WITH_OTHER_TIER, /* of the same state, which is kept already */
-    GOES_NEEDLESS,        /* nobody lacks anything of it, or nobody could prove it */
-    GOES_KEPT_BEFORE,     /* the same state is kept under another number */
-    /* Tier hq alone proves nothing and is never offered.  And where tier federation goes on
-     * under the number, its new rows would meet the kept ones at the same seqs. */
+    KEPT_WITH_OTHER_TIER, /* the other tier of this state is already retained */
+    GOES_NEEDLESS,        /* it has nothing that is missing, or cannot be proved */
+    GOES_KEPT_BEFORE,     /* the same state is retained in another generation */
+    /* The hq tier alone proves nothing and is never offered. Also, if the federation tier
+     * continues in this generation, its new rows would collide with the retained ones. */
     GOES_ALONE,
-    GOES_NOT_FIRST, /* one state from before a recovery tells who was erased since */
-    GOES_TOO_MANY   /* KEPT_STATES_MAX wait for the origin already */
+    GOES_NOT_FIRST, /* one state from before a recovery is enough to detect erasures */
+    GOES_TOO_MANY   /* the origin already has KEPT_STATES_MAX retained states */
 };
 
-/* *out_retained: the entry of KEPT_WITH_OTHER_TIER. */
+/* For KEPT_WITH_OTHER_TIER, *out_retained is the existing entry. */
 static enum status kept_rule(struct node *node, const struct node_feed *feed, int tier,
                              const struct head *head, enum kept_rule *out_rule,
                              struct store_retained *out_retained)
@@ -211,7 +214,7 @@ enum status retained_drop(struct node *node, const struct store_retained *retain
     return status;
 }
 
-/* R21.19: does the new state, under the feed's number, lack something of the old one? */
+/* R21.19: Check whether the feed's current rows lack anything from the old generation. */
 static enum status lacks(struct node *node, const struct node_feed *feed, uint32_t generation,
                          uint64_t closed_seq, bool *out_lacks)
 {
@@ -259,7 +262,7 @@ enum status retained_review(struct node *node, uint32_t index, uint32_t generati
     roster_term_of(node, feed->stored.origin, &term);
     if (!feed->replica.own)
         status = lacks(node, feed, generation, term.closed_seq, &lacking);
-    if (feed->replica.own) /* R21.27: it is looked at when the next epoch has begun */
+    if (feed->replica.own) /* R21.27: reviewed once the next epoch has begun */
         return status;
     if (status != OK || lacking) {
         log_event(LOG_WARNING,
@@ -273,7 +276,8 @@ enum status retained_review(struct node *node, uint32_t index, uint32_t generati
     return retained_drop(node, &retained);
 }
 
-/* The last record that both have: if two histories share one, they share all before it. */
+/* Find the last record that both states have. Two histories that share a record also share
+ * everything before it. */
 static enum status last_shared(struct node *node, uint32_t generation,
                                const struct store_retained *was, uint64_t was_seq,
                                uint64_t *out_seq)
@@ -339,7 +343,7 @@ bool retained_find(struct node *node, const char *origin, uint64_t epoch,
         return false;
     if (store_get_retained(txn, origin, epoch, hash, out) == OK)
         return true;
-    /* R21.22: a node that is locked out offers the state where it stands. */
+    /* R21.22: A node that is locked out offers its current state. */
     if (!node->signing->locked_out || strcmp(origin, node->self->code) != 0 ||
         memcmp(hash, marks[TIER_FEDERATION].hash, HASH_SIZE) != 0)
         return false;

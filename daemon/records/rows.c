@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rows.c - the rows of a number, in batches that outlive the transaction's puts. */
+/* rows.c - Iterate over a generation's rows in copied batches, which writes cannot
+ * invalidate. */
 #include "daemon/records/rows.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -17,7 +18,7 @@ struct rows {
     size_t count;
     size_t next;
     enum status status;
-    struct change batch[ROWS_BATCH]; /* their values are in arena */
+    struct change batch[ROWS_BATCH]; /* their values point into `arena` */
     uint8_t arena[(size_t)ROWS_BATCH * TIERS_PUBLISHED * RECORD_SIZE_MAX];
 };
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sweep.c - rows and counters that nothing points to any more are deleted in the background. */
+/* sweep.c - Run the job that garbage-collects discarded generations. */
 #include "daemon/records/sweep.h"
 #include "daemon/records/persons.h"
 #include "daemon/turn/feeds.h"
@@ -14,10 +14,10 @@
 
 struct sweep_context {
     struct node *node;
-    uint32_t feed; /* of the row before: rows of one origin come together */
+    uint32_t feed; /* cached from the previous row, since an origin's rows come together */
 };
 
-/* HQ: the row is gone, so its person is stated anew from what there is now. */
+/* HQ: After a row is deleted, match its membership again from the rows that remain. */
 static enum status swept(void *context, const char *origin, const uint8_t id[ID_SIZE])
 {
     struct sweep_context *sweep = context;

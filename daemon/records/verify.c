@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* verify.c - is my copy each origin's state?  One feed for the replica, after a mismatch,
- * or all of them for the operator. */
+/* verify.c - Run recounts as jobs, for one feed after a mismatch or for all feeds on
+ * request. */
 #include "daemon/records/verify.h"
 #include "daemon/records/recount.h"
 #include "daemon/turn/commit.h"
@@ -15,9 +15,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define FEEDS_PER_SLICE 32 /* when only the stored sums are looked at */
+#define FEEDS_PER_SLICE 32 /* when only the stored sums are checked */
 
-/* --- one feed, for the replica ------------------------------------------------------------ */
+/* --- one feed, for the fetch planner ------------------------------------------------------ */
 
 struct recount_job {
     struct job job;
@@ -26,7 +26,8 @@ struct recount_job {
     struct recount *recount;
 };
 
-/* If a tier was flipped since the snapshot, the result says nothing of its rows. */
+/* Leave out the tiers that switched generation since the snapshot, because their result is
+ * outdated. */
 static unsigned still_there(const struct node_feed *feed, unsigned tiers,
                             const struct recount_verdict *verdict)
 {
@@ -65,19 +66,19 @@ static void tell_result(struct node *node, struct recount_job *job)
         return;
     }
     if (status != OK)
-        return; /* the next mismatch asks again */
+        return; /* the next mismatch triggers another recount */
     tiers = still_there(feed, job->tiers & verdict.held, &verdict);
     tell_replica(node, job, tiers & ~verdict.wrong, true);
     tell_replica(node, job, tiers & verdict.wrong, false);
 }
 
-/* A recount reads a snapshot, which has only what is in the data file.  If the disk takes no
- * checkpoint, the state of the last one is recounted. */
+/* A recount reads a snapshot, which covers only the data file, so make a checkpoint first. If
+ * that fails, recount the state of the last checkpoint. */
 static bool waits_for_checkpoint(struct node *node, struct job *job)
 {
     if (commit_checkpoint(node) != AGAIN)
         return false;
-    job->stays = true; /* the very next turn begins with an empty log */
+    job->stays = true; /* run in the next turn, which starts with an empty log */
     return true;
 }
 
@@ -167,7 +168,7 @@ int64_t verify_next_ms(const struct node *node)
 struct verify_job {
     struct job job;
     enum recount_depth depth;
-    char origin[CODE_SIZE]; /* the feed before the next */
+    char origin[CODE_SIZE]; /* the feed that was opened last */
     struct recount *recount;
     verify_done *done;
     void *context;
@@ -198,8 +199,8 @@ static void feed_unreadable(struct verify_job *job, enum status status)
     note_difference(job, &unreadable, status_text(status));
 }
 
-/* R13.11: wrong tiers are counted once more for the replica.  Then it fetches them again, and
- * serves them to nobody until they have come. */
+/* R13.11: Recount the failed tiers for the fetch planner. It then fetches them again, and they
+ * are not served to peers until they arrive. */
 static void mend(struct node *node, const struct verify_job *job, unsigned wrong)
 {
     const uint32_t feed = feeds_find(node, job->origin);
@@ -234,7 +235,7 @@ static void feed_done(struct node *node, struct verify_job *job, enum status sta
     }
 }
 
-/* True when there is no feed left. */
+/* Return true when no feed is left. */
 static bool verify_step(struct node *node, struct verify_job *job)
 {
     bool done = false;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* answer.c - an answer ended: what that means for what was asked. */
+/* answer.c - Validate the final head of an answer, and report the outcome to the fetch
+ * planner. */
 #include "daemon/sync/answer.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/trust/quota.h"
@@ -12,7 +13,7 @@
 
 #include <string.h>
 
-#define UNPROVEN_MAX 3 /* if a head came so often and nobody can prove it, it counts as none */
+#define UNPROVEN_MAX 3 /* give up on a head that arrives unverifiable this many times */
 
 int answer_leading_tier(unsigned tiers)
 {
@@ -46,7 +47,7 @@ void answer_mismatched(struct node *node, uint32_t peer, uint32_t index, unsigne
 {
     node->turn->counters.mismatches++;
     node->feeds->list[index]->refused++;
-    if (peer == NO_PEER) /* it came in a file: nobody is asked less for it */
+    if (peer == NO_PEER) /* it came from a file, so there is no peer to back off from */
         return;
     feeds_tell(node, &(struct replica_input){ .kind = INPUT_MISMATCH,
                                               .peer = peer,
@@ -55,7 +56,7 @@ void answer_mismatched(struct node *node, uint32_t peer, uint32_t index, unsigne
                                               .answer = true });
 }
 
-/* They are asked for again after the longest pause, or when the roster changes. */
+/* The tiers are fetched again after the longest backoff, or when the roster changes. */
 void answer_pauses(struct node *node, uint32_t index, unsigned tiers)
 {
     FOR_TIERS (tier, tiers)
@@ -69,10 +70,12 @@ void answer_hq_has_no_more(struct node *node, uint32_t index)
         node->feeds->peers[peer]->claim[index][TIER_HQ] = (struct replica_claim){ 0, 0 };
 }
 
-/* No key proves the head of the answer.  True if that is no mismatch, since the head names a
- * newer roster than mine (R4.11).  HQ may hold tier hq at a head whose key is worth nothing any
- * more: if the same head comes again and again, HQ has nothing that I can take.  What others
- * send of tier federation meanwhile does not count. */
+/* Handle an answer whose head no key verifies. Return true if this is not a mismatch, because
+ * the head names a newer roster than this node has (R4.11).
+ *
+ * HQ may hold this node's hq tier at a head whose key is no longer valid. If the same head
+ * keeps arriving, HQ has nothing that this node can accept. Answers with only the federation
+ * tier do not affect that count. */
 static bool unproven(struct node *node, uint32_t index, const struct wire_changes *answer,
                      const struct head *head)
 {
@@ -92,7 +95,7 @@ static bool unproven(struct node *node, uint32_t index, const struct wire_change
     return false;
 }
 
-/* May the answer advance that tier, or mend its rows? */
+/* Check whether the answer may advance the tier or repair its rows. */
 static bool is_useful(const struct node_feed *feed, int tier, enum feed_verdict verdict,
                       const struct wire_changes *answer, const struct head *head)
 {
@@ -100,7 +103,7 @@ static bool is_useful(const struct node_feed *feed, int tier, enum feed_verdict 
         return true;
     if (answer->since != 0)
         return false;
-    /* Damaged rows are replaced even by the state where I stand (R13.11). */
+    /* Damaged rows may be replaced even by a snapshot of the current head (R13.11). */
     return verdict == FEED_SNAPSHOT ||
            (verdict == FEED_KNOWN && feed->replica.tier[tier].damaged &&
             memcmp(head->hash, feed->replica.feed.tier[tier].hash, HASH_SIZE) == 0);
@@ -138,11 +141,11 @@ bool answer_head_good(struct node *node, uint32_t index, const struct wire_chang
         else if (feed->replica.own && tier == TIER_HQ &&
                  (verdict == FEED_KNOWN || verdict == FEED_CLOSED_EPOCH ||
                   verdict == FEED_ENDED))
-            answer_hq_has_no_more(node, index); /* that will never lead on from mine */
+            answer_hq_has_no_more(node, index); /* it will never continue the local state */
     }
     if (!quota_allows(node, node->feeds->list[index], out_head)) {
         *out_tiers = 0;
-        answer_pauses(node, index, TIERS_BOTH); /* which is no mismatch */
+        answer_pauses(node, index, TIERS_BOTH); /* this is not a mismatch */
     }
     return true;
 }

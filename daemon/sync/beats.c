@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* beats.c - "this is still my newest head": an origin's own beats, and those of others. */
+/* beats.c - Sign and send this node's heartbeats, and verify and forward those of other
+ * nodes. */
 #include "daemon/sync/beats.h"
 #include "daemon/core/freshness.h"
 #include "daemon/records/day_start.h"
@@ -20,11 +21,12 @@
 
 #include <string.h>
 
-#define ANSWER_HQ_AFTER_MS 5000 /* R15.9: from one beat to the next that answers HQ's */
+#define ANSWER_HQ_AFTER_MS 5000 /* R15.9: minimum interval before answering HQ's heartbeat */
 #define OWN_BEAT_SPACING_MS 1000
-/* A chapter's time would be up just as HQ's next beat comes, and it would send two. */
+/* Without this delay, a chapter's timer would expire just as HQ's next heartbeat arrives, and
+ * the chapter would send two. */
 #define WAIT_FOR_HQ_MS 1000
-#define EPOCH_SHIFT 32 /* of boot */
+#define EPOCH_SHIFT 32 /* the epoch's position in `boot` */
 #define STARTS_MAX (UINT64_C(1) << 31)
 
 static void send_beat_bytes(struct node *node, const char *origin, struct slice envelope)
@@ -38,14 +40,15 @@ static void send_beat_bytes(struct node *node, const char *origin, struct slice 
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        /* R15.9: whoever has just dialled has perhaps not subscribed yet. */
+        /* R15.9: A peer that has just connected may not have subscribed yet. */
         if (link->dialled ? link->up : link->beat_due)
             turn_send(node, link->handle, mp_writer_bytes(writer));
         link->beat_due = false;
     }
 }
 
-/* Copies of a directory count their starts alike, but begin different epochs. */
+/* Include the epoch, because copies of a directory have the same count of starts but begin
+ * different epochs. */
 static uint64_t boot_of(uint64_t epoch, uint64_t starts)
 {
     return (epoch << EPOCH_SHIFT) + starts;
@@ -86,7 +89,7 @@ void beats_send_own(struct node *node)
     send_beat_bytes(node, node->self->code, slice_of(own->beat.bytes, own->beat.size));
 }
 
-/* R15.2: the epoch goes first, since a restored directory has counted fewer starts. */
+/* R15.2: Compare the epoch first, because a restored directory has counted fewer starts. */
 static bool beat_is_newer(const struct beat *beat, const struct beat *than)
 {
     if (beat->epoch != than->epoch)
@@ -94,8 +97,9 @@ static bool beat_is_newer(const struct beat *beat, const struct beat *than)
     return beat->boot != than->boot ? beat->boot > than->boot : beat->counter > than->counter;
 }
 
-/* R15.6: a beat of mine came that I did not send.  This directory was set back, or another copy
- * of it ran.  Peers take my beats again once they are newer than that one. */
+/* R15.6: Handle a heartbeat of this node's feed that this node did not send. Either the
+ * directory was rolled back, or a copy of it ran. Raise the count of starts, because peers
+ * accept only heartbeats that are newer than that one. */
 static void outnumber_other_copy(struct node *node, const struct beat *beat)
 {
     const uint64_t starts = beat->boot - boot_of(beat->epoch, 0);
@@ -122,7 +126,8 @@ static void note_own_beat(struct node *node, const struct beat *beat)
         outnumber_other_copy(node, beat);
 }
 
-/* Does a beat of mine name a head that I lack, or did I not send it? */
+/* Check whether a heartbeat of this node's feed names a head that this node lacks, or was not
+ * sent by this node. */
 static bool is_news_of_me(const struct node *node, const struct beat *beat)
 {
     const struct feed_mark *mine = feeds_own_mark(node);
@@ -132,7 +137,7 @@ static bool is_news_of_me(const struct node *node, const struct beat *beat)
 
     if (feed_compare(beat->epoch, beat->seq, mine->epoch, mine->seq) <= 0)
         return beat_is_newer(beat, &last);
-    /* Every hello shows that one again; once is proof enough. */
+    /* Every hello repeats that heartbeat, but it needs to be verified only once. */
     return feed_compare(beat->epoch, beat->seq, node->signing->proven_epoch,
                         node->signing->proven_seq) > 0;
 }
@@ -148,7 +153,7 @@ static void note_hq_beat(struct node *node, const struct beat *beat)
     pending_work_beat(node, restarted ? OWN_BEAT_SPACING_MS : ANSWER_HQ_AFTER_MS);
 }
 
-/* What a relay forged is charged to the relay, not to the origin. */
+/* A forged heartbeat is charged to the peer that delivered it, not to the origin. */
 static bool check_signature(struct node *node, uint32_t peer, struct node_feed *feed,
                             const struct beat *beat, struct slice envelope)
 {
@@ -175,9 +180,10 @@ static void keep(struct node_feed *feed, uint32_t peer, const struct beat *beat,
     feed->beat.size = (uint16_t)envelope.size;
 }
 
-/* --- beats that wait (R15.10) ------------------------------------------------------------- */
+/* --- deferred heartbeats (R15.10) --------------------------------------------------------- */
 
-/* Does it say no more than that its origin, whose head this node has, is still there? */
+/* Check whether the heartbeat says only that its origin is still alive at the head that this
+ * node has. */
 static bool only_repeats(const struct node_feed *feed, const struct beat *beat)
 {
     const struct beat *held = &feed->replica.beat;
@@ -189,8 +195,9 @@ static bool only_repeats(const struct node_feed *feed, const struct beat *beat)
            memcmp(beat->federation, held->federation, HASH_SIZE) == 0;
 }
 
-/* Else each node would check a signature of each chapter twice a minute, mostly for nobody.
- * Only HQ's link may do this, since a forged beat would take the place of a good one. */
+/* Defer the signature check until the heartbeat is needed. Every node would otherwise verify
+ * two signatures per chapter per minute, mostly in vain. Defer only heartbeats from HQ's link,
+ * because a forged one would displace a valid one. */
 static bool let_wait(struct node *node, const struct link *link, uint32_t index,
                      const struct beat *beat, struct slice envelope)
 {
@@ -234,7 +241,7 @@ void beats_take_all_waiting(struct node *node)
         beats_take_waiting(node, i);
 }
 
-/* --- beats that are taken at once --------------------------------------------------------- */
+/* --- heartbeats that are verified at once ------------------------------------------------- */
 
 /* R15.2, R15.3 */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
@@ -286,8 +293,8 @@ void beats_show(struct node *node, const struct link *link, uint32_t index)
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
-/* R15.5: the origin itself sent an older beat than the one that I hold.  So the origin does not
- * know of mine, nor perhaps of the head that mine names. */
+/* R15.5: If the origin itself sends an older heartbeat than the one held here, send it the
+ * newer one. The origin has lost that heartbeat, and perhaps also the head that it names. */
 static void show_newer(struct node *node, const struct link *link, uint32_t index,
                        const struct beat *beat)
 {
@@ -298,7 +305,8 @@ static void show_newer(struct node *node, const struct link *link, uint32_t inde
         beats_show(node, link, index);
 }
 
-/* R11.1: an origin does not subscribe to itself, and may be two daemons. */
+/* R11.1: An origin does not subscribe to its own topic, and two daemons may be running as that
+ * origin. */
 static void show_on_other_links(struct node *node, const struct link *link, uint32_t index)
 {
     for (size_t i = 0; i < node->links->count; i++) {
@@ -335,11 +343,12 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
                                  node->feeds->list[index]->replica.beat_at_ms);
         if (node->self->is_hq && strcmp(node->feeds->peers[link->peer]->code, beat.origin) == 0)
             show_on_other_links(node, link, index);
-        /* R23.7: a beat that is relayed, or stands in a hello, may be of any age. */
+        /* R23.7: Use only direct heartbeats. One that is forwarded or in a hello may be of any
+         * age. */
         if (link->greeted && strcmp(beat.origin, "hq") == 0 && links_is_to_hq(node, link))
             day_start_note_beat(node, &beat);
     }
-    /* R14.5: whoever holds the other head sees the fork when I show mine. */
+    /* R14.5: Send this node's head, so that the holder of the other head detects the fork. */
     if ((other = feed_beat_conflict(&node->feeds->list[index]->replica.feed, &beat)) != NULL)
         evidence_show_head(node, link, index, other);
 }

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* broadcast_tree.c - an origin's parent is HQ for as long as HQ hands its beats on; else it has none,
- * and every link brings it.
+/* broadcast_tree.c - Choose which origins to subscribe to on each link.
  *
- * Plumtree takes whoever delivers first.  But all chapters dial HQ, so no tree is flatter than
- * HQ's; it has no cycles to mend, and no relay can make itself a parent by being quick. */
+ * An origin's parent is HQ for as long as HQ forwards its heartbeats. Otherwise it has no
+ * parent, and every link subscribes to it. Plumtree would choose the peer that delivers first.
+ * But all chapters dial HQ, so no tree is flatter than the one rooted there. That tree also has
+ * no cycles to fix, and no other peer can make itself a parent by being fast. */
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -14,7 +15,8 @@
 
 #include <string.h>
 
-#define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000) /* before operators are told of silence */
+/* shorter than the silence that is reported */
+#define BEAT_OVERDUE_MS (BEAT_INTERVAL_MS + 2000)
 
 void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32_t index,
                               int64_t first_ms)
@@ -29,8 +31,8 @@ void broadcast_tree_graft(struct node *node, uint32_t index)
     node->broadcast_tree->of[index].until_ms = 0;
 }
 
-/* What HQ has failed to bring, others lack as well.  They get it unasked: else each hop
- * would wait for a hint of its own. */
+/* If HQ failed to deliver an event, other nodes lack it too. Publish it under the topic "",
+ * which all of them receive. Otherwise each hop would wait for its own hint. */
 const char *broadcast_tree_note_event(struct node *node, uint32_t peer, uint32_t index)
 {
     const char *origin = node->feeds->list[index]->replica.feed.origin;
@@ -53,7 +55,7 @@ static bool reaches_hq(const struct node *node)
     return false;
 }
 
-/* True if the subscriptions are out of date. */
+/* Update which origins are pruned. Return true if the subscriptions must change. */
 static bool choose(struct node *node)
 {
     struct broadcast_tree *broadcast_tree = node->broadcast_tree;
@@ -71,13 +73,13 @@ static bool choose(struct node *node)
         changed = true;
         broadcast_tree->of[i].pruned = !broadcast_tree->of[i].pruned;
         if (!broadcast_tree->of[i].pruned &&
-            (!hq || broadcast_tree->of[i].until_ms != 0)) /* not by a hint */
+            (!hq || broadcast_tree->of[i].until_ms != 0)) /* not caused by a hint */
             broadcast_tree->hello_at_ms = soonest > now ? soonest : now;
     }
     return changed;
 }
 
-/* Nothing is left out where no hint would tell of it, nor while the own feed is in doubt. */
+/* Subscribe to everything if the peer sends no hints, or while this node is recovering. */
 static enum link_topics topics_for(const struct node *node, const struct link *link)
 {
     if (!link->hints || node->signing->recovering)
@@ -92,7 +94,7 @@ static void subscribe(struct node *node, const struct link *link)
     size_t count = 0;
 
     if (link->topics != TOPICS_ALL) {
-        topics.count = 1; /* "": the publisher's own matters */
+        topics.count = 1; /* the topic "", for messages about the publisher itself */
         count = feeds_order(node, order);
     }
     for (size_t i = 0; i < count; i++)
@@ -122,8 +124,7 @@ void broadcast_tree_turn(struct node *node)
         turn_now(node) >= node->broadcast_tree->hello_at_ms) {
         node->broadcast_tree->hello_at_ms = 0;
         node->broadcast_tree->hello_sent_ms = turn_now(node);
-        node->pending_work->hellos_due =
-            true; /* for the newest beats, of which no hint tells */
+        node->pending_work->hellos_due = true; /* hints do not carry the newest heartbeats */
     }
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* chunk.c - the next piece of a feed's rows, for a peer or a local program (R12.5, R12.6). */
+/* chunk.c - Encode the next chunk of a feed's rows (R12.5, R12.6). */
 #include "daemon/sync/chunk.h"
 #include "daemon/io/store.h"
 #include "daemon/turn/self.h"
@@ -7,7 +7,8 @@
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
-/* Packs rows after *reached until the chunk is full.  *out_more: the rows did not end. */
+/* Encode the rows after *reached until the chunk is full. *out_more is false if the rows
+ * ended. */
 static enum status fill(struct node *node, struct mp_writer *rows, uint32_t generation,
                         unsigned tiers, uint64_t *reached, size_t *out_count, bool *out_more)
 {
@@ -39,7 +40,7 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t gene
     return rows->status;
 }
 
-/* The rows are packed apart, since their count stands before them in the message. */
+/* Encode the rows into a separate buffer, because their count precedes them in the message. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
                         const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, uint64_t *reached, bool *out_more)

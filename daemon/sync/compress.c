@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* compress.c - a chunk of changes as one Zstandard frame. */
+/* compress.c - Compress and decompress chunks with Zstandard. */
 #include "daemon/sync/compress.h"
 
 #include "chapterd/limits.h"
@@ -17,7 +17,7 @@ void compress_buffer_done(struct compress_buffer *bytes)
     bytes->data = NULL;
 }
 
-/* No other message begins so: they are arrays. */
+/* No other message starts with these bytes, because the others are MessagePack arrays. */
 bool compress_is_frame(struct slice message)
 {
     static const uint8_t magic[] = { 0x28, 0xb5, 0x2f, 0xfd };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* delivery.c - how far HQ has this chapter's own feed, and since when it lacks something. */
+/* delivery.c - Track how long this chapter's changes have been waiting to reach HQ. */
 #include "daemon/sync/delivery.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -13,7 +13,7 @@ static int compare_claims(const struct replica_claim *a, const struct replica_cl
     return feed_compare(a->epoch, a->seq, b->epoch, b->seq);
 }
 
-/* What HQ said, if it said something; with its link that is forgotten. */
+/* Save HQ's latest claim, because the planner forgets claims when the link goes down. */
 static void hear_hq(struct node *node, int64_t now)
 {
     struct delivery *delivery = node->delivery;
@@ -41,7 +41,7 @@ static void drop_delivered(struct delivery *delivery)
             delivery->mark_count * sizeof delivery->marks[0]);
 }
 
-/* When there is no room, the last mark takes in what is newer: the oldest one tells. */
+/* When the list is full, extend the last mark. Only the oldest mark's time is reported. */
 static void mark_written(struct delivery *delivery, const struct replica_claim *mine,
                          int64_t now)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dial.c - whom this node dials, and who is hung up on. */
+/* dial.c - Connect to the chosen peers, and close the links that are no longer needed. */
 #include "daemon/sync/dial.h"
 #include "daemon/core/peer.h"
 #include "daemon/trust/roster.h"
@@ -52,10 +52,10 @@ static void dial(struct node *node, const struct roster_entry *entry, const char
     link->peer = feeds_make_peer(node, entry->code);
 }
 
-/* --- where a peer may be ------------------------------------------------------------------ */
+/* --- a peer's addresses ------------------------------------------------------------------- */
 
-/* As the roster says; and HQ also where it answered before, for it may have moved back, or
- * announce what cannot be reached from here. */
+/* A peer's addresses. The first comes from the roster. HQ is also tried where it last answered,
+ * because it may have moved back or may advertise an address that this node cannot reach. */
 struct target {
     const struct roster_entry *entry;
     const char *address[2];
@@ -74,8 +74,8 @@ static void target_of(const struct node *node, const struct roster_entry *entry,
         out->address[out->count++] = known;
 }
 
-/* The first address is the one that counts.  While nobody answers there, another one is used
- * for as long as it answers. */
+/* Check whether the preferred, first address works. Until it does, another address is used for
+ * as long as the peer answers there. */
 static bool is_settled(struct node *node, const struct target *target)
 {
     const struct link *first = dialled_link(node, target->entry->curve_key, target->address[0]);
@@ -180,7 +180,7 @@ void dial_follow(struct node *node)
 
     node->pending_work->dial_due = false;
     if (node->self->is_hq) {
-        dial_turn(node); /* ends what was a trial */
+        dial_turn(node); /* closes the link of a finished probe */
         return;
     }
     if (hq != NULL && hq->present && hq->entry.address[0] != '\0') {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* events.c - events as they come: judged, parked, applied, passed on. */
+/* events.c - Validate incoming events, then park or apply them, and forward them. */
 #include "daemon/sync/events.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/apply.h"
@@ -20,7 +20,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* The changes of a message: judging and putting go through them twice. */
+/* An iterator over a message's changes. They are read twice, to validate and to store them. */
 struct list_context {
     const struct change *changes;
     size_t count;
@@ -44,8 +44,8 @@ static void list_rewind(void *context)
     list->next = 0;
 }
 
-/* Does the origin's clock go like this node's?  What bears another time may only have come
- * late; if it bears this node's, that is hardly by chance. */
+/* Note whether the origin's clock agrees with this node's. A different timestamp may only mean
+ * that the change arrived late, but a matching one is unlikely to be chance. */
 static void note_clock(struct node_feed *feed, const struct change *newest)
 {
     const int64_t now_s = clock_wall_ms() / 1000;
@@ -120,7 +120,7 @@ void events_publish(struct node *node, const char *topic, const struct wire_even
     links_publish(node, topic, mp_writer_bytes(writer));
 }
 
-/* R13.4: the tiers of an event that would advance this node; 0 if none, whatever the reason. */
+/* R13.4: Return the tiers that the event would advance, or 0 if it would advance none. */
 static unsigned event_tiers(struct node *node, uint32_t index, const struct wire_event *event,
                             const struct head *head, unsigned *out_gaps,
                             const struct feed_mark **out_other)
@@ -149,8 +149,8 @@ static unsigned event_tiers(struct node *node, uint32_t index, const struct wire
     return tiers;
 }
 
-/* R13.2: the same event comes from every peer.  If it was applied in every tier that it has for
- * me, the head alone tells so, and nothing more is read. */
+/* R13.2: The same event can arrive from every peer. Its head is enough to tell that it was
+ * already applied in every tier that this node follows, so the rest is not parsed. */
 static bool event_known(const struct node *node, struct slice message)
 {
     const struct node_feed *feed;
@@ -172,7 +172,7 @@ static bool event_known(const struct node *node, struct slice message)
     return feed_remembers(&feed->replica.feed, &head);
 }
 
-/* R13.1, R13.3: form, place in the roster and signature; the cheap questions first. */
+/* R13.1, R13.3: Check the format, the origin and the signature, cheapest first. */
 static bool event_proven(struct node *node, uint32_t peer, const struct wire_event *event,
                          struct head *out_head, uint32_t *out_index)
 {
@@ -201,8 +201,8 @@ static void note_claim(struct node *node, uint32_t peer, uint32_t index, unsigne
 {
     struct replica_peer *holder = node->feeds->peers[peer];
 
-    /* Whoever hands an event over has it.  Nothing is to be fetched yet: perhaps the event
-     * itself is applied in a moment. */
+    /* A peer that delivers an event holds it. Do not plan a fetch yet, because the event itself
+     * may be applied in a moment. */
     FOR_TIERS (tier, tiers)
         if (feed_compare(head->epoch, head->seq, holder->claim[index][tier].epoch,
                          holder->claim[index][tier].seq) > 0)
@@ -242,14 +242,14 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
         const char *topic = broadcast_tree_note_event(node, peer, index);
 
         if (event->tiers == TIERS_FEDERATION || BUG(HQ_TIER_PUBLISHED))
-            links_publish(node, topic, message); /* as it came */
+            links_publish(node, topic, message); /* forward it unchanged */
         else
             events_publish(node, topic, event);
     }
     events_unpark(node, index);
 }
 
-/* The steps of section 13, in their order. */
+/* Follow the steps of PROTOCOL.md, section 13, in order. */
 static void take(struct node *node, uint32_t peer, struct slice message)
 {
     struct wire_event event;
@@ -310,7 +310,7 @@ void events_on_message(struct node *node, struct link *link, struct slice messag
     take(node, link->peer, message);
 }
 
-/* What was parked is handed in again: it is applied, or known by now, or parks once more. */
+/* Process the parked events again. Each is applied, dropped as known, or parked again. */
 void events_unpark(struct node *node, uint32_t index)
 {
     struct node_feed *feed = node->feeds->list[index];

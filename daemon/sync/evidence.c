@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* evidence.c - heads that peers show: proofs of fork, kept and passed on; of the own feed, that
- * this copy is from the past; of keys that were given up. */
+/* evidence.c - Store and forward the proof of forks, and act on single heads that peers send.
+ *
+ * A single head can show that this node is an old copy, or that a retired key was used. */
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
@@ -51,7 +52,7 @@ static void flood_evidence(struct node *node, const char *origin, struct slice a
     links_flood(node, origin, mp_writer_bytes(writer), LINKS_ALL);
 }
 
-/* R14.2: two valid heads of one origin and epoch conflict. */
+/* R14.2: Freeze the feed, because two valid heads of one origin and epoch conflict. */
 static void freeze(struct node *node, uint32_t index, struct slice a, struct slice b,
                    uint64_t epoch)
 {
@@ -103,8 +104,8 @@ static void pass_to_origin(struct node *node, uint32_t peer, const char *origin,
         turn_send(node, link->handle, message);
 }
 
-/* R14.9: HQ came past that head with a delta, so only the origin remembers whether it signed
- * it. */
+/* R14.9: HQ skipped over that head with a delta, so only the origin can tell whether the head
+ * is part of its history. */
 static bool must_be_asked_about(const struct node *node, const struct feed *feed,
                                 const struct head *head)
 {
@@ -154,8 +155,8 @@ void evidence_note_begun_before(struct node *node, struct slice envelope)
         node->feeds->list[index]->begun_before = true;
 }
 
-/* No key in force proves the head.  Its origin looks at it (R14.10), and HQ passes it on to
- * there (R14.9). */
+/* Handle a head that no current key verifies. Its origin examines it (R14.10), and HQ forwards
+ * it to the origin (R14.9). */
 static void on_unproven(struct node *node, uint32_t peer, const struct wire_evidence *evidence,
                         struct slice message)
 {
@@ -234,7 +235,7 @@ static bool find_evidence(struct store_txn *txn, const struct node_feed *feed,
 
     if (store_list_evidence(txn, feed->stored.origin, pairs, EVIDENCE_MAX, &count) != OK)
         return false;
-    /* The newest first: older ones are of epochs that HQ has closed since. */
+    /* Search from the newest pair. Older ones belong to epochs that HQ has closed. */
     while (count > 0)
         if (head_read(signed_head_bytes(&pairs[--count][0]), &head) == OK &&
             head.epoch == feed->replica.feed.freeze_epoch) {
@@ -244,8 +245,8 @@ static bool find_evidence(struct store_txn *txn, const struct node_feed *feed,
     return false;
 }
 
-/* Does the node stand alone at its head, and cannot tell whose fault that is?  No key proves
- * the head any more; or sound rows do not lead on to what the origin signed since. */
+/* Check whether this node is stuck at its head of a feed, and cannot tell why. Either no key
+ * verifies the head any more, or undamaged rows do not lead to the origin's later heads. */
 static bool stands_alone(const struct node *node, const struct node_feed *feed)
 {
     const struct roster_node *place = roster_find(node, feed->stored.origin);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* file.c - a feed out of a file: the same chunks as over a link, built and judged by the same
- * code.  There is no peer to be asked again, or to be trusted less. */
+/* file.c - Apply a feed from a file, with the same code that stages and validates a fetch.
+ *
+ * There is no peer to ask again or to back off from. */
 #include "daemon/sync/file.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/staging.h"
@@ -13,7 +14,7 @@
 
 #include <string.h>
 
-#define NO_REQUEST UINT64_MAX /* no want of a link has that number */
+#define NO_REQUEST UINT64_MAX /* no fetch request has this number */
 
 const char *file_outcome_name(enum file_outcome outcome)
 {
@@ -24,7 +25,7 @@ const char *file_outcome_name(enum file_outcome outcome)
     return words[outcome];
 }
 
-/* R13.6: it is not applied, but proves what I signed. */
+/* R13.6: This node's feed is not applied, but its head proves what this node has signed. */
 static enum file_outcome take_own(struct node *node, const struct wire_changes *chunk)
 {
     struct head head;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hello.c - links, hellos and vectors: who has what? */
+/* hello.c - Exchange hellos and version vectors, and react to links that come up or go down. */
 #include "daemon/sync/hello.h"
 #include "chapterd/version.h"
 #include "daemon/records/day_start.h"
@@ -25,7 +25,7 @@
 #include <string.h>
 
 #define OWN_BEAT_SPACING_MS 1000
-#define DOUBT_AHEAD_MS 3000 /* of the beat, which goes another way than the hello */
+#define DOUBT_AHEAD_MS 3000 /* a hello's lead over the heartbeat, which takes another path */
 #define TROUBLE_LOG_MS 60000
 
 /* --- links -------------------------------------------------------------------------------- */
@@ -61,7 +61,8 @@ void hello_on_link_down(struct node *node, const struct transport_message *messa
     links_peer_maybe_down(node, link->peer, link->denied ? LINKS_DENIED : LINKS_CLOSED);
 }
 
-/* What is tried again and again says the same for hours, or two things in turn. */
+/* Check whether a trouble is worth logging. Retries can report the same one for hours, or
+ * alternate between two. */
 static bool is_news(const struct node *node, const struct link_trouble *trouble)
 {
     return trouble->kind != TROUBLE_NONE && trouble->kind != TROUBLE_REFUSED &&
@@ -104,18 +105,18 @@ void hello_on_trouble(struct node *node, const struct transport_message *message
                    message->from != NULL ? message->from : "");
     if (same)
         return;
-    if (is_news(node, trouble) && !link->probe) { /* who asked is told */
+    if (is_news(node, trouble) && !link->probe) { /* a probe reports to its requester */
         trouble->logged = trouble->kind;
         trouble->logged_ms = turn_now(node);
         log_trouble(node, link, message->port);
     }
     if (message->port == PORT_XPUB && link->up)
-        hello_send(node, link); /* which says whether this node can subscribe */
+        hello_send(node, link); /* tell the peer whether this node can subscribe */
 }
 
-/* --- the vector --------------------------------------------------------------------------- */
+/* --- the version vector ------------------------------------------------------------------- */
 
-/* Indices of the feeds that have a head, in ascending order of origin. */
+/* List the indices of the feeds that have a head, sorted by origin. */
 static size_t ordered_feeds(struct node *node, uint32_t out_order[ORIGINS_MAX])
 {
     const size_t all = feeds_order(node, out_order);
@@ -205,7 +206,7 @@ static void send_vector(struct node *node)
 
     wire_write_vector(writer, vector_hash(node));
     links_flood(node, "", mp_writer_bytes(writer), LINKS_DIALLED);
-    /* If a hello or its answer was lost, equal vectors would never lead to another one. */
+    /* Retry unanswered hellos. Equal version vectors would never trigger another one. */
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].dialled && node->links->list[i].up &&
             !node->links->list[i].greeted)
@@ -257,7 +258,7 @@ static void on_own_entry(struct node *node, const struct link *link,
         evidence_show_head(node, link, node->feeds->own, other);
     if (!node->signing->recovering)
         return;
-    /* My feed may be fetched back from that peer; tier hq from HQ alone. */
+    /* This node may fetch its feed back from that peer, but the hq tier only from HQ. */
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
         feeds_tell(node, &(struct replica_input){
                              .kind = INPUT_CLAIM,
@@ -268,8 +269,8 @@ static void on_own_entry(struct node *node, const struct link *link,
                              .seq = tier == TIER_HQ ? entry->hq_seq : entry->seq });
 }
 
-/* R10.4: a chapter that does not know its own highest head has lost something.  It is shown the
- * proof before it signs those seqs again. */
+/* R10.4: A chapter that does not know its own newest head has lost data. Send it the proof
+ * before it reuses those sequence numbers. */
 static void show_its_own_head(struct node *node, const struct link *link, uint32_t index,
                               const struct wire_hello_entry *entry)
 {
@@ -279,7 +280,7 @@ static void show_its_own_head(struct node *node, const struct link *link, uint32
 
     if (strcmp(node->feeds->peers[link->peer]->code, entry->origin) != 0)
         return;
-    /* HQ may hold tier hq further than tier federation. */
+    /* At HQ, the hq tier may be ahead of the federation tier. */
     if (feed_compare(marks[TIER_HQ].epoch, marks[TIER_HQ].seq, mark->epoch, mark->seq) > 0)
         mark = &marks[TIER_HQ];
     if (feed_compare(mark->epoch, mark->seq, entry->epoch, entry->seq) > 0)
@@ -325,8 +326,8 @@ static void on_entry(struct node *node, const struct link *link,
     }
 }
 
-/* Does the peer say that it holds a newer head of mine?  Then I sign nothing before the proof
- * comes, or SIGN_WAIT_MS have passed. */
+/* Check whether the peer claims a newer head of this node's feed. If so, this node signs
+ * nothing until the proof arrives or SIGN_WAIT_MS has passed. */
 static bool claims_more_of_me(const struct node *node, const struct link *link)
 {
     const struct replica_claim *claim =
@@ -366,7 +367,7 @@ static void take_entries(struct node *node, const struct link *link, struct wire
     }
     if (named_itself || (index = feeds_find(node, hello->code)) == NO_PEER)
         return;
-    /* Without an entry of its own feed the peer stands at 0, 0 there. */
+    /* A hello with no entry for the peer's own feed means position (0, 0). */
     memset(&entry, 0, sizeof entry);
     memcpy(entry.origin, hello->code, CODE_SIZE);
     show_its_own_head(node, link, index, &entry);
@@ -410,8 +411,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;
     node->links->contacts[link->peer].knows_days = (hello.capabilities & WIRE_DAYS) != 0;
     node->links->contacts[link->peer].vouches = (hello.capabilities & WIRE_VOUCHES) != 0;
-    /* HQ's keys go before what they signed; and again with each later hello, since the first
-     * may have been lost. */
+    /* Send HQ's keys before anything that they signed. Repeat them with each later hello,
+     * because the first message may have been lost. */
     if (!*out_first || !link->dialled || !hello.reply)
         hq_keys_greet(node, link);
     take_entries(node, link, &hello, *out_first);
@@ -421,7 +422,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
         node->signing->hello_done = true;
     evidence_show(node, link);
     evidence_show_lone_heads(node, link);
-    /* R15.9: a beat of HQ makes all others send theirs, so the new link has fresh ones soon. */
+    /* R15.9: A heartbeat from HQ makes all chapters send theirs, so the new peer soon has fresh
+     * ones. */
     if (node->self->is_hq && !hello.reply) {
         link->beat_due = true;
         pending_work_beat(node, OWN_BEAT_SPACING_MS);
@@ -431,8 +433,9 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
 
 /* --- timers ------------------------------------------------------------------------------- */
 
-/* R23.5: before a beat of HQ, all must know what it says of days.  While it would be a false
- * denial that is said each time, since a hello may be lost.  False: the beat must wait. */
+/* R23.5: Before HQ sends a heartbeat, every peer must know whether HQ vouches for its clock.
+ * While a count date is overdue, a heartbeat could wrongly deny it. Repeat the hello each time
+ * in that case, since one may be lost. Return false if the heartbeat must wait. */
 static bool tell_doubt(struct node *node)
 {
     const bool vouches = day_start_vouches(node);

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hints.c - a hint is an event that leads from its head to its head.  So it is signed, shows a
- * fork, and is a gap to whoever lacks that head, in every version. */
+/* hints.c - Send hints, and fetch the changes that do not arrive soon after one.
+ *
+ * A hint is an event with no changes, which starts and ends at the same head. It is therefore
+ * signed and can reveal a fork. A node of any version that lacks the head treats it as a
+ * gap. */
 #include "daemon/sync/hints.h"
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/turn/feeds.h"
@@ -18,14 +21,15 @@
 
 /* --- sending ------------------------------------------------------------------------------ */
 
-/* At HQ everybody subscribes to all but its own events: only the origin may lack the head. */
+/* Chapters subscribe at HQ to all events except their own, so HQ sends a hint only to the
+ * origin. */
 static void send_hint(struct node *node, uint32_t index)
 {
     const struct node_feed *feed = node->feeds->list[index];
     const struct signed_head *head = &feed->stored.tier[TIER_FEDERATION].head;
     struct mp_writer *writer = turn_writer(node);
 
-    if (head->size == 0) /* the turn that had put it was dropped */
+    if (head->size == 0) /* the turn that stored it was rolled back */
         return;
     wire_write_event_begin(writer, TIERS_FEDERATION,
                            feeds_mark(node, index, TIER_FEDERATION)->seq,
@@ -61,7 +65,7 @@ static void send_due(struct node *node)
 
 /* --- waiting ------------------------------------------------------------------------------ */
 
-/* A hint overtakes a large event: a millisecond more for each change. */
+/* A hint can overtake a large event, so wait one more millisecond for each missing change. */
 static void begin_wait(struct node *node, uint32_t index)
 {
     struct hinted *hinted = &node->hints->of[index];
@@ -96,11 +100,12 @@ static void end_wait(struct node *node, uint32_t index)
     hinted->until_ms = 0;
     if (feeds_mark(node, index, TIER_FEDERATION)->seq != hinted->from_seq || feed->building ||
         feed->replica.pull[TIER_FEDERATION].active) {
-        begin_wait(node, index); /* they are coming */
+        begin_wait(node, index); /* the changes are arriving */
         return;
     }
     broadcast_tree_graft(node, index);
-    /* As a claim, not a proof: the roster may have made the head's key void meanwhile. */
+    /* Pass it on as a claim, not as verified. The roster may have retired the head's key by
+     * now. */
     if (node->feeds->peers[hinted->peer]->up)
         feeds_tell(node, &(struct replica_input){ .kind = INPUT_CLAIM,
                                                   .peer = hinted->peer,

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* link_log.c - the log's account of other nodes: who was reached, who was lost, and why. */
+/* link_log.c - Log changes in the connections to peers, and summarize those that flap. */
 #include "daemon/sync/link_log.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -12,8 +12,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LOOK_MS 5000   /* what time alone brings is looked for so often */
-#define CODES_SIZE 512 /* of those that a line names */
+#define LOOK_MS 5000   /* the interval between checks for timeouts */
+#define CODES_SIZE 512 /* for the chapter codes in one log line */
 
 static unsigned long long seconds(int64_t ms)
 {
@@ -90,7 +90,7 @@ static void note_change(struct node *node, uint32_t index, int64_t now)
     }
 }
 
-/* An unsteady peer has calmed down, or it is time for a summary. */
+/* Log a summary of a flapping peer when it has become stable or the interval has passed. */
 static void sum_up(struct node *node, uint32_t index, int64_t now)
 {
     struct link_log_peer *peer = &node->link_log->peers[index];
@@ -104,7 +104,7 @@ static void sum_up(struct node *node, uint32_t index, int64_t now)
     peer->told_ms = peer->window_ms = now;
 }
 
-/* --- who does not answer ------------------------------------------------------------------ */
+/* --- peers that do not answer ------------------------------------------------------------- */
 
 static void tell_missed(struct node *node, const struct link *link, int64_t now)
 {
@@ -127,7 +127,7 @@ static void tell_missed(struct node *node, const struct link *link, int64_t now)
               code, link->address, seconds(now - link->since_ms), code);
 }
 
-/* HQ dials nobody: whoever does not come would never be mentioned. */
+/* HQ dials no peers, so a chapter that never connects would otherwise not appear in its log. */
 static void tell_absent(struct node *node, int64_t now)
 {
     char codes[CODES_SIZE] = "";

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peer_limits.c - how much of this node a peer may take.  Nodes that do as the protocol says stay far
- * below these limits.  What is beyond is dropped, and whoever sends nothing but nonsense is cut
- * off for a while.  A peer's links count together, since links are easily made anew. */
+/* peer_limits.c - Define and enforce the rate limits for each peer.
+ *
+ * Nodes that follow the protocol stay far below these limits. Excess messages are dropped, and
+ * a peer that keeps sending malformed ones is disconnected for a while. All links of a peer
+ * share its limits, because opening a new link is easy. */
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -12,26 +14,28 @@
 
 #include <string.h>
 
-/* A link has one hello each 2 s and its answer; a new beat comes each 500 ms at the most. */
+/* A link normally carries at most one hello and its reply every 2 s. An origin sends at most
+ * one new heartbeat every 500 ms. */
 static const struct rate_limit hellos = { 16, 4 };
 
 static const struct rate_limit beats = { 16, 4 };
 
-/* After each hello some may come for each feed. */
+/* Each hello may be followed by a few of these for each feed. */
 static const struct rate_limit proofs = { 1024, 64 };
 
-/* Honest peers send some, too: by keys that this node's copy of the roster does not have
- * yet. */
+/* Honest peers also send some, signed with keys that are not yet in this node's roster. */
 static const struct rate_limit unproven = { 256, 64 };
 
 static const struct rate_limit malformed = { 32, 1 };
 
-/* A token comes back each second.  What was not relayed is shown again with the next hello. */
+/* One token is refilled per second. Evidence that is not forwarded comes again with the next
+ * hello. */
 #define RELAY_COST 10
 
 static const struct rate_limit relays = { 4 * RELAY_COST, 1 };
 
-/* A token comes back each second.  A chapter needs a new entry only after a mishap. */
+/* One token is refilled per second. A chapter needs a new roster entry only after an
+ * incident. */
 #define ENTRY_COST 30
 
 static const struct rate_limit entries = { 16 * ENTRY_COST, 1 };
@@ -115,6 +119,6 @@ void peer_limits_note_flood(struct node *node, const uint8_t key[KEY_SIZE])
     const struct roster_node *place = roster_find_key(node, key);
     const uint32_t peer = place != NULL ? feeds_find_peer(node, place->entry.code) : NO_PEER;
 
-    if (peer != NO_PEER) /* else it has no link that could be dropped */
+    if (peer != NO_PEER) /* otherwise there is no link to drop */
         cut(node, peer, "subscriptions");
 }

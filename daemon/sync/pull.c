@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pull.c - fetching what is missing: one want, its chunks, and what they lead to.
+/* pull.c - Send fetch requests and process the chunks of their answers.
  *
- * An answer that is a single chunk is judged and applied like an event.  A longer one is built:
+ * An answer of a single chunk is validated and applied like an event. A longer one is staged:
  *
- *   1. Its chunks are put under a fresh number, durably; after a crash that goes on.
- *   2. A delta is judged against my rows, and put among them.
- *   3. A snapshot takes the place of my rows.  So does a delta that is too long for one
- *      transaction, after my unchanged rows were copied into it. */
+ *   1. Its chunks are stored in a new generation, so the fetch can resume after a crash.
+ *   2. A delta is validated against the local rows and then applied to them.
+ *   3. A snapshot replaces the local rows.  So does a delta that is too long for one
+ *      transaction, after the unchanged local rows have been copied into it. */
 #include "daemon/sync/pull.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/broadcast_tree.h"
@@ -23,7 +23,7 @@
 
 /* --- asking ------------------------------------------------------------------------------- */
 
-/* R12.14: may that peer go on with what was staged? */
+/* R12.14: Check whether this peer may resume the staged fetch. */
 static bool staging_goes_on(struct node *node, const struct store_staging *staging,
                             const struct replica_effect *effect, const struct link *link)
 {
@@ -36,7 +36,7 @@ static bool staging_goes_on(struct node *node, const struct store_staging *stagi
         return false;
     if (memcmp(staging->peer, link->key, KEY_SIZE) != 0 && !trusted)
         return false;
-    /* A delta must have begun at or before my state. */
+    /* A staged delta must start at or before the local state. */
     return whole ? staging->since == 0
                  : staging->epoch == effect->epoch && staging->since <= effect->since &&
                        staging->since != 0;
@@ -104,7 +104,8 @@ void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *r
     staged = store_get_staging(txn, node->feeds->list[index]->replica.feed.origin, pull->tiers,
                                &staging) == OK &&
              staging.head.size == 0;
-    /* If something was staged, the peer may lack only what comes after that. */
+    /* If rows are staged, the peer may lack only what follows them, so its claim may still be
+     * true. */
     if (refusal->reason == REFUSAL_NOT_HELD ||
         (refusal->reason == REFUSAL_NOTHING_NEWER && !staged))
         FOR_TIERS (tier, pull->tiers)
@@ -149,8 +150,8 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
         if (answer->since == 0 && node->feeds->list[index]->replica.feed.tier[tier].seq != 0)
             replacing |= 1u << tier;
     if (replacing != 0) {
-        /* The list may have to replace my rows, or prove divergence: it is built like a long
-         * answer. */
+        /* The list may have to replace the local rows or prove divergence, so stage it like a
+         * long answer. */
         staging_add_chunk(node, peer, index, answer, true);
         return;
     }

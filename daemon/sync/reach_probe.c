@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reach_probe.c - trials of addresses, made for others and asked for. */
+/* reach_probe.c - Run reachability probes for peers, and request them for this node. */
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/dial.h"
 #include "daemon/trust/roster.h"
@@ -11,9 +11,9 @@
 #include <string.h>
 
 #define LOOK_MS 250
-#define SECOND_PORT_MS 2500 /* after the first: a subscription that is missing shows by then */
+#define SECOND_PORT_MS 2500 /* a failure of the second port shows within this time */
 
-/* --- made for another --------------------------------------------------------------------- */
+/* --- probing for a peer ------------------------------------------------------------------- */
 
 static void answer(struct node *node, transport_link asker, enum wire_reached first,
                    enum wire_reached second)
@@ -46,8 +46,8 @@ static enum wire_reached reached_of(enum trouble trouble)
     }
 }
 
-/* The asker itself chose the address that the roster has.  What is wrong there is told only if
- * the asker comes from there: nobody learns in this way what else this node can reach. */
+/* The requester chose its own address in the roster. Report the kind of failure only if the
+ * request came from that address, so that probes cannot be used to scan this node's network. */
 static bool is_its_own_place(struct node *node, const struct link *probed)
 {
     const struct link *asker = links_find(node, node->reach_probe->asker);
@@ -87,12 +87,12 @@ void reach_probe_on_request(struct node *node, struct link *link, struct slice m
     probe->link = probed->handle;
 }
 
-/* A link that was up before has shown long ago what is wrong with its second port. */
+/* A link that was already up has had enough time to show a failure of its second port. */
 static bool is_over(struct node *node, const struct link *link)
 {
     const int64_t now = turn_now(node);
 
-    /* Else the time that it took would tell. */
+    /* Always take the full time, so that the timing reveals nothing. */
     if (!link->up && !is_its_own_place(node, link))
         return now - node->reach_probe->began_ms >= REACH_PROBE_MS;
     return link->denied || link->trouble[PORT_ROUTER].kind != TROUBLE_NONE ||
@@ -135,9 +135,9 @@ int64_t reach_probe_next_ms(const struct node *node)
     return node->reach_probe->runs ? turn_now(node) + LOOK_MS : INT64_MAX;
 }
 
-/* --- asked for ---------------------------------------------------------------------------- */
+/* --- requesting a probe ------------------------------------------------------------------- */
 
-/* HQ, else the first by code. */
+/* Choose HQ if possible, and otherwise the first peer in order of code. */
 static uint32_t choose_peer(const struct node *node)
 {
     struct replica_peer *const *peers = node->feeds->peers;

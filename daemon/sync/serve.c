@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* serve.c - answers to `want`: a walk over a feed's rows, upward by seq, in chunks.  The last
- * chunk has the head at which the feed stands in that very turn (R12.5, R12.6). */
+/* serve.c - Answer each fetch request with a walk over the feed's rows, in order of sequence
+ * number.
+ *
+ * The last chunk carries the head that the feed has in the turn that sends it (R12.5,
+ * R12.6). */
 #include "daemon/sync/serve.h"
 #include "daemon/records/retained.h"
 #include "daemon/sync/answer.h"
@@ -21,8 +24,8 @@
 #include <string.h>
 
 #define WALKS_PER_PEER_MAX (2 * PULLS_MAX)
-#define WALK_IDLE_MS 30000 /* without credit */
-#define SERVE_WAIT_MS 20   /* until peers that took too much are looked at again */
+#define WALK_IDLE_MS 30000 /* end a walk that gets no credit for this long */
+#define SERVE_WAIT_MS 20   /* the retry interval for rate-limited peers */
 
 struct walk {
     transport_link link;
@@ -38,7 +41,7 @@ struct walk {
     uint64_t index;
     uint64_t credit;
     int64_t credited_at_ms;
-    bool retained; /* the walk is over a closed epoch's state, which nobody changes */
+    bool retained; /* the walk reads a retained state, which never changes */
     struct store_retained state;
 };
 
@@ -51,7 +54,7 @@ static void refuse(struct node *node, transport_link link, uint64_t request,
     turn_send(node, link, mp_writer_bytes(writer));
 }
 
-/* However often a peer asks, it gets no more than this. */
+/* The byte limit for each peer, over all its requests. */
 static const struct rate_limit all_chunks = { SERVE_BURST, SERVE_PER_SECOND };
 
 static void walk_end(struct node *node, size_t i)
@@ -80,7 +83,7 @@ static bool holds(const struct node_feed *feed, unsigned tiers)
             feed->stored.tier[0].generation == feed->stored.tier[1].generation);
 }
 
-/* Tier hq goes to HQ and to the origin alone. */
+/* Only HQ and the origin may receive the hq tier. */
 static bool may_have(const struct node *node, const struct link *link,
                      const struct node_feed *feed, unsigned tiers)
 {
@@ -97,7 +100,8 @@ static void show_contradiction(struct node *node, const struct link *link, uint3
 {
     const struct feed_mark *other;
 
-    if (want->since == 0 || sodium_is_zero(want->hash, HASH_SIZE)) /* zeros state nothing */
+    /* a zero hash makes no claim */
+    if (want->since == 0 || sodium_is_zero(want->hash, HASH_SIZE))
         return;
     other = feed_contradicts(&node->feeds->list[index]->replica.feed, want->epoch, want->since,
                              want->hash);
@@ -148,7 +152,7 @@ static struct walk *walk_new(struct node *node, const struct link *link, uint32_
     return walk;
 }
 
-/* R12.3: the want is for the state at exactly that head of a closed epoch. */
+/* R12.3: Serve the retained state at exactly the requested head of a closed epoch. */
 static void walk_retained(struct node *node, const struct link *link, uint32_t index,
                           const struct wire_want *want)
 {
@@ -171,7 +175,7 @@ static void walk_retained(struct node *node, const struct link *link, uint32_t i
     walk->base = head.seq;
 }
 
-/* R12.2: may a delta lead from the asker's epoch to mine? */
+/* R12.2: Check whether a delta can lead from the requester's epoch to this node's. */
 static bool leads_on(const struct node *node, const struct wire_want *want,
                      const struct feed_mark *mine)
 {
@@ -199,15 +203,14 @@ static void walk_begin(struct node *node, const struct link *link, uint32_t inde
     walk->generation[0] = feed->stored.tier[0].generation;
     walk->generation[1] = feed->stored.tier[1].generation;
     walk->epoch = mine->epoch;
-    /* R12.2: unless a delta leads on, the list begins at 0. */
+    /* R12.2: Send a snapshot (a list since 0) unless a delta is possible. */
     if (want->since != 0 && leads_on(node, want, mine) && want->since >= mine->horizon)
         walk->since = want->since;
     walk->reached = walk->since;
     walk->base = mine->seq;
 }
 
-/* R14.6: HQ closed the frozen epoch at the very head where this node stands, so this state is
- * served on. */
+/* R14.6: A frozen feed is still served if HQ closed its epoch at exactly the head held here. */
 static bool stands_at_closed_head(const struct node *node, const struct node_feed *feed)
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[TIER_FEDERATION];
@@ -217,8 +220,8 @@ static bool stands_at_closed_head(const struct node *node, const struct node_fee
     return feed_is_closed_head(&term, mine->epoch, mine->seq, mine->hash);
 }
 
-/* R12.14: an asker that goes on from what it staged names no hash.  If it has all rows, it lost
- * the last chunk, and needs the head alone. */
+/* R12.14: A requester that resumes a staged fetch sends no hash. If it already has all the
+ * rows, it lost the last chunk and needs only the head. */
 static bool lacks_head_alone(const struct wire_want *want)
 {
     return want->since != 0 && sodium_is_zero(want->hash, HASH_SIZE);
@@ -304,8 +307,8 @@ static bool still_the_same(struct node *node, const struct node_feed *feed,
            mine->horizon <= (walk->since != 0 ? walk->since : walk->base);
 }
 
-/* Writes the next chunk as a message; the walk stands behind it then.  *out_more: there are
- * others. */
+/* Write the next chunk as a message and advance the walk. *out_more says whether more chunks
+ * follow. */
 static enum status write_chunk(struct node *node, struct walk *walk, struct mp_writer *writer,
                                bool *out_more)
 {
@@ -342,7 +345,7 @@ static void send_chunk(struct node *node, transport_link handle, struct slice ch
     turn_send(node, handle, chunk);
 }
 
-/* Sends the next chunk; false when the walk is over. */
+/* Send the next chunk. Return false when the walk is over. */
 static bool walk_step(struct node *node, struct walk *walk)
 {
     struct mp_writer *writer;
@@ -402,7 +405,8 @@ int64_t serve_next_ms(const struct node *node)
     return node->walks->serve_at_ms != 0 ? node->walks->serve_at_ms : INT64_MAX;
 }
 
-/* Each peer gets one chunk a turn, so that whoever asks for much holds nobody up. */
+/* Send each peer at most one chunk per turn, so that a large request does not delay the
+ * others. */
 bool serve_turn(struct node *node)
 {
     const int64_t now = turn_now(node);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* staging.c - long answers: built under a fresh number, durably, chunk by chunk, resumed after a
- * crash; at the end judged against my rows, or flipped to. */
+/* staging.c - Stage long answers in a new generation, chunk by chunk.
+ *
+ * After the last chunk, the staged rows are either validated against the local rows and applied
+ * to them, or the feed switches to the new generation. */
 #include "daemon/sync/staging.h"
 #include "daemon/core/census.h"
 #include "daemon/core/judge.h"
@@ -23,9 +25,9 @@
 
 #include <string.h>
 
-/* --- builds ------------------------------------------------------------------------------- */
+/* --- staging chunks ----------------------------------------------------------------------- */
 
-/* R12.11: of versions of one record the newest stays. */
+/* R12.11: Keep only the newest version of each record. */
 static enum status stage_one(struct node *node, struct store_staging *staging,
                              struct leaves *leaves, const struct change *change)
 {
@@ -41,7 +43,7 @@ static enum status stage_one(struct node *node, struct store_staging *staging,
     FOR_TIERS (tier, staging->tiers) {
         if (old.tiers & (1u << tier)) {
             if (old.seq[tier] >= change->seq)
-                return OK; /* came again, no newer */
+                return OK; /* the staged version is at least as new */
             gone.type = old.type;
             gone.seq = old.seq[tier];
             gone.tiers = 1u << tier;
@@ -143,7 +145,7 @@ static enum status stage_chunk(struct node *node, uint32_t peer,
     return store_put_staging(&node->turn->txn, out_staging);
 }
 
-/* --- a build as a source of changes ------------------------------------------------------- */
+/* --- staged rows as a source of changes --------------------------------------------------- */
 
 struct staging_source {
     struct rows *rows;
@@ -202,7 +204,7 @@ static unsigned staging_verdict(struct node *node, const struct store_staging *s
     return judge_verdict(&judge, head);
 }
 
-/* R13.7: the good tiers that are larger than the roster allows. */
+/* R13.7: Return the valid tiers that exceed the roster's limits. */
 static unsigned staging_paused(struct node *node, uint32_t index,
                                const struct store_staging *staging, unsigned good)
 {
@@ -213,27 +215,28 @@ static unsigned staging_paused(struct node *node, uint32_t index,
     return quota_over_bytes(node, index, good, sums);
 }
 
-/* R13.13: may a list since 0 take the place of my rows of tier? */
+/* R13.13: Check whether a snapshot may replace the local rows of the tier. */
 static bool may_replace(const struct node_feed *feed, int tier, const struct head *head)
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[tier];
 
-    /* A lower head comes this far only if feed_judge lets the feed go back to it. */
+    /* A lower head gets this far only if feed_judge() allows the feed to roll back to it. */
     return mine->seq == 0 || feed->replica.tier[tier].damaged || mine->epoch < head->epoch ||
            head->horizon > mine->seq ||
            (feed->replica.feed.replacing && tier == TIER_FEDERATION) ||
            feed_compare(head->epoch, head->seq, mine->epoch, mine->seq) < 0;
 }
 
-/* R13.12: my rows are clean, and the list verifies by itself, yet it does not lead my rows to
- * its head.  Where it met rows of another history, that proves nothing. */
+/* R13.12: The origin has diverged if the local rows are undamaged and the snapshot is valid in
+ * itself, but applying it does not give its head. A collision with rows of another history
+ * proves nothing. */
 static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
                              const struct head *head)
 {
     struct node_feed *feed = node->feeds->list[index];
     bool proven = false;
 
-    if (feed->replica.own) { /* HQ's tier hq is of another history than mine */
+    if (feed->replica.own) { /* HQ's copy of the hq tier is from another history */
         answer_hq_has_no_more(node, index);
         return;
     }
@@ -256,10 +259,10 @@ static void prove_divergence(struct node *node, uint32_t index, unsigned tiers,
               feed->stored.origin, (unsigned long long)head->seq);
 }
 
-/* --- the end of a build ------------------------------------------------------------------- */
+/* --- after the last chunk ----------------------------------------------------------------- */
 
-/* A snapshot takes many turns, and its origin may forget removals meanwhile: the final head's
- * digests lack what came before its horizon passed it (R13.9). */
+/* Delete the staged tombstones that the final head's horizon has passed (R13.9). A snapshot
+ * takes many turns, and the origin may expire tombstones in the meantime. */
 static enum status drop_forgotten(struct node *node, const struct store_staging *staging,
                                   const struct head *head)
 {
@@ -304,8 +307,9 @@ static void switch_generation(struct node *node, uint32_t index, unsigned tiers,
                      store_delete_staging(&node->turn->txn, staging->origin, staging->tiers));
 }
 
-/* Is the delta too long for one turn?  Then my unchanged rows are merged into the build, slice
- * by slice.  That copies whole rows, so all tiers of the build must live under one number. */
+/* Check whether the delta is too long for one turn. If so, the unchanged local rows are merged
+ * into the staged generation in slices. That copies whole rows, so all the staged tiers must
+ * share one local generation. */
 static bool must_merge(const struct node *node, const struct node_feed *feed,
                        const struct store_staging *staging, unsigned tiers)
 {
@@ -315,7 +319,7 @@ static bool must_merge(const struct node *node, const struct node_feed *feed,
             feed->stored.tier[0].generation == feed->stored.tier[1].generation);
 }
 
-/* A list since 0 replaces my rows, as far as it verifies by itself. */
+/* Replace the local rows with a snapshot, in each tier that matches the head. */
 static void finish_by_switch(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
                              const struct store_staging *staging, const struct head *head)
 {
@@ -333,7 +337,7 @@ static void finish_by_switch(struct node *node, uint32_t peer, uint32_t index, u
     events_unpark(node, index);
 }
 
-/* The list is judged against my rows and put among them in this turn. */
+/* Validate the staged list against the local rows, and apply it in this turn. */
 static void finish_by_apply(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
                             const struct store_staging *staging, const struct head *head)
 {
@@ -386,12 +390,12 @@ static void finish_staging(struct node *node, uint32_t peer, uint32_t index,
     if (replacing != 0)
         finish_by_switch(node, peer, index, replacing, staging, &head);
     else if (must_merge(node, feed, staging, tiers))
-        feed->building = true; /* staging_merge_slice goes on */
+        feed->building = true; /* staging_merge_slice() continues */
     else
         finish_by_apply(node, peer, index, tiers, staging, &head);
 }
 
-/* R12.10: seqs ascend across the borders of chunks, too. */
+/* R12.10: Sequence numbers must also ascend from one chunk to the next. */
 static bool goes_on(struct node *node, const struct wire_changes *answer)
 {
     struct wire_list peek = answer->changes;
@@ -402,8 +406,8 @@ static bool goes_on(struct node *node, const struct wire_changes *answer)
            !wire_next_change(&peek, answer->tiers, &change) || change.seq > staging.reached;
 }
 
-/* R13.7: no head vouches yet for what was built.  Four times the roster's limits leave room for
- * removals. */
+/* R13.7: No head has verified the staged rows yet, so limit their size. Allow four times the
+ * roster's limits, to leave space for tombstones. */
 static bool staging_too_large(struct node *node, uint32_t index,
                               const struct store_staging *staging)
 {
@@ -451,9 +455,10 @@ void staging_add_chunk(struct node *node, uint32_t peer, uint32_t index,
         finish_staging(node, peer, index, answer, &staging);
 }
 
-/* --- long deltas: my unchanged rows are copied under the build's number ------------------- */
+/* --- long deltas: copying the unchanged local rows into the staged generation ------------- */
 
-/* MISMATCH: the build has another record at the seq of one of mine (R13.8, step 1). */
+/* Return MISMATCH if a staged record has the same sequence number as a different local one
+ * (R13.8, step 1). */
 static enum status copy_slice(struct node *node, const struct node_feed *feed,
                               struct store_staging *staging, bool *out_done)
 {
@@ -479,7 +484,7 @@ static enum status copy_slice(struct node *node, const struct node_feed *feed,
         rows++;
         staging->copied_to = change.seq;
         if (change.seq <= head.horizon && value_is_removal(change.value[tier]))
-            continue; /* R13.9: it is in no state at that head */
+            continue; /* R13.9: this tombstone has expired at that head */
         status = stage_one(node, staging, &leaves, &change);
     }
     leaves_done(&leaves);
@@ -525,7 +530,7 @@ static void merge_ends(struct node *node, uint32_t index, const struct store_sta
     events_unpark(node, index);
 }
 
-/* The finished build of a feed, of whichever tiers. */
+/* Find the feed's completely received staging entry, for any set of tiers. */
 static bool find_finished(struct node *node, const char *origin, struct store_staging *out)
 {
     static const unsigned sets[] = { TIERS_FEDERATION, TIERS_HQ, TIERS_BOTH };

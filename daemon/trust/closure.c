@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* closure.c - HQ's own epochs, closed with the recovery key.  Every node keeps the newest
- * closure and passes it on: without it, a node takes nothing of HQ's next epoch. */
+/* closure.c - Verify, store and forward the closures of HQ's epochs.
+ *
+ * Every node keeps the newest closure and passes it on. Without it, a node accepts nothing from
+ * HQ's next epoch. */
 #include "daemon/trust/closure.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/log.h"
@@ -45,8 +47,8 @@ void closure_send(struct node *node, const struct link *link)
         turn_send(node, link->handle, message_of(node));
 }
 
-/* R21.35: the recovery key opened the epoch in which this HQ signs for another copy of it, too.
- * Whoever took that closure first takes nothing that is signed here, before a later epoch. */
+/* R21.35: Check whether the recovery key also opened this HQ's epoch for another copy of HQ. A
+ * node that got that closure first accepts nothing from this HQ until a later epoch. */
 static bool opened_twice(const struct node *node, const struct closure *closure)
 {
     const struct closure *mine = &node->hq_closure->stated;
@@ -61,7 +63,7 @@ void closure_on_message(struct node *node, struct link *link, struct slice messa
     struct wire_closure wire;
     struct closure closure;
 
-    (void)link; /* the recovery key proves it, whoever sends it */
+    (void)link; /* the recovery key's signature is enough, regardless of the sender */
     if (wire_read_closure(message, &wire) != OK || closure_read(wire.closure, &closure) != OK) {
         node->turn->counters.messages_malformed++;
         return;

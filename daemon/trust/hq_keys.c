@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* hq_keys.c - HQ's signing keys: a chain of successions from the genesis on. */
+/* hq_keys.c - Verify and store the chain of HQ's signing keys. */
 #include "daemon/trust/hq_keys.h"
 #include "daemon/core/feed.h"
 #include "daemon/turn/links.h"
@@ -44,8 +44,8 @@ bool hq_keys_have(const struct node *node, const uint8_t key[KEY_SIZE])
     return memcmp(node->self->genesis.sign_key, key, KEY_SIZE) == 0;
 }
 
-/* R4.12, R4.13: where in the chain the succession takes its place, false if nowhere.  One that
- * the recovery key signed takes the place of a thief's. */
+/* R4.12, R4.13: Find the succession's position in the chain, or return false if it has none. A
+ * succession that the recovery key signed replaces any that a thief may have made. */
 static bool place_of(const struct node *node, struct slice bytes,
                      const struct succession *succession, size_t *out_place,
                      bool *out_recovered)

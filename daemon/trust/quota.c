@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* quota.c - is a feed within the limits that the roster gives it? */
+/* quota.c - Check a feed against its limits in the roster. */
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roster.c - who belongs, with which keys: HQ's feed of chapter records. */
+/* roster.c - Load the roster from HQ's feed, and check keys and signatures against it. */
 #include "daemon/trust/roster.h"
 #include "daemon/io/clock.h"
 #include "daemon/trust/closure.h"
@@ -23,7 +23,7 @@ static int compare_nodes(const void *a, const void *b)
     return strcmp((*left)->entry.code, (*right)->entry.code);
 }
 
-/* Every entry of the roster has a feed: whoever finds one here may use the other's index. */
+/* Every roster entry gets a feed, so feeds_find() succeeds for any code in the roster. */
 static enum status roster_push(struct node *node, const struct roster_entry *entry,
                                bool present)
 {
@@ -46,7 +46,7 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
     return OK;
 }
 
-/* The limits may have been raised: look again at once. */
+/* The limits may have been raised, so fetch again at once. */
 static void resume_paused(struct node *node, uint32_t index)
 {
     if (!node->feeds->list[index]->over_quota)
@@ -55,13 +55,14 @@ static void resume_paused(struct node *node, uint32_t index)
     replica_forgive(&node->feeds->replica, index);
 }
 
-/* Puts in force what an entry says of its feed. */
+/* Apply a roster entry to its feed. */
 static void put_in_force(struct node *node, const struct roster_entry *entry)
 {
     const uint32_t index = feeds_make(node, entry->code);
     struct feed_term term;
 
-    if (index == NO_PEER) /* an entry of this turn: roster_load says so */
+    /* the entry is new in this turn, and roster_load() will report this */
+    if (index == NO_PEER)
         return;
     roster_term_of(node, entry->code, &term);
     node->feeds->list[index]->replica.fetchable =
@@ -71,7 +72,7 @@ static void put_in_force(struct node *node, const struct roster_entry *entry)
     roster_recheck_beat(node, index);
 }
 
-/* Keys that are admitted to my ports. */
+/* The keys that may connect to this node. */
 struct admitted {
     uint8_t key[ORIGINS_MAX][KEY_SIZE];
     size_t count;
@@ -85,8 +86,8 @@ static void list_admitted(const struct node *node, struct admitted *out)
             memcpy(out->key[out->count++], node->roster->list[i]->entry.curve_key, KEY_SIZE);
 }
 
-/* Keys are checked at the handshake alone: whoever lost their place stays connected until their
- * connections are cut. */
+/* Keys are checked only at the handshake. A peer that is no longer enrolled stays connected
+ * until the connections are closed, so schedule that. */
 static void cut_if_somebody_left(struct node *node, const struct admitted *before)
 {
     for (size_t i = 0; i < before->count && node->pending_work->cut_at_ms == 0; i++) {
@@ -104,7 +105,8 @@ static void roster_clear(struct node *node)
     node->roster->count = 0;
 }
 
-/* What the token or init told: enough to reach HQ and to sign before HQ's feed is here. */
+/* Add entries for HQ and this node from what init or the token supplied. They are enough to
+ * reach HQ and to sign before HQ's feed has arrived. */
 static enum status add_known(struct node *node)
 {
     struct roster_entry entry;
@@ -155,7 +157,7 @@ static enum status read_entries(struct node *node, struct store_txn *txn, uint32
             continue;
         }
         status = roster_push(node, &entry, true);
-        if (status == TOO_LARGE) /* beyond the limit of the protocol */
+        if (status == TOO_LARGE) /* more chapters than the protocol allows */
             log_event(LOG_WARNING, "event=roster_entry_ignored chapter=%s chapters_max=%d",
                       entry.code, ORIGINS_MAX);
         else if (status != OK)
@@ -235,7 +237,7 @@ void roster_term_of(const struct node *node, const char *code, struct feed_term 
     out_term->revoked = found->entry.state == CHAPTER_REVOKED;
     out_term->until_epoch = found->entry.until_epoch;
     out_term->until_seq = found->entry.until_seq;
-    /* R21.32: nobody stands above HQ but its recovery key. */
+    /* R21.32: HQ's own epoch is set by the closure that its recovery key signed. */
     if (strcmp(code, "hq") != 0 || node->hq_closure->stated.epoch < out_term->epoch)
         return;
     out_term->epoch = node->hq_closure->stated.epoch;
@@ -344,7 +346,7 @@ bool roster_is_older(const struct node *node, const struct head *head)
 {
     const struct feed_mark *roster = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
 
-    /* A roster that came in this turn is in force after the commit. */
+    /* A roster that arrived in this turn takes effect only after the commit. */
     return node->pending_work->roster_changed ||
            feed_compare(head->roster_epoch, head->roster_seq, roster->epoch, roster->seq) > 0;
 }

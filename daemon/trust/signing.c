@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* signing.c - may this directory sign, as which instance, and with which key? */
+/* signing.c - Track whether this node may sign, as which instance and with which key. */
 #include "daemon/trust/signing.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
@@ -65,8 +65,8 @@ enum status signing_ready(struct node *node, const char **out_error, const char 
     return OK;
 }
 
-/* Did a key sign this head of the own feed that this chapter gave up in that epoch?  *out_void:
- * after it was given up. */
+/* Check whether a head of this node's feed was signed with a key that the chapter retired in
+ * the same epoch. *out_void is true if the head comes after the key's retirement. */
 static bool keys_signed_once(const struct node *node, struct slice envelope,
                              const struct head *head, bool *out_void)
 {
@@ -181,8 +181,8 @@ bool signing_roster_missing(const struct node *node)
 
     if (node->self->is_hq)
         return false;
-    /* A roster that came in this turn was not read yet: perhaps it lets my keys sign in a later
-     * epoch alone. */
+    /* A roster that arrived in this turn has not been read yet. It may allow this node's keys
+     * to sign only in a later epoch. */
     if (node->pending_work->roster_changed && !BUG(UNREAD_ROSTER_SIGNS) &&
         (place == NULL || !place->present))
         return true;
@@ -227,7 +227,8 @@ void signing_explain(const struct node *node, const char **out_error, const char
                   "the other daemon is not yours, ask HQ to run chapterctl chapters rekey";
 }
 
-/* Is it a head of mine, of the epoch in force, that a present key or one given up signed? */
+/* Check whether this is a head of this node's feed in the current epoch, signed with a current
+ * or retired key. */
 static bool is_by_me(struct node *node, struct slice envelope, struct head *out_head,
                      bool *out_void)
 {
@@ -240,13 +241,15 @@ static bool is_by_me(struct node *node, struct slice envelope, struct head *out_
             keys_signed_once(node, envelope, out_head, out_void));
 }
 
-/* R14.10, for keys that were given up.  An example:
- * 1. A clone of A signs 7 with the old key, beside A's own 7.
- * 2. B takes the clone's: there the old key is still good.
- * 3. The roster voids the old key at 6.  B stands alone: no key proves its head any more, and
- *    all later heads of A conflict with it.
- * B shows A that head, A recovers, and the next epoch leads everybody on.  There the old key
- * proves nothing, so this happens once for each change of keys. */
+/* R14.10, for retired keys. For example:
+ *
+ *   1. A clone of A signs change 7 with the old key, in conflict with A's own change 7.
+ *   2. B accepts the clone's head, because B still considers the old key valid.
+ *   3. The roster retires the old key at change 6.  B is now stuck, because no key verifies its
+ *      head and all later heads of A conflict with it.
+ *
+ * B sends that head to A, A recovers, and all nodes continue in the next epoch. The old key
+ * proves nothing in that epoch, so this happens at most once per key change. */
 bool signing_on_former_heads(struct node *node, struct slice a, struct slice b)
 {
     struct head heads[2];
@@ -269,8 +272,8 @@ bool signing_on_former_heads(struct node *node, struct slice a, struct slice b)
     return true;
 }
 
-/* R21.3: somebody proves that I signed a head which I do not have, so this directory is older.
- * epoch_turn draws the conclusion. */
+/* R21.3: If a peer proves that this node signed a head that it no longer has, this directory is
+ * an old copy. epoch_turn() acts on that. */
 void signing_note_proof(struct node *node, uint64_t epoch, uint64_t seq)
 {
     const struct feed_mark *mine = feeds_own_mark(node);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.c - the thread that writes a backup from a snapshot of the store. */
+/* backup.c - Run a backup in a thread, from a snapshot of the store. */
 #include "daemon/turn/backup.h"
 #include "daemon/io/clock.h"
 #include "daemon/turn/commit.h"
@@ -24,7 +24,7 @@ enum status backup_begin(struct node *node, struct backup_job *job)
 {
     const enum status status = commit_checkpoint(node);
 
-    if (status != OK && node->turn->txn.handle != NULL) { /* this turn writes */
+    if (status != OK && node->turn->txn.handle != NULL) { /* this turn is writing */
         free(job);
         return AGAIN;
     }
@@ -33,8 +33,8 @@ enum status backup_begin(struct node *node, struct backup_job *job)
     memcpy(job->header.code, node->self->code, CODE_SIZE);
     memcpy(job->header.federation, node->self->federation, HASH_SIZE);
     job->header.created = clock_wall_s();
-    /* A disk that takes no checkpoint is when a backup is needed most.  What the log alone has,
-     * only this thread can read. */
+    /* A backup is needed most when the disk cannot take a checkpoint. In that case write it in
+     * this thread, because no other can read the turns that are only in the redo log. */
     job->has_thread = status == OK;
     if (!job->has_thread) {
         (void)write_backup(job);

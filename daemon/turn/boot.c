@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* boot.c - the number of this start, which beats name. */
+/* boot.c - Count the starts of the daemon in the store. */
 #include "daemon/turn/boot.h"
 
 #include "daemon/io/store.h"
@@ -9,8 +9,7 @@
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
-/* A start is counted durably before anything is said, so that (boot, counter) of beats never
- * repeats. */
+/* Commit the count before any heartbeat is sent, so that (boot, counter) never repeats. */
 static enum status put_boot(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* commit.c - how a turn becomes durable, and when the redo log goes into the data file. */
+/* commit.c - Commit turns, flush before sending, and schedule checkpoints. */
 #include "daemon/turn/commit.h"
 
 #include "daemon/turn/feeds.h"
@@ -13,9 +13,10 @@
 #include "proto/wire.h"
 
 #define CHECKPOINT_AFTER_MS 1000
-#define CHECKPOINT_AGAIN_MS (10 * FULL_PAUSE_MS) /* other work pauses after each that fails */
+#define CHECKPOINT_AGAIN_MS (10 * FULL_PAUSE_MS) /* each failure pauses other work */
 
-/* Is a message waiting that tells another node more than the events that are passed on? */
+/* Check whether a queued message makes a claim about this node's state to another node. Such a
+ * message needs a flush first. A forwarded event does not. */
 static bool sends_a_promise(struct node *node)
 {
     const struct turn *turn = node->turn;
@@ -39,7 +40,8 @@ bool commit_only_copies(const struct node *node)
 enum status commit_turn(struct node *node, bool only_copies)
 {
     struct turn *turn = node->turn;
-    /* A node that has lost its log must at least know that it ever signed. */
+    /* Bypass the redo log until the data file has a head of this node. A node that loses its
+     * log must still know that it has signed before. */
     const uint32_t log_size = turn->has_signed ? node->self->config.log_size : 0;
     const enum status status = only_copies ? store_log_copy(&turn->txn, log_size)
                                            : store_log_turn(&turn->txn, log_size);
@@ -72,7 +74,8 @@ enum status commit_checkpoint_if_due(struct node *node)
 {
     struct turn *turn = node->turn;
     const int64_t now = turn_now(node);
-    enum status status = store_has_failed(turn->store) ? IO : OK; /* one that was asked for */
+    /* an explicit checkpoint may have failed */
+    enum status status = store_has_failed(turn->store) ? IO : OK;
 
     if (turn->checkpoint_at_ms != 0 && now >= turn->checkpoint_at_ms) {
         turn->checkpoint_at_ms = 0;

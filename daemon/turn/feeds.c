@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds.c - the table of feeds, one for each origin, and that of peers. */
+/* feeds.c - Maintain the tables of feeds and peers, and run the fetch planner on them. */
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"

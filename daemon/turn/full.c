@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* full.c - what a node does while its store takes nothing: it says so once, and pauses. */
+/* full.c - Log a full or damaged store once, and pause background work. */
 #include "daemon/turn/full.h"
 
 #include "daemon/io/store.h"
@@ -7,7 +7,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 
-#define FULL_OVER_MS 600000 /* without a commit that found no room */
+#define FULL_OVER_MS 600000 /* the time without a failed commit that counts as recovery */
 
 void full_note(struct node *node, enum status status)
 {
@@ -15,7 +15,7 @@ void full_note(struct node *node, enum status status)
         status == STORE_DAMAGED ? FULL_DAMAGED : store_full_cause(node->turn->store);
 
     node->turn->full_cause = cause;
-    /* Small commits may find room between large ones that do not: that is one story. */
+    /* Small commits may succeed between large ones that fail. Log that as one incident. */
     if (node->turn->full_told_ms == 0)
         log_event(LOG_ERROR, "event=%s used=%llu dir=\"%s\" error=\"%s\" remedy=\"%s\"",
                   status == STORE_DAMAGED ? "store_damaged" : "store_full",

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* jobs.c - background work, one slice a turn. */
+/* jobs.c - Queue background jobs and run one slice per turn. */
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"

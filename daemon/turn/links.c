@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* links.c - the table of links to other nodes, and who is at their other end. */
+/* links.c - Track the links to other nodes, and which peers are up. */
 #include "daemon/turn/links.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-/* A peer that dialled us says something every VECTOR_INTERVAL_MS. */
+/* A peer that dialled this node sends a message at least every VECTOR_INTERVAL_MS. */
 #define IN_LINK_SILENT_MS 35000
 
 struct link *links_find(struct node *node, transport_link handle)
@@ -147,7 +147,7 @@ struct link *links_to_peer(struct node *node, uint32_t peer)
         if (link->probe ? link->up && best == NULL
                         : !link->dialled && (best == NULL || best->probe ||
                                              link->last_seen_ms >= best->last_seen_ms))
-            best = link; /* a trial's is hung up on soon */
+            best = link; /* a probe's link is the last resort, since it closes soon */
     }
     return best;
 }
@@ -188,7 +188,7 @@ void links_flood(struct node *node, const char *topic, struct slice message, enu
         const struct link *link = &node->links->list[i];
 
         if (link->one_port)
-            continue; /* it was published to */
+            continue; /* links_publish() has already sent it */
         if (to == LINKS_ALL ? link->up || link->greeted : link->dialled && link->up)
             turn_send(node, link->handle, message);
     }

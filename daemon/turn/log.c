@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* log.c - the one place that logs: a line to stderr for each event, as text or as JSON.
- * Values come from strangers too, so each goes through words_escape, whatever the form. */
+/* log.c - Format each log event as one line of text or JSON on standard error.
+ *
+ * Values can come from untrusted peers, so both formats pass them through words_escape(). */
 #include "daemon/turn/log.h"
 #include "daemon/io/clock.h"
 #include "proto/words.h"
@@ -12,8 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#define TEXT_SIZE 2048 /* of an event as its caller wrote it */
-/* The same, escaped.  One write of this size does not mix with others' in a pipe. */
+#define TEXT_SIZE 2048 /* an event as its caller formatted it */
+/* An event after escaping. A write of this size to a pipe is atomic. */
 #define LINE_SIZE 4096
 #define KEY_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_"
 
@@ -31,7 +32,7 @@ void log_set_level(enum log_level level)
     log_level = level;
 }
 
-/* A ring; a thread that writes a backup logs, too. */
+/* A ring buffer of recent lines. It has a lock because the backup thread also logs. */
 static struct {
     pthread_mutex_t lock;
     size_t next;
@@ -62,7 +63,7 @@ size_t log_recent(char out[LOG_KEPT_SIZE])
     }
     memcpy(out + size, kept.bytes, kept.next);
     size += kept.next;
-    if (kept.full) { /* the oldest line lost its beginning */
+    if (kept.full) { /* skip the oldest line, which is partly overwritten */
         while (cut < size && out[cut++] != '\n')
             ;
         memmove(out, out + cut, size - cut);
@@ -102,8 +103,9 @@ struct pair {
     bool quoted;
 };
 
-/* key=word or key="words"; anything else is taken whole, under the key "text".  The end of a
- * quoted value is a quote before a space or the end, so that a quote within it does no harm. */
+/* Parse key=word or key="words". Any other text is taken whole, under the key "text". A quoted
+ * value ends only at a quote that is followed by a space or the end, so it may contain
+ * quotes. */
 static bool next_pair(const char **at, struct pair *out_pair)
 {
     const char *key = *at + strspn(*at, " ");
@@ -133,7 +135,7 @@ static bool next_pair(const char **at, struct pair *out_pair)
     return true;
 }
 
-/* A number that every reader of JSON takes as it is. */
+/* Check whether the value is a number that every JSON parser reads exactly. */
 static bool is_number(const struct pair *pair)
 {
     if (pair->quoted || pair->value.size == 0 || pair->value.size > 15 ||
@@ -154,7 +156,7 @@ static void add_pair(struct line *line, const struct pair *pair)
     const size_t needed = pair->key.size + size + 6;
 
     if (line->size + needed + 2 > sizeof line->bytes)
-        return; /* a pair is whole or absent */
+        return; /* never write part of a pair */
     add_text(line, json ? ",\"" : " ");
     add(line, (const char *)pair->key.data, pair->key.size);
     add_text(line, json ? "\":" : "=");
@@ -206,7 +208,7 @@ void log_event(enum log_level level, const char *format, ...)
         line.bytes[line.size++] = '}';
     line.bytes[line.size++] = '\n';
     keep(line.bytes, line.size);
-    /* Nobody is left to tell that the log itself cannot be written. */
+    /* There is nowhere to report a failure to write the log. */
     if (write(STDERR_FILENO, line.bytes, line.size) < 0)
         return;
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pending_work.c - what one room asks another to do: notes and times, looked at in each turn. */
+/* pending_work.c - Schedule compactions, heartbeats and recounts. */
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-#define COMPACT_AFTER_MS 1000 /* horizons that move together are one compaction */
+#define COMPACT_AFTER_MS 1000 /* lets horizons that move together share one compaction */
 
 void pending_work_compact(struct node *node)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* turn.c - what a turn has: its transaction, and what leaves after its commit. */
+/* turn.c - Manage the turn's transaction and its queue of outgoing messages. */
 #include "daemon/turn/turn.h"
 #include "daemon/io/clock.h"
 #include "daemon/turn/self.h"
@@ -44,7 +44,7 @@ static struct outgoing *out_add(struct node *node, struct slice bytes)
 {
     struct outgoing *out;
 
-    /* A message for which memory did not suffice is cut off: it must not leave. */
+    /* Never send a message that was truncated because the writer ran out of memory. */
     if (bytes.data == node->turn->writer.data &&
         turn_check(node, node->turn->writer.status) != OK)
         return NULL;
@@ -102,7 +102,7 @@ void turn_out_drop(struct node *node)
     node->turn->out_has_hint = false;
 }
 
-/* A failure to send is no error: hello and want make up for what is lost. */
+/* Ignore failures to send. Hellos and fetch requests make up for lost messages. */
 void turn_out_flush(struct node *node)
 {
     for (size_t i = 0; i < node->turn->out_count; i++) {

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* census.c - counters of members by group, under each number; number 0 is the view.
+/* census.c - Store the member counters of each generation. Generation 0 holds the totals.
  *
- * Number 4, counter 6 -> count 8; a counter of zero is not there.  3 active individuals of
- * France under number 5 ('c', kind 1, status 1, "FR", 0):
+ * The key is generation 4, counter 6, and the value is count 8. A counter of zero is not
+ * stored. This example has 3 active individuals in France, in generation 5 ('c', kind 1, status
+ * 1, "FR", 0):
  *
  *   key     00000005 630101465200
  *   value   0000000000000003 */
@@ -53,7 +54,7 @@ enum status store_census_add(struct store_txn *txn, uint32_t generation,
     if (status != OK && status != NOT_FOUND)
         return status;
     if (delta < 0 ? count < size : UINT64_MAX - count < size)
-        return STORE_DAMAGED; /* more would go than were counted */
+        return STORE_DAMAGED; /* the counter would underflow or overflow */
     count = delta < 0 ? count - size : count + size;
     if (count == 0)
         return table_delete(txn, TABLE_CENSUS, counter);
@@ -85,7 +86,7 @@ enum status store_census_scan(struct store_txn *txn, uint32_t generation, const 
     return status == NOT_FOUND ? OK : status;
 }
 
-/* The first counter of number at or after `from`. */
+/* Get the generation's first counter at or after `from`. */
 static enum status next_counter(struct store_txn *txn, uint32_t generation,
                                 const uint8_t from[CENSUS_KEY_SIZE],
                                 uint8_t out_key[CENSUS_KEY_SIZE], uint64_t *out_count)
@@ -107,7 +108,7 @@ static enum status next_counter(struct store_txn *txn, uint32_t generation,
     return status;
 }
 
-/* The key that follows; false after the last one. */
+/* Increment the key. Return false after the highest key. */
 static bool step_key(uint8_t key[CENSUS_KEY_SIZE])
 {
     for (size_t i = CENSUS_KEY_SIZE; i-- > 0;)

@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* check.c - walks through the pages of a data file as LMDB would, with read() instead of a map.
+/* check.c - Walk the pages of a data file as LMDB would, but with pread() instead of a memory
+ * map.
  *
- * The form is that of LMDB 0.9 (lmdb's mdb.c, "Page header" and on).  The first two pages are
- * metas, of which the one with the newer transaction counts.  It names two trees: the list of
- * free pages, and the tables, each a tree of its own.  What is checked is what LMDB relies on:
- * every page is in the file, is the page that it should be, is used once, and has its entries
- * inside of it.  Whether the entries are right is for those who read them.
+ * The format is that of LMDB 0.9 (see mdb.c, from "Page header" on). The first two pages are
+ * meta pages, and the one with the newer transaction is current. It points to two trees: the
+ * list of free pages, and the list of tables. Each table is a tree of its own.
  *
- * Nearly all pages are leaves of tables.  They are read last, in the order of the file and many
- * at once. */
+ * This file checks what LMDB relies on. Every page must lie within the file, have the expected
+ * number and kind, be used only once, and contain its entries. The code that reads the entries
+ * checks their contents.
+ *
+ * Nearly all pages are leaves of tables. They are read last, in file order and in large
+ * runs. */
 #include "daemon/io/store/check.h"
 
 #include "daemon/io/file.h"
@@ -28,7 +31,7 @@
 #define PAGE_SIZE_MIN 256
 #define PAGE_SIZE_MAX 65536
 #define KEY_SIZE_MAX 511
-#define LEVELS_MAX 32 /* as many as LMDB's cursors have */
+#define LEVELS_MAX 32 /* the depth that LMDB's cursors support */
 #define RUN_SIZE PAGE_SIZE_MAX
 
 enum { PAGE_BRANCH = 0x01, PAGE_LEAF = 0x02, PAGE_OVERFLOW = 0x04, PAGE_META = 0x08 };
@@ -40,10 +43,11 @@ struct page {
     size_t number;
     uint16_t unused;
     uint16_t flags;
-    uint16_t lower; /* the end of the entries' places; with upper: pages of a long value */
-    uint16_t upper; /* the begin of the entries */
+    /* end of the offset array; on overflow pages, with `upper`, the page count */
+    uint16_t lower;
+    uint16_t upper; /* start of the entries */
 };
-struct node { /* the key follows, then the value */
+struct node { /* followed by the key, then the value */
 #if __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__
     uint16_t low;
     uint16_t high;
@@ -55,7 +59,7 @@ struct node { /* the key follows, then the value */
     uint16_t key_size;
 };
 struct tree {
-    uint32_t page_size; /* in the first one of a meta */
+    uint32_t page_size; /* used only in a meta page's first tree */
     uint16_t flags;
     uint16_t depth;
     size_t counts[4];
@@ -76,8 +80,8 @@ struct check {
     int fd;
     size_t page_size;
     size_t page_count;
-    uint8_t *used;   /* a bit for each page */
-    uint8_t *leaves; /* the same: of tables, and still to be read */
+    uint8_t *used;   /* one bit per page */
+    uint8_t *leaves; /* one bit per page: table leaves that remain to be read */
     uint8_t *level[LEVELS_MAX];
 };
 
@@ -93,7 +97,7 @@ static enum status read_at(const struct check *check, uint64_t offset, void *out
 {
     size_t done = 0;
 
-    notify_alive(); /* all pages may take minutes */
+    notify_alive(); /* the whole check can take minutes */
     while (done < size) {
         const ssize_t got =
             pread(check->fd, (uint8_t *)out + done, size - done, (off_t)(offset + done));
@@ -103,7 +107,7 @@ static enum status read_at(const struct check *check, uint64_t offset, void *out
         if (got < 0)
             return status_of_errno(errno);
         if (got == 0)
-            return STORE_DAMAGED; /* the file ends before */
+            return STORE_DAMAGED; /* the file is too short */
         done += (size_t)got;
     }
     return OK;
@@ -122,7 +126,7 @@ static bool use_page(struct check *check, size_t number)
     return true;
 }
 
-/* A value that has pages of its own, one after the other; only the first has a header. */
+/* Check a value that is stored on consecutive overflow pages. Only the first has a header. */
 static enum status check_long_value(struct check *check, size_t first, size_t size)
 {
     const size_t pages = (sizeof(struct page) + size - 1) / check->page_size + 1;
@@ -145,7 +149,8 @@ static enum status check_long_value(struct check *check, size_t first, size_t si
                : STORE_DAMAGED;
 }
 
-/* Their number, then the pages.  LMDB writes to these next. */
+/* Check a list of free pages, which is a count followed by page numbers. LMDB will overwrite
+ * these pages, so none may be in use. */
 static enum status check_free_pages(struct check *check, const uint8_t *list, size_t size)
 {
     size_t count;
@@ -181,7 +186,7 @@ static enum status check_long_list(struct check *check, size_t first, size_t siz
 static enum status check_tree(struct check *check, const struct tree *tree, enum tree_kind kind,
                               size_t level);
 
-/* room: from the node's begin to the page's end */
+/* `room` is the number of bytes from the start of the node to the end of the page. */
 static enum status check_entry(struct check *check, const uint8_t *at, size_t room,
                                enum tree_kind kind, size_t level)
 {
@@ -218,7 +223,7 @@ static enum status check_entry(struct check *check, const uint8_t *at, size_t ro
 static enum status check_page(struct check *check, size_t number, size_t depth,
                               enum tree_kind kind, size_t level);
 
-/* depth: levels from here on down, 1 for a leaf */
+/* `depth` is the number of levels from this page down, so 1 for a leaf. */
 static enum status check_bytes(struct check *check, const uint8_t *bytes, size_t number,
                                size_t depth, enum tree_kind kind, size_t level)
 {
@@ -276,7 +281,7 @@ static bool is_leaf(const struct check *check, size_t number)
     return number < check->page_count && (check->leaves[number / 8] & 1u << number % 8) != 0;
 }
 
-/* Nothing between them is read: a free page may never have been written. */
+/* Read only the leaves themselves. A free page between them may never have been written. */
 static enum status check_leaves(struct check *check)
 {
     const size_t size = check->page_size;
@@ -308,7 +313,7 @@ static enum status check_tree(struct check *check, const struct tree *tree, enum
     return check_page(check, tree->root, tree->depth, kind, level);
 }
 
-/* The newer one of both. */
+/* Get the newer of the two meta pages. */
 static enum status read_meta(struct check *check, struct meta *out_meta)
 {
     struct {
@@ -353,7 +358,8 @@ static enum status check_all(struct check *check)
         return status;
     if (meta.version != META_VERSION)
         return OK;
-    /* The last pages may never have been written: those that their transaction freed again. */
+    /* The last pages may never have been written, if the transaction that allocated them also
+     * freed them. */
     if (fstat(check->fd, &found) != 0)
         return status_of_errno(errno);
     if (meta.last_page < 1 || meta.last_page > meta.map_size / check->page_size)
@@ -362,7 +368,7 @@ static enum status check_all(struct check *check)
     if ((check->used = calloc(check->page_count / 8 + 1, 1)) == NULL ||
         (check->leaves = calloc(check->page_count / 8 + 1, 1)) == NULL)
         return NO_MEMORY;
-    check->used[0] = 3; /* the metas */
+    check->used[0] = 3; /* the two meta pages */
     if ((status = check_tree(check, &meta.free, TREE_FREE_LIST, 0)) != OK ||
         (status = check_tree(check, &meta.tables, TREE_OF_TABLES, 0)) != OK)
         return status;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* compact.c - the store's entries in a new environment, which takes the old one's place.
+/* compact.c - Copy the store's entries into a new environment, which replaces the old one.
  *
- * LMDB wipes nothing.  What was deleted stays in free pages, in the gaps of used ones, and at
- * the end of pages that hold one long value: their buffers held something else before.  LMDB's
- * own compacting copy takes those ends along.  So the entries are put one by one: none of the
- * new buffers ever held what was deleted. */
+ * LMDB never wipes data. Deleted bytes remain in free pages, in the gaps of used pages, and
+ * after the end of long values, whose buffers held other data before. LMDB's own compacting
+ * copy preserves those ends. This file therefore copies the entries one by one, so that no new
+ * buffer ever holds deleted data. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/fault.h"
@@ -49,8 +49,8 @@ static enum status copy_entries(struct store *store, const char *path, uint64_t 
     return status == OK ? filler_finish(&filler) : status;
 }
 
-/* The copy gets a marker of its own file, and keeps the id before, which DIR's marker file has.
- * So a crash at any point leaves a directory that does not look copied. */
+/* Give the copy a marker for its own data file, with the id in DIR's marker file as the
+ * previous id. After a crash at any point, the directory is then not mistaken for a copy. */
 static enum status finish_copy(const char *temporary, const char *dir, uint64_t map_size)
 {
     struct store *copy = NULL;
@@ -84,7 +84,7 @@ enum status store_compact(struct store **store, const char *dir)
     enum status status;
 
     ASSERT(!(*store)->writer.open);
-    /* The log, too, holds what was deleted. */
+    /* The redo log also holds deleted data. */
     if ((status = store_end_log(*store)) != OK || (status = file_path(path, dir, "db")) != OK ||
         (status = temporary_make(dir, temporary)) != OK)
         return status;

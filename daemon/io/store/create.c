@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* create.c - makes an empty store. */
+/* create.c - Create an empty store. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/file.h"

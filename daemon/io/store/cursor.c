@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* cursor.c - a number's rows in order of seq. */
+/* cursor.c - Iterate over a generation's rows in order of sequence number. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/store/row.h"
@@ -28,7 +28,7 @@ static enum status next_row(struct store_cursor *cursor, struct change *out_chan
     enum status status;
 
     if (!cursor->started && cursor->after == UINT64_MAX)
-        return NOT_FOUND; /* no seq is higher */
+        return NOT_FOUND; /* there is no higher sequence number */
     if (!cursor->started)
         scan.from = row_key(buffer, cursor->generation, cursor->after + 1);
     cursor->started = true;

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* discard.c - deletes, bit by bit, the numbers that nothing points to any more.
+/* discard.c - Garbage-collect unreferenced generations of rows, one batch per turn.
  *
- * discards: number 4 -> tiers 1, origin 16, the seq up to which its rows are done 8.  Tier
- * federation of number 5, of fr, done up to seq 4096:
+ * discards: generation 4 -> tiers 1, origin 16, the last sequence number processed 8. This
+ * example is the federation tier of fr's generation 5, processed up to 4096:
  *
  *   key     00000005
  *   value   01 66720000000000000000000000000000 0000000000001000
  *
- * A discarded tier gets no new rows, so none can appear at a seq that is done. */
+ * A discarded tier gets no new rows, so none can appear in the range that is already
+ * processed. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/store/census.h"
@@ -82,7 +83,7 @@ enum status store_discard(struct store_txn *txn, const char *origin, uint32_t ge
         return status;
     if ((tiers & ~discard.tiers) == 0)
         return OK;
-    /* The rows up to `reached` were not searched for this tier. */
+    /* Start over, because the rows up to `reached` were not checked for the added tier. */
     discard.tiers |= tiers;
     discard.reached = 0;
     memcpy(discard.origin, origin, strlen(origin) + 1);
@@ -98,7 +99,7 @@ static enum status first_discard(struct store_txn *txn, struct discard *out)
     return status != OK ? status : discard_decode(key, value, out);
 }
 
-/* The next row of the number; NOT_FOUND after the last. */
+/* Get the generation's next row. Return NOT_FOUND after the last. */
 static enum status next_row(struct store_txn *txn, const struct discard *discard,
                             struct change *out_row)
 {
@@ -109,7 +110,7 @@ static enum status next_row(struct store_txn *txn, const struct discard *discard
     return status != OK ? status : store_cursor_next(&cursor, out_row);
 }
 
-/* Deletes what else there is of these tiers. */
+/* Delete the sums, the census and the discard entry, once the rows are gone. */
 static enum status finish(struct store_txn *txn, const struct discard *discard)
 {
     uint8_t key[DISCARD_KEY_SIZE];
@@ -128,7 +129,7 @@ static enum status finish(struct store_txn *txn, const struct discard *discard)
     return status;
 }
 
-/* Goes through up to *left rows; NOT_FOUND when there are no more. */
+/* Process up to *left rows. Return NOT_FOUND when there are no more. */
 static enum status sweep_rows(struct store_txn *txn, struct discard *discard, size_t *left,
                               store_sweep_visit *visit, void *context)
 {
@@ -150,8 +151,9 @@ static enum status sweep_rows(struct store_txn *txn, struct discard *discard, si
     return OK;
 }
 
-/* Rows that keep another tier count towards max too, because max limits the work of a turn.
- * A row may take several pages before it gives one back. */
+/* Rows that keep another tier also count toward `max`, because it limits the work of a turn.
+ * The batch is also limited by the free space, since deleting a row can use several pages
+ * before it frees one. */
 enum status store_sweep(struct store_txn *txn, size_t max, store_sweep_visit *visit,
                         void *context, bool *out_more)
 {

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* entries.c - all entries of a store as bytes, and a store made of such bytes.
- * They are entries and not LMDB's own pages, because LMDB believes whatever its pages say.
+/* entries.c - Serialize a store's entries, and create or compare a store from them.
  *
- * The number of tables (1).  Then for each table, in the order of STORE_TABLES, its entries by
- * ascending key: size of the key (2), size of the value (4), key, value.  A size of 0 (2) ends
- * a table. */
+ * A backup holds entries instead of LMDB's pages, because LMDB trusts its pages without
+ * checking them. The format starts with the number of tables (1 byte). The tables follow in the
+ * order of STORE_TABLES, each with its entries in ascending key order. An entry is the key's
+ * size (2), the value's size (4), the key and the value. A key size of 0 (2) ends a table. */
 #include "daemon/io/store/entries.h"
 
 #include "daemon/io/file.h"
@@ -17,7 +17,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define KEY_SIZE_MAX 511 /* LMDB's */
+#define KEY_SIZE_MAX 511 /* LMDB's limit */
 #define VALUE_SIZE_MAX ((size_t)1024 * 1024)
 #define SIZES_SIZE 6
 #define BUFFER_SIZE (SIZES_SIZE + KEY_SIZE_MAX + VALUE_SIZE_MAX)
@@ -33,7 +33,7 @@ static enum status write_entry(entries_put *put, void *context, struct slice key
 
     if (key.size == 0 || key.size > KEY_SIZE_MAX || value.size > VALUE_SIZE_MAX)
         return TOO_LARGE;
-    notify_alive(); /* on a full disk this is the turn's thread; others say nothing */
+    notify_alive(); /* on a full disk this runs in the event loop; elsewhere it is a no-op */
     pack_u16(&packer, (uint16_t)key.size);
     pack_u32(&packer, (uint32_t)value.size);
     if ((status = put(context, slice_of(sizes, sizeof sizes))) != OK ||
@@ -77,16 +77,16 @@ static uint8_t buffer[BUFFER_SIZE];
 
 struct entries {
     int fd;
-    uint64_t left; /* bytes that were not read yet */
-    size_t at;     /* what was read and not taken yet */
+    uint64_t left; /* bytes not yet read from the file */
+    size_t at;     /* the buffered bytes from `at` to `end` are unconsumed */
     size_t end;
-    unsigned tables; /* that there are */
+    unsigned tables; /* the number of tables */
     unsigned table;
-    size_t last_size; /* of the last key of this table; 0: none yet */
+    size_t last_size; /* of this table's previous key; 0 if none */
     uint8_t last[KEY_SIZE_MAX];
 };
 
-/* The next size bytes, at most BUFFER_SIZE.  INVALID if there are fewer. */
+/* Consume the next `size` bytes, at most BUFFER_SIZE. Return INVALID if there are fewer. */
 static enum status take(struct entries *entries, size_t size, struct slice *out)
 {
     while (entries->end - entries->at < size) {
@@ -135,7 +135,8 @@ static bool ascends(const struct entries *entries, struct slice key)
     return order < 0 || (order == 0 && entries->last_size < key.size);
 }
 
-/* The size of the next key, in whichever table it is.  NOT_FOUND at the end. */
+/* Read the size of the next key, moving on to later tables as needed. Return NOT_FOUND at the
+ * end. */
 static enum status take_key_size(struct entries *entries, uint16_t *out_size)
 {
     struct unpacker unpacker;
@@ -154,7 +155,7 @@ static enum status take_key_size(struct entries *entries, uint16_t *out_size)
     return entries->left == 0 && entries->at == entries->end ? NOT_FOUND : INVALID;
 }
 
-/* NOT_FOUND after the last.  The slices are valid until the next call. */
+/* Return NOT_FOUND after the last entry. The slices are valid until the next call. */
 static enum status next_entry(struct entries *entries, struct slice *out_key,
                               struct slice *out_value)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* env.c - opening LMDB's environment. */
+/* env.c - Open and close LMDB environments. */
 #include "daemon/io/store/env.h"
 
 #include "daemon/io/store/map.h"
@@ -39,7 +39,7 @@ static int try_open(const char *path, uint64_t map_size, MDB_env **out_env)
     return 0;
 }
 
-/* Where the address space is limited, a smaller map is better than no start. */
+/* If the address space is too small, retry with a smaller map instead of failing to start. */
 enum status env_open(const char *path, uint64_t map_size, MDB_env **out_env)
 {
     const uint64_t page_size = (uint64_t)sysconf(_SC_PAGESIZE);

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* erased.c - what must not come back, and which nodes' files hold nothing of it any more.
+/* erased.c - Store the hashes of erased data, and the nodes' confirmations that they purged it.
  *
- * erased: kind 1, hash 16 -> the caller's value.  Kind 1 (an id) with a value of two bytes:
+ * erased: kind 1, hash 16 -> the caller's value. This example is an id (kind 1) with a value of
+ * two bytes:
  *
  *   key     01 f0e1d2c3b4a5968778695a4b3c2d1e0f
  *   value   aabb
  *
- * cleared: node 16, origin 16 -> epoch 8, seq 8.  lu's files hold nothing of what was removed
- * from fr's feed up to (1, 9):
+ * cleared: node 16, origin 16 -> epoch 8, seq 8. In this example, lu has purged everything that
+ * was removed from fr's feed up to (1, 9):
  *
  *   key     6c750000000000000000000000000000 66720000000000000000000000000000
  *   value   0000000000000001 0000000000000009 */
@@ -73,7 +74,7 @@ enum status store_scan_erased(struct store_txn *txn, enum erased_kind kind,
     return status == NOT_FOUND ? OK : status;
 }
 
-/* --- cleared ----------------------------------------------------------------------------- */
+/* --- purge confirmations ----------------------------------------------------------------- */
 
 static struct slice purged_key(uint8_t buffer[PURGED_KEY_SIZE], const char *node,
                                const char *origin)
@@ -134,7 +135,7 @@ enum status store_next_purged(struct store_txn *txn, const struct store_purged *
     struct slice value;
     enum status status;
 
-    /* The first key after a key is the same with a NUL behind it. */
+    /* Appending a NUL gives the smallest key above the given one. */
     if (after != NULL)
         (void)purged_key(from, after->node, after->origin);
     status = table_seek(txn, TABLE_PURGED, slice_of(from, after == NULL ? 0 : sizeof from),

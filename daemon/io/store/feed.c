@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feed.c - one record an origin: where its rows are, and its newest heads and beat.
+/* feed.c - Store one record per origin, with its generations, newest heads and newest
+ * heartbeat.
  *
- * For both tiers number 4, horizon 8, size of the head 2, head; then hold 1, the epoch of hold
- * 8, size of the beat 2, beat.  Origin fr: tier federation under number 5 with horizon 2 and a
- * head of 3 bytes (ones of 370 are usual), tier hq not held, not frozen, a beat of 2 bytes:
+ * The value has generation 4, horizon 8, head size 2 and head for each of the two tiers. They
+ * are followed by hold 1, hold epoch 8, heartbeat size 2 and heartbeat. In this example, fr's
+ * federation tier is in generation 5, with horizon 2 and a head of 3 bytes (real heads have
+ * about 370). The hq tier is not held, the feed is not frozen, and the heartbeat has 2 bytes:
  *
  *   key     66720000000000000000000000000000
  *   value   00000005 0000000000000002 0003 aabbcc
@@ -110,7 +112,8 @@ enum status store_next_feed(struct store_txn *txn, const char *after, struct sto
     enum status status;
 
     feed_key(buffer, after);
-    buffer[ORIGIN_KEY_SIZE - 1] = 1; /* after this origin's key, which ends with a NUL */
+    /* sorts just after this origin's key, which ends in a NUL */
+    buffer[ORIGIN_KEY_SIZE - 1] = 1;
     status = table_seek(txn, TABLE_FEEDS, slice_of(buffer, sizeof buffer), &key, &value);
     return feed_result(status, key, value, out);
 }

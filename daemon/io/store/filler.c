@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* filler.c - a new environment, entry by entry in ascending order. */
+/* filler.c - Bulk-load a new environment with entries in ascending order. */
 #include "daemon/io/store/filler.h"
 
 #include "daemon/io/store/env.h"
 #include "daemon/io/store/status.h"
 #include "daemon/io/store/table.h"
 
-/* Small transactions: a huge one spills its pages, and keeps what it puts in memory. */
+/* Keep the transactions small. A huge one spills its pages and holds its data in memory. */
 #define PUTS_MAX 16384
 #define BYTES_MAX ((size_t)64 * 1024 * 1024)
 
@@ -18,7 +18,7 @@ static enum status commit(struct filler *filler)
     return txn == NULL ? OK : status_of_lmdb(mdb_txn_commit(txn));
 }
 
-/* The tables' handles outlive the transaction that opened them. */
+/* The table handles remain valid after the transaction that opened them is committed. */
 enum status filler_open(const char *path, uint64_t map_size, struct filler *out_filler)
 {
     struct filler filler = { .env = NULL };

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* head.c - an origin's last heads, which show a second history, and the proofs of one.
+/* head.c - Store each origin's recent heads, which reveal forks, and the evidence of forks.
  *
- * heads: origin 16, epoch 8, seq 8 -> the envelope.  Origin fr, epoch 1, seq 9:
+ * heads: origin 16, epoch 8, seq 8 -> the signed head. This example is fr's head at (1, 9):
  *
  *   key     66720000000000000000000000000000 0000000000000001 0000000000000009
  *   value   aabbcc
  *
- * evidence: origin 16, number 1 from 0 -> two envelopes, each after its size 2:
+ * evidence: origin 16, index 1 (from 0) -> two signed heads, each preceded by its size 2:
  *
  *   key     66720000000000000000000000000000 00
  *   value   0003 aabbcc 0002 ddee */
@@ -129,8 +129,8 @@ static bool is_envelope(const struct signed_head *head, struct slice envelope)
     return slice_equal(slice_of(head->bytes, head->size), envelope);
 }
 
-/* EXISTS also when the origin has EVIDENCE_MAX proofs.  The first ones stay; and because a node
- * passes on only what is new, it falls silent. */
+/* Keep only the origin's first EVIDENCE_MAX pairs, and return EXISTS for later ones. A node
+ * forwards only what is new, so it then stops forwarding. */
 enum status store_put_evidence(struct store_txn *txn, const char *origin, struct slice a,
                                struct slice b)
 {

@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* index.c - where the row of an id is: the table by_id, the only one in random order.
+/* index.c - Maintain the table by_id, which maps a record's id to its rows.
  *
- * Form 1, then one seq (8) or two.  Id 0190a1b2-c3d4-7e5f-8a6b-7c8d9eafb0c1 under number 5:
+ * Unlike the rows, this table is written in random order. The value is form 1, then one or two
+ * sequence numbers of 8 bytes each. These examples are for the id
+ * 0190a1b2-c3d4-7e5f-8a6b-7c8d9eafb0c1 in generation 5:
  *
  *   key                         00000005 0190a1b2c3d47e5f8a6b7c8d9eafb0c1
  *   federation at 9             01 0000000000000009
@@ -81,7 +83,7 @@ enum status index_put(struct store_txn *txn, uint32_t generation, const uint8_t 
 enum status store_next_id(struct store_txn *txn, uint32_t generation,
                           const uint8_t after[ID_SIZE], uint8_t out_id[ID_SIZE])
 {
-    uint8_t from[INDEX_KEY_SIZE + 1] = { 0 }; /* the first key after a key has a NUL more */
+    uint8_t from[INDEX_KEY_SIZE + 1] = { 0 }; /* the extra NUL skips the key itself */
     struct unpacker unpacker;
     struct slice key;
     struct slice value;

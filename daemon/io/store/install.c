@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* install.c - makes a store of a backup's entries.
- * It is whole and synced before it gets its name. */
+/* install.c - Create a store from a backup's entries.
+ *
+ * The store is complete and synced before it is renamed into place. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/file.h"
@@ -15,7 +16,8 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-/* The store is opened once, as a check: entries can be well-formed and yet no whole store. */
+/* Open the new store once as a check. Well-formed entries may still not make a complete
+ * store. */
 static enum status fill_directory(const char *temporary, int fd, uint64_t size)
 {
     struct store *store = NULL;
@@ -26,12 +28,12 @@ static enum status fill_directory(const char *temporary, int fd, uint64_t size)
         (status = entries_fill(fd, size, temporary, STORE_SIZE_DEFAULT)) != OK ||
         (status = open_at(temporary, STORE_SIZE_DEFAULT, &store)) != OK)
         return status;
-    status = store->redo.state == REDO_NONE ? OK : INVALID; /* no backup names a log */
+    status = store->redo.state == REDO_NONE ? OK : INVALID; /* a backup never refers to a log */
     store_close(&store);
     return status == OK ? file_sync_parent(path) : status;
 }
 
-/* EXISTS if the store there has other entries than fd. */
+/* Return EXISTS if the existing store's entries differ from those in fd. */
 static enum status check_made_of(const char *path, int fd, uint64_t size)
 {
     CLEANUP(store_close) struct store *store = NULL;

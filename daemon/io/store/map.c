@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* map.c - the files that LMDB maps, and what happens when one cannot be read any more.
+/* map.c - Override mmap() for LMDB's files, and report faults in the mapped data file.
  *
- * LMDB maps two.  To the table of its readers and its locks it writes through the map.  Where
- * the file system has no room for that page any more, or is read-only since an error, the
- * kernel ends the process.  But only one process uses a node's directory (io/directory.h), and
- * nobody reads that table after it.  So it lies in memory: mmap() is answered here, since a
- * definition in the program goes before the C library's.
+ * LMDB maps two files. It writes to the lock file, which holds its table of readers, through
+ * the map. If the file system is full or has become read-only, such a write makes the kernel
+ * kill the process. But only one process uses a node's directory (io/directory.h), and the
+ * table is not needed after that process ends. This file therefore defines mmap(), which takes
+ * precedence over the C library's, and gives LMDB anonymous memory for the table.
  *
- * The data file is only read through its map.  If it becomes shorter, or the disk does not give
- * a page, the kernel sends SIGBUS; if a page has changed, LMDB may stop at an assertion or run
- * into the void.  There is no way back from the middle of LMDB, but the operator is told. */
+ * The data file is only read through its map. If the file is truncated or the disk cannot read
+ * a page, the kernel sends SIGBUS. If a page is corrupt, LMDB may fail an assertion or follow a
+ * wild pointer. The process cannot recover from inside LMDB, but it tells the operator what
+ * happened. */
 #include "daemon/io/store/map.h"
 
 #include "daemon/io/store.h"
@@ -24,9 +25,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-#define MAPS_KEPT 4      /* the store, its copy while that is made, and some */
-#define LOOK_S_MAX 60    /* for a look at the file after a fault */
-#define MMAP2_UNIT 4096u /* of the offset, where there is mmap2 */
+#define MAPS_KEPT 4      /* the store, a copy during compaction, and spares */
+#define LOOK_S_MAX 60    /* time limit for checking the file after a fault */
+#define MMAP2_UNIT 4096u /* the unit of mmap2's offset */
 
 static _Thread_local bool opening;
 static struct {
@@ -49,7 +50,7 @@ void map_end(void)
 
 /* --- mapping ------------------------------------------------------------------------------ */
 
-/* long: what the symbol takes, however wide this program's off_t is. */
+/* The offset of the symbol mmap is a long, regardless of the width of off_t in this program. */
 void *map_file(void *address, size_t size, int protection, int flags, int fd,
                long offset) __asm__("mmap");
 void *map_file_64(void *address, size_t size, int protection, int flags, int fd,
@@ -65,7 +66,8 @@ static void *map(void *address, size_t size, int protection, int flags, int fd, 
 #endif
 }
 
-/* Does a tool of LMDB's look at this store?  Then its reader counts. */
+/* Check whether another process, such as an LMDB tool, has the store open. Its readers must
+ * then be visible, so the real lock file is used. */
 static bool is_shared(int fd)
 {
     struct flock lock = { .l_type = F_WRLCK, .l_whence = SEEK_SET, .l_len = 1 };
@@ -73,12 +75,12 @@ static bool is_shared(int fd)
     return fcntl(fd, F_GETLK, &lock) != 0 || lock.l_type != F_UNLCK;
 }
 
-/* The file stays empty: such a tool refuses it as long as the daemon runs, because its reader
- * would not be seen. */
+/* Leave the lock file zeroed. LMDB's tools then refuse to open the store while the daemon runs,
+ * which is right because the daemon would not see their readers. */
 static void *map_table(size_t size, int protection, int fd)
 {
     if (ftruncate(fd, 0) != 0 || ftruncate(fd, (off_t)size) != 0)
-        errno = 0; /* there is no room, and it is only for others */
+        errno = 0; /* the disk is full, but only other processes need the file */
     return map(NULL, size, protection, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
 }
 
@@ -119,10 +121,11 @@ static bool is_data(const void *address)
     return false;
 }
 
-/* A fault anywhere else may be our own bug, or come of a page that has changed. */
+/* A fault outside the map may be our own bug or the result of a corrupt page, so check the
+ * file. */
 static bool is_damaged(void)
 {
-    (void)signal(SIGALRM, SIG_DFL); /* if memory itself is in disorder, the look may not end */
+    (void)signal(SIGALRM, SIG_DFL); /* with corrupt memory, the check may never end */
     (void)alarm(LOOK_S_MAX);
     for (size_t i = 0; i < MAPS_KEPT; i++)
         if (data[i].size != 0 && check_pages(data[i].fd) == STORE_DAMAGED)
@@ -131,7 +134,8 @@ static bool is_damaged(void)
     return false;
 }
 
-/* LMDB was interrupted where it read, and holds no lock of the C library: all may be called. */
+/* The signal interrupted a read in LMDB, which holds no lock of the C library. It is therefore
+ * safe to call any function here. */
 static void on_fault(int signal_number, siginfo_t *info, void *context)
 {
     (void)context;
@@ -141,7 +145,7 @@ static void on_fault(int signal_number, siginfo_t *info, void *context)
         tell("a page of the data file cannot be read");
     if (signal_number == SIGSEGV && is_damaged())
         tell("a page of the data file is corrupt");
-    /* On return the same happens again, and is what it always was. */
+    /* On return the fault occurs again, this time with the default action. */
 }
 
 static void on_assertion(MDB_env *env, const char *message)

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* marker.c - is this directory the one that ran last, or a copy of it?
+/* marker.c - Detect whether the data directory was copied or restored since the last run.
  *
- * Each run writes a fresh id into the store and into a file beside it.  The store also notes
- * what no copy of its data file shares: file system, inode and time of birth.  So a directory
- * that was copied or restored shows by these three, and a data file that was put back in place
- * shows by its id.
+ * Each run writes a new id to the store and to a file next to it. The store also records three
+ * properties that no copy of its data file shares: the file system, the inode and the birth
+ * time. These reveal a directory that was copied or restored. The id reveals a data file that
+ * was overwritten in place.
  *
- * In meta, "store.marker": id 16, the id before 16, file system 8, inode 8, birth in seconds 8
- * and nanoseconds 4.  "store.disk": the file system's UUID 16, where the system tells it. */
+ * In meta, "store.marker" is id 16, previous id 16, file system 8, inode 8, and the birth time
+ * in seconds 8 and nanoseconds 4. "store.disk" is the file system's UUID 16, if the system
+ * reports it. */
 #include "daemon/io/store/marker.h"
 
 #include "daemon/io/file.h"
@@ -32,29 +33,30 @@
 
 struct marker {
     uint8_t id[MARKER_ID_SIZE];
-    uint8_t former[MARKER_ID_SIZE]; /* a crash may leave the file one run behind the store */
+    /* after a crash, the file may be one run behind the store */
+    uint8_t former[MARKER_ID_SIZE];
     uint64_t filesystem;
     uint64_t inode;
     uint64_t born_s;
     uint32_t born_ns;
-    uint8_t disk[UUID_SIZE]; /* zeros: not known */
+    uint8_t disk[UUID_SIZE]; /* zeros if unknown */
 };
 
-/* Linux 6.9 and newer; the headers may be older. */
+/* This ioctl needs Linux 6.9 or later. It is defined here because the headers may be older. */
 struct uuid_answer {
     uint8_t size;
     uint8_t uuid[UUID_SIZE];
 };
 #define ASK_UUID _IOR(0x15, 0, struct uuid_answer)
 
-/* XFS, F2FS and others call their device's number their id, and for those without an id it is
- * taken here.  But a device can have another number after the machine restarted. */
+/* Check whether a file system id is only a device number, which can change after a reboot. XFS,
+ * F2FS and others report such ids, and look_at_data() uses one if there is no id. */
 static bool is_of_device(uint64_t filesystem)
 {
     return filesystem >> 44 == 0;
 }
 
-/* A birth that is not known is 0 on both sides. */
+/* An unknown birth time is 0, both when it is stored and when it is compared. */
 static enum status look_at_data(struct store *store, struct marker *marker)
 {
     struct statx found;
@@ -126,7 +128,7 @@ static enum status put_marker(struct store_txn *txn, const struct marker *marker
                      slice_of(bytes, sizeof bytes));
 }
 
-/* False if there is no such file, or it holds something else. */
+/* Return false if the file is missing or has the wrong size. */
 static bool read_file(const char *path, uint8_t out_id[MARKER_ID_SIZE])
 {
     uint8_t bytes[MARKER_ID_SIZE + 1];
@@ -180,7 +182,7 @@ enum status store_marker_check(struct store *store, const char *dir, bool *out_c
         return OK;
     }
     status = stored_marker(&txn, &stored);
-    if (status == NOT_FOUND) { /* it never ran */
+    if (status == NOT_FOUND) { /* the daemon has never run here */
         *out_copied = false;
         return OK;
     }
@@ -192,8 +194,8 @@ enum status store_marker_check(struct store *store, const char *dir, bool *out_c
     return OK;
 }
 
-/* Puts the marker of a new run.  file_id is what the file beside the store holds, NULL if
- * nothing; out_id may be NULL. */
+/* Store the marker of a new run. file_id is the id in the marker file, or NULL if there is
+ * none. out_id may be NULL. */
 static enum status put_run(struct store *store, const uint8_t *file_id, uint8_t *out_id)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -207,7 +209,7 @@ static enum status put_run(struct store *store, const uint8_t *file_id, uint8_t 
     status = stored_marker(&txn, &stored);
     if (status != OK && status != NOT_FOUND)
         return status;
-    /* If the last start died before it wrote the file, the file still has the id before. */
+    /* If the last run died before it wrote the file, the file still has the previous id. */
     memcpy(marker.former,
            file_id != NULL && memcmp(file_id, stored.former, sizeof stored.former) == 0
                ? stored.former

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* meta.c - small named values, and the numbers that are given out once.
+/* meta.c - Store small named values, and allocate generations.
  *
  *   "boot" -> 7:            62 6f 6f 74                              00 00 00 00 00 00 00 07
  *   "store.format" -> 1:    73 74 6f 72 65 2e 66 6f 72 6d 61 74      00 00 00 00 00 00 00 01 */
@@ -10,7 +10,7 @@
 
 #include <string.h>
 
-/* The store's own names are none of the callers'. */
+/* Callers may not use the store's reserved names. */
 static struct slice name_key(const char *name)
 {
     ASSERT(name[0] != '\0');
@@ -70,7 +70,7 @@ enum status store_next_meta(struct store_txn *txn, const char *prefix, const cha
     struct slice key = name_key(prefix);
     enum status status;
 
-    /* The first key after a key is the same with a NUL behind it. */
+    /* Appending a NUL gives the smallest key above the given one. */
     if (after[0] != '\0') {
         ASSERT(strlen(after) < sizeof from);
         memcpy(from, after, strlen(after) + 1);

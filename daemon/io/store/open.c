@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* open.c - opens a store and brings it to the newest format; closes it. */
+/* open.c - Open a store, migrate it to the newest format, and close it. */
 #include "daemon/io/store/open.h"
 
 #include "daemon/io/file.h"
@@ -20,7 +20,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* The format stands in meta, which every version must be able to find. */
+/* The format number is in the meta table, which every version must be able to find. */
 static enum status read_format(MDB_txn *txn, uint64_t *out_format)
 {
     MDB_val key = { strlen(META_FORMAT), (void *)(uintptr_t)META_FORMAT };
@@ -44,7 +44,7 @@ static enum status read_format(MDB_txn *txn, uint64_t *out_format)
     return OK;
 }
 
-/* migrations[n] leads from format n to n + 1, within the transaction that opens the store. */
+/* migrations[n] converts format n to n + 1, within the transaction that opens the store. */
 typedef enum status store_migration(MDB_txn *txn);
 static store_migration *const migrations[STORE_FORMAT] = {
     NULL, /* there was no format 0 */
@@ -93,7 +93,8 @@ static enum status open_format(struct store *store)
     return status_of_lmdb(mdb_txn_commit(txn));
 }
 
-/* Where the data file is missing or empty, LMDB would make a new environment. */
+/* Check that the data file exists and is not empty. LMDB would otherwise create a new
+ * environment. */
 static enum status open_watch(struct store *store, const char *path)
 {
     char data[PATH_MAX];
@@ -163,14 +164,15 @@ static bool is_at(const struct store *store, const char *path)
            named.st_dev == held.st_dev && named.st_ino == held.st_ino;
 }
 
-/* In a wave of connections they would take the descriptors that LMDB gives up for a moment.
- * The lowest free number is given out first. */
+/* Check whether about half of the descriptors are in use, given that the lowest free number is
+ * always allocated first. A burst of connections could then take those that LMDB releases while
+ * it reopens. */
 static bool descriptors_are_short(void)
 {
     return fcntl((int)(sysconf(_SC_OPEN_MAX) / 2), F_GETFD) >= 0;
 }
 
-/* LMDB frees the buffers of pages that it has written only with its environment. */
+/* LMDB frees its page buffers only when the environment is closed, so close and reopen it. */
 enum status store_give_memory_back(struct store *store)
 {
     char path[PATH_MAX];
@@ -206,7 +208,7 @@ void store_close(struct store **store)
     if (*store == NULL)
         return;
     ASSERT(!(*store)->writer.open);
-    if ((*store)->writer.handle != NULL) /* the log has all of it */
+    if ((*store)->writer.handle != NULL) /* the redo log has all its writes */
         mdb_txn_abort((*store)->writer.handle);
     redo_file_close(&(*store)->redo.file);
     env_close(&(*store)->env);

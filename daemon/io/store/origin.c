@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* origin.c - what never leaves the node: tier chapter, the audit trail, invitations.
+/* origin.c - Store the data that is not replicated: private fields, audit trail and
+ * invitations.
  *
- * private: id 16 -> a MessagePack map.  {"a": "x"}:
+ * private: id 16 -> a MessagePack map of the chapter tier. This example is {"a": "x"}:
  *
  *   key     0190a1b2c3d47e5f8a6b7c8d9eafb0c1
  *   value   81a161a178
  *
- * history: number 8 from 1 -> time 8 in seconds, the caller's value.  The first entry, at
- * 2026-01-01 00:00 UTC, value nil:
+ * history: number 8 (from 1) -> time 8 in seconds, the caller's value. This example is the
+ * first entry, made at 2026-01-01 00:00 UTC, with the value nil:
  *
  *   key     0000000000000001
  *   value   000000006955b900 c0
@@ -69,7 +70,7 @@ static enum status history_decode(struct slice key, struct slice value, uint64_t
     return OK;
 }
 
-/* The newest number stands in meta: so it is not used again, even after all were pruned. */
+/* The last number is kept in meta, so it is not reused even if every entry is pruned. */
 enum status store_append_history(struct store_txn *txn, uint64_t time_s, struct slice value)
 {
     uint8_t key[HISTORY_KEY_SIZE];
@@ -91,7 +92,7 @@ enum status store_last_history(struct store_txn *txn, uint64_t *out_number)
     return meta_get_own(txn, META_HISTORY, out_number);
 }
 
-/* Numbers rise with time, so the first entry that is young enough ends it. */
+/* Entries are in order of time, so stop at the first one that is recent enough. */
 enum status store_prune_history(struct store_txn *txn, uint64_t before_s, size_t max)
 {
     for (size_t i = 0; i < max; i++) {
@@ -195,7 +196,7 @@ enum status store_next_invite(struct store_txn *txn, const uint8_t after[HASH_SI
     struct slice value;
     enum status status;
 
-    /* The first key after a key is the same with a NUL behind it. */
+    /* Appending a NUL gives the smallest key above the given one. */
     if (after != NULL)
         memcpy(from, after, HASH_SIZE);
     status = table_seek(txn, TABLE_INVITES, slice_of(from, after == NULL ? 0 : sizeof from),

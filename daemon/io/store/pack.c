@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pack.c - the store's fixed fields: big-endian, so that keys sort as their numbers do. */
+/* pack.c - Encode and decode big-endian fields. */
 #include "daemon/io/store/pack.h"
 
 #include <string.h>
@@ -137,7 +137,7 @@ bool unpack_origin(struct unpacker *unpacker, char out_origin[CODE_SIZE])
     bool good = padded.size != 0 && code_valid(slice_of(padded.data, size));
 
     for (size_t i = size; good && i < padded.size; i++)
-        good = padded.data[i] == 0; /* two keys would be one origin's */
+        good = padded.data[i] == 0; /* otherwise one origin could have two keys */
     memset(out_origin, 0, CODE_SIZE);
     if (good)
         memcpy(out_origin, padded.data, size);

@@ -1,13 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* person.c - HQ: how many memberships are one person's.
+/* person.c - Store HQ's mapping from memberships to distinct persons.
  *
- * persons: the hash of an e-mail address 16 -> memberships 8.  The key of one NUL counts the
- * memberships without an address: each of them is a person.  So the number of distinct persons
- * costs one look at the table.
+ * persons: the hash of an e-mail address 16 -> memberships 8. The key of a single NUL counts
+ * the memberships without an address, each of which is a separate person. The number of
+ * distinct persons therefore needs only the table's size and one lookup.
  *
  * person_of: origin 16, id 16 -> form 1, hash 16 if known.
  *
- * Id 0190a1b2-c3d4-7e5f-8a6b-7c8d9eafb0c1 of fr shares an address with one other membership:
+ * In this example, fr's member 0190a1b2-c3d4-7e5f-8a6b-7c8d9eafb0c1 shares an address with one
+ * other membership:
  *
  *   persons     key     f0e1d2c3b4a5968778695a4b3c2d1e0f
  *               value   0000000000000002
@@ -56,7 +57,7 @@ static enum status get_memberships(struct store_txn *txn, struct slice key, uint
     return OK;
 }
 
-/* One membership more or less of that person. */
+/* Increment or decrement the person's number of memberships. */
 static enum status count_person(struct store_txn *txn, const struct person *person, bool more)
 {
     uint8_t bytes[8];
@@ -146,7 +147,7 @@ enum status store_set_person(struct store_txn *txn, const char *origin,
 
 enum status store_next_membership(struct store_txn *txn, struct store_membership *membership)
 {
-    uint8_t from[PERSON_OF_KEY_SIZE + 1] = { 0 }; /* the first key after a key has a NUL more */
+    uint8_t from[PERSON_OF_KEY_SIZE + 1] = { 0 }; /* the extra NUL skips the key itself */
     struct packer packer = { from };
     struct unpacker unpacker;
     struct person person;

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* readers.c - who keeps an old state of the store.  While anybody does, LMDB takes new pages
- * instead of those that were freed since: the file grows. */
+/* readers.c - Find other processes that hold an old snapshot of the store.
+ *
+ * While such a reader exists, LMDB cannot reuse the pages that were freed since, and the file
+ * grows. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/store/state.h"
@@ -10,11 +12,12 @@
 #include <unistd.h>
 
 struct search {
-    size_t newest; /* transaction */
+    size_t newest; /* the newest transaction id */
     struct store_reader oldest;
 };
 
-/* A line of LMDB's list: "pid thread transaction"; "-" for one who reads nothing just now. */
+/* Parse a line of LMDB's list of readers: "pid thread transaction". An idle reader has "-" as
+ * its transaction. */
 static bool read_line(const char *line, int *out_pid, size_t *out_transaction)
 {
     char *at;

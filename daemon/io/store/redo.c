@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* redo.c - what is in the records of the redo log, and when a log begins and ends.
+/* redo.c - Encode and replay the records of the redo log, and make checkpoints.
  *
- * A body is writes, one after the other: table 1, size of the key 2, size of the value 4
- * (ffffffff: a delete), key, value.  "boot" -> 7 in meta:
+ * A record's body is a sequence of writes. Each is table 1, key size 2, value size 4 (ffffffff
+ * for a delete), key and value. This example sets "boot" to 7 in meta:
  *
  *   00 0004 00000008 626f6f74 0000000000000007
  *
- * In meta, "store.redo": id 16, round 8, size 4. */
+ * In meta, "store.redo" identifies the log: id 16, round 8, size 4. */
 #include "daemon/io/store/redo.h"
 
 #include "daemon/io/store/meta.h"
@@ -22,10 +22,10 @@
 #define DELETED UINT32_MAX
 #define WRITE_LEAD_SIZE 7
 #define NAME_SIZE (REDO_ID_SIZE + 8 + 4)
-/* Of a round.  Each may keep a page in memory until the checkpoint. */
+/* The most writes between checkpoints. Each may hold a page in memory until the checkpoint. */
 #define WRITES_MAX 4096
-/* A log is used only while so many times its size are free: what it has taken, the checkpoint
- * should find room for. */
+/* Use a log only while this multiple of its size is free, so that the checkpoint has space for
+ * everything that the log accepted. */
 #define ROOM_FACTOR 32
 #define PAUSE_TURNS 100
 
@@ -134,14 +134,14 @@ enum status redo_replay(struct store *store, MDB_txn *txn)
         struct slice body;
 
         if (redo_file_read(file, &at, &body) != 0)
-            return IO; /* it was there */
+            return IO; /* the record was readable before */
         if (at < file->end || !BUG(LAST_RECORD_SKIPPED))
             status = replay_body(store, txn, body);
     }
     return status;
 }
 
-/* --- what the data file says of its log --------------------------------------------------- */
+/* --- the data file's reference to its log ------------------------------------------------- */
 
 static int put_number(struct store *store, MDB_txn *txn, const char *name, uint64_t number)
 {
@@ -177,7 +177,7 @@ bool redo_strip(struct slice key, struct slice *value)
 
 /* --- checkpoints -------------------------------------------------------------------------- */
 
-/* code: how it has gone so far. */
+/* Commit if `code`, the result of the previous steps, is 0. Otherwise abort. */
 static enum status commit(struct store *store, MDB_txn *txn, int code)
 {
     if (code == 0)
@@ -198,10 +198,10 @@ static enum status begin_log(struct store *store, MDB_txn *txn, uint32_t size)
     if (size == 0 || redo->pause > 0 || !has_room(store, size))
         return commit(store, txn, 0);
     made = redo_file_make(&redo->file, size) == 0;
-    if (!made) /* it may take the room that this turn needs */
+    if (!made) /* a partial file may take the space that this turn needs */
         (void)redo_file_remove(&redo->file);
     status = commit(store, txn, made ? put_name(store, txn, 0) : 0);
-    /* After a failure the file stays: the commit may have reached the disk all the same. */
+    /* Keep the file after a failure, because the commit may have reached the disk anyway. */
     if (made && status == OK)
         redo->state = REDO_OPEN;
     else
@@ -223,18 +223,19 @@ static enum status end_log(struct store *store, MDB_txn *txn)
         return status;
     redo->state = REDO_NONE;
     redo->lost = false;
-    (void)redo_file_remove(&redo->file); /* nobody reads it; store_end_log insists */
+    (void)redo_file_remove(&redo->file); /* now unused; store_end_log() checks the removal */
     return OK;
 }
 
-/* The header goes first, so that a log from before any checkpoint is known as an old one. */
+/* Update the header first, so that a log from before any checkpoint is recognized as
+ * outdated. */
 static enum status next_round(struct store *store, MDB_txn *txn)
 {
     struct redo *redo = &store->redo;
     const int error = redo_file_announce(&redo->file);
     enum status status;
 
-    redo->state = REDO_SEALED; /* unless all goes well */
+    redo->state = REDO_SEALED; /* reopened below on success */
     if (error != 0 && status_of_write(store, error) == NO_SPACE)
         return end_log(store, txn);
     if (error != 0 || redo_file_flush(&redo->file) != 0) {

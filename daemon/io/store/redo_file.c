@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* redo_file.c - the file of the redo log.
+/* redo_file.c - Implement the file format of the redo log.
  *
  *   header   "chapterd redo 1\0", round 8, checksum 16
  *   record   round 8, offset 4, size 4, body, checksum 16
  *
- * The offset is the record's own, plus the number of blocks before it that were not
- * flushed when it was written: a loss of power may keep it and tear those.
+ * The offset field is the record's own offset plus the number of preceding blocks that were not
+ * yet flushed when it was written. A power loss may preserve the record but tear those blocks.
  *
- * Each begins a block of its own, so a torn write never touches what was acknowledged.  A
- * checksum is BLAKE2b of what precedes it, keyed by the log's id, which the data file alone
- * has: neither another log nor a member's text passes for a record.  The file is written once
- * with zeros, so that a flush has no blocks to allocate.  Each round overwrites it from the
- * start. */
+ * Each record starts a new block, so a torn write never damages an acknowledged record. A
+ * checksum is the BLAKE2b of the preceding fields, keyed with the log's id. Only the data file
+ * has that id, so neither another log nor a member's text can pass for a record.
+ *
+ * The file is filled with zeros when it is created, so a flush never has to allocate blocks.
+ * Each round overwrites it from the start. */
 #include "daemon/io/store/redo_file.h"
 
 #include "daemon/io/file.h"
@@ -41,7 +42,7 @@ static int write_at(int fd, const uint8_t *bytes, size_t size, size_t at)
     return 0;
 }
 
-/* ENOENT: the file ends before. */
+/* Return ENOENT if the file is too short. */
 static int read_at(int fd, uint8_t *bytes, size_t size, size_t at)
 {
     for (size_t done = 0; done < size;) {
@@ -85,7 +86,8 @@ int redo_file_announce(const struct redo_file *file)
     return BUG(ROUND_NOT_ANNOUNCED) ? 0 : write_header(file, file->round + 1);
 }
 
-/* It is one round ahead if a checkpoint was begun and not ended.  ENOENT: it is neither. */
+/* The header has the current round, or the next one if a checkpoint was interrupted. Return
+ * ENOENT for anything else. */
 static int check_header(const struct redo_file *file)
 {
     uint8_t found[HEADER_SIZE];
@@ -148,11 +150,12 @@ void redo_file_rewind(struct redo_file *file)
 
 struct redo_record {
     uint64_t round;
-    uint32_t flushed; /* all before this offset was durable at its writing */
+    /* everything before this offset was durable when the record was written */
+    uint32_t flushed;
     struct slice body;
 };
 
-/* A whole record of this round or, if later is set, of any after it, too. */
+/* Read an intact record of the current round or, if `later` is set, also of any later round. */
 static int read_record(struct redo_file *file, uint32_t at, bool later, struct redo_record *out)
 {
     struct unpacker lead = unpacker_of(slice_of(file->record, REDO_LEAD_SIZE));
@@ -193,8 +196,9 @@ int redo_file_read(struct redo_file *file, uint32_t *at, struct slice *out_body)
 
 /* --- the file ----------------------------------------------------------------------------- */
 
-/* The first record that is not whole was never acknowledged, unless a whole one behind it
- * says that it had been flushed: then ENOENT. */
+/* Find the end of the log, which is the first record that is not intact. Normally that record
+ * was never acknowledged. Return ENOENT if a later intact record shows that it had been
+ * flushed. */
 static int find_end(struct redo_file *file)
 {
     struct slice body = SLICE_NONE;
@@ -221,7 +225,8 @@ int redo_file_open(struct redo_file *file, bool *out_whole)
 
     redo_file_rewind(file);
     file->fd = open(file->path, O_RDWR | O_CLOEXEC | O_NOFOLLOW);
-    /* Whoever was killed may not have flushed its last records, which are to count now. */
+    /* A killed process may not have flushed its last records. Flush them before relying on
+     * them. */
     if (file->fd < 0 || fstat(file->fd, &found) != 0 || fdatasync(file->fd) != 0)
         error = errno;
     else if ((error = find_end(file)) == 0)
@@ -255,7 +260,8 @@ int redo_file_make(struct redo_file *file, uint32_t size)
         return error;
     file->round = 0;
     file->size = size;
-    /* Not libsodium's, which the simulator replaces: its runs are the same without a log. */
+    /* Do not use libsodium's generator. The simulator replaces it, and its runs must be the
+     * same with and without a log. */
     if (getentropy(file->id, sizeof file->id) != 0 ||
         (file->fd = open(file->path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600)) < 0)
         return errno;

@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retained.c - states of closed epochs, which a node keeps until their origin has looked at them;
- * and at the origin, the ids that it was offered.
+/* retained.c - Store the retained states of closed epochs, and the origin's notes on offers.
  *
- * kept: fr's state in epoch 1 at a head with hash 01..01, under number 7, tier federation, an
- * envelope of 3 bytes:
+ * kept: a state that this node retains until its origin has reviewed it. This example is fr's
+ * state in epoch 1 at the head with hash 01..01. It is in generation 7, has the federation
+ * tier, and its signed head has 3 bytes:
  *
  *   key     66720000000000000000000000000000 0000000000000001 0101..01
  *   value   00000007 01 0003 aabbcc
  *                    tiers and flags
  *
- * offered: highest offered at (1, 5), issued again at seq 9, without tier hq:
+ * offered: at the origin, a record that a peer offered. In this example, the highest offer was
+ * at (1, 5), was written again at sequence number 9, and lacked the hq tier:
  *
  *   key     0190a1b2c3d47e5f8a6b7c8d9eafb0c1
  *   value   0000000000000001 0000000000000005 0000000000000009 00 */
@@ -100,7 +101,7 @@ enum status store_next_retained(struct store_txn *txn, const struct store_retain
     struct slice value;
     enum status status;
 
-    /* The first key after a key is the same with a NUL behind it. */
+    /* Appending a NUL gives the smallest key above the given one. */
     if (after != NULL)
         (void)retained_key(from, after->origin, after->epoch, after->hash);
     status = table_seek(txn, TABLE_RETAINED, slice_of(from, after == NULL ? 0 : sizeof from),

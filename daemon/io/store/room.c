@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* room.c - how much the store holds, and how much room is left in its map. */
+/* room.c - Measure the used and free space in the store. */
 #include "daemon/io/store/room.h"
 
 #include "daemon/io/store/state.h"
@@ -29,8 +29,8 @@ void room_reserve(struct store *store)
         store->reserve_pages = RESERVE_PAGES_MIN;
 }
 
-/* Pages that were freed before transaction `before`.  LMDB keeps a list of them: a key is the
- * transaction that freed some, and its value begins with their number. */
+/* Count the pages that were freed before transaction `before`. In LMDB's free list, the key is
+ * the transaction that freed the pages, and the value starts with their count. */
 static enum status count_free_pages(struct store *store, size_t before, uint64_t *out_count)
 {
     MDB_cursor *cursor = NULL;
@@ -80,8 +80,8 @@ uint64_t store_file_bytes(struct store *store)
     return fstat(store->watch_fd, &found) == 0 ? (uint64_t)found.st_size : 0;
 }
 
-/* Pages that the last transaction freed can be used only by the next but one.  The list of free
- * pages is read only near the end of the map. */
+/* The next transaction cannot reuse the pages that the last one freed. The free list is read
+ * only when the file has nearly reached the end of the map. */
 enum status room_left(struct store *store, uint64_t *out_pages)
 {
     MDB_envinfo info = { 0 };

@@ -1,22 +1,24 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* row.c - rows: one version of one record, in the tiers that stand at its seq.
+/* row.c - Store rows, each of which is one version of a record in one or both tiers.
  *
- * Both tiers of a record have one row as long as they stand at the same seq.  Where tier
- * federation went ahead through a relay, the row at the older seq keeps tier hq, until that
- * follows and the rows become one again.
+ * The two tiers of a record share a row while they are at the same sequence number. The
+ * federation tier can get ahead when another peer forwards it alone. The older row then keeps
+ * the hq tier until that tier catches up and the rows are joined again.
  *
- *   key     number 4, seq 8
- *   value   tiers 1, type 1, id 16, salt 16 if tier hq is there, length 4 of the federation
- *           value if that is there, federation value, hq value
+ *   key     generation 4, seq 8
+ *   value   tiers 1, type 1, id 16, salt 16 (with the hq tier), length of the federation
+ *           value 4 (with that tier), federation value, hq value
  *
- * A member in both tiers, number 5, seq 9, values {"a": "x"} and {}:
+ * This example is a member in both tiers, in generation 5 at sequence number 9, with the values
+ * {"a": "x"} and {}:
  *
  *   key     00000005 0000000000000009
  *   value   03 01 0190a1b2c3d47e5f8a6b7c8d9eafb0c1 000102030405060708090a0b0c0d0e0f
  *           00000005 81a161a178 80
  *
- * removals has the key of each row with a tier that is nil: those tiers 1, id 16.  The same
- * record removed at seq 10:
+ * The table removals indexes the tombstones, which are the rows with a nil value in some tier.
+ * It has the row's key, and the value is the nil tiers 1, id 16. This is the same record,
+ * removed at sequence number 10:
  *
  *   key     00000005 000000000000000a
  *   value   03 0190a1b2c3d47e5f8a6b7c8d9eafb0c1 */
@@ -33,7 +35,7 @@
 
 #define REMOVAL_SIZE (1 + ID_SIZE)
 
-/* --- bytes ------------------------------------------------------------------------------- */
+/* --- encoding ---------------------------------------------------------------------------- */
 
 struct slice row_key(uint8_t buffer[ROW_KEY_SIZE], uint32_t generation, uint64_t seq)
 {
@@ -92,7 +94,7 @@ enum status row_decode(struct slice key, struct slice value, uint32_t *out_gener
     return OK;
 }
 
-/* The row that the index says is there. */
+/* Get a row that the index points to. If it is missing, the store is damaged. */
 static enum status row_get(struct store_txn *txn, uint32_t generation, uint64_t seq,
                            unsigned tiers, const uint8_t id[ID_SIZE], struct change *out_row)
 {
@@ -112,7 +114,7 @@ static enum status row_get(struct store_txn *txn, uint32_t generation, uint64_t 
     return status;
 }
 
-/* --- removals ---------------------------------------------------------------------------- */
+/* --- tombstones -------------------------------------------------------------------------- */
 
 static unsigned tiers_nil(const struct change *row)
 {
@@ -193,7 +195,7 @@ enum status store_get_row(struct store_txn *txn, uint32_t generation, const uint
         const unsigned here = index_tiers_at(&index, index.seq[tier]);
         struct change row;
 
-        /* The row of both was read with the first. */
+        /* A row with both tiers was already read for the first tier. */
         if (!(index.tiers & (1u << tier)) || (tier > 0 && here == TIERS_BOTH))
             continue;
         if ((status = row_get(txn, generation, index.seq[tier], here, id, &row)) != OK)
@@ -213,7 +215,7 @@ enum status store_get_row(struct store_txn *txn, uint32_t generation, const uint
 
 /* --- writing ----------------------------------------------------------------------------- */
 
-/* Takes tiers out of a row: what is left of it stays at its seq. */
+/* Remove tiers from a row. Any remaining tier stays at the same sequence number. */
 static enum status row_reduce(struct store_txn *txn, uint32_t generation, uint64_t seq,
                               unsigned tiers, const uint8_t id[ID_SIZE])
 {
@@ -269,7 +271,8 @@ enum status store_drop_row(struct store_txn *txn, uint32_t generation, unsigned 
     return status;
 }
 
-/* What the new row is to hold: the change, and the other tier if that waited at its seq. */
+/* Assemble the new row from the change and, if it is already at the same sequence number, the
+ * other tier. */
 static enum status row_join(struct store_txn *txn, uint32_t generation,
                             const struct change *change, unsigned waiting, struct change *row)
 {
@@ -291,7 +294,7 @@ static enum status row_join(struct store_txn *txn, uint32_t generation,
     return OK;
 }
 
-/* Takes the tiers of the change from where they were. */
+/* Remove the change's tiers from their older rows. */
 static enum status leave_old(struct store_txn *txn, uint32_t generation,
                              const struct change *change, const struct row_index *index)
 {
@@ -319,7 +322,7 @@ static enum status check_change(const struct store_txn *txn, const struct change
     FOR_TIERS (tier, change->tiers)
         if (change->value[tier].size > RECORD_SIZE_MAX)
             return TOO_LARGE;
-    /* The reserve is for removals: they lead to free pages. */
+    /* Only tombstones may use the reserve, because they eventually free pages. */
     return room_is_tight(txn->store) && tiers_nil(change) != change->tiers ? NO_SPACE : OK;
 }
 
@@ -349,12 +352,12 @@ enum status store_put_row(struct store_txn *txn, uint32_t generation,
     if ((status = row_join(txn, generation, change, here & ~change->tiers, &row)) != OK)
         return status;
     nil = tiers_nil(&row);
-    /* The change's own bytes may lie in the map: no more is needed of them after this. */
+    /* The change's values may point into the map, so copy them before the first write. */
     value = row_encode(&row, txn->store->writer.row);
     status = here != 0 ? table_put(txn, TABLE_RECORDS, key, value)
                        : table_insert(txn, TABLE_RECORDS, key, value);
     if (status != OK)
-        return status == EXISTS ? INVALID : status; /* another id at this seq */
+        return status == EXISTS ? INVALID : status; /* another id has this sequence number */
     if (nil != 0 || here != 0)
         status = removal_put(txn, key, nil, row.id);
     if (status != OK || (status = leave_old(txn, generation, &row, &index)) != OK)

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* staging.c - transfers under way: how far each has come, so that a crash costs one chunk.
+/* staging.c - Store the progress of staged fetches, so that a crash loses at most one chunk.
  *
- * builds: origin 16, tiers 1 -> number 4, peer 32, epoch 8, since 8, base 8, reached 8, rows 8,
- * copied_to 8, size of the final head 2, head.  A snapshot of fr, both tiers, under number 6
- * from the peer of key 11 11 ... 11, epoch 1, base 9, 2 rows up to seq 4, no head yet:
+ * builds: origin 16, tiers 1 -> generation 4, peer 32, epoch 8, since 8, base 8, reached 8,
+ * rows 8, copied_to 8, size of the final head 2, head.
+ *
+ * This example is a snapshot of both tiers of fr, staged in generation 6 from the peer with the
+ * key 11 11 ... 11. It has epoch 1, base 9, 2 rows up to sequence number 4, and no head yet:
  *
  *   key     66720000000000000000000000000000 03
  *   value   00000006 1111111111111111111111111111111111111111111111111111111111111111

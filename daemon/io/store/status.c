@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - LMDB's codes in the project's own terms. */
+/* status.c - Convert LMDB's return codes, and tell a full disk from a failing one. */
 #include "daemon/io/store/status.h"
 
 #include "daemon/io/store/state.h"
@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-/* Together more than LMDB writes at once. */
+/* The probe writes more in total than LMDB writes at once. */
 #define PROBE_SIZE (64 * 1024)
 #define PROBE_COUNT 16
 
@@ -55,9 +55,8 @@ enum status status_of_lmdb(int code)
     }
 }
 
-/* Was a write cut short, or did the disk refuse it?  To LMDB both are EIO.  The system says why
- * it takes no more when it is asked again, at the end of the file, where no page is in use.
- * 0: it does take more. */
+/* LMDB reports both a short write and a disk error as EIO. To get the real errno, write again
+ * past the end of the file, where no page is in use. Return 0 if that write succeeds. */
 static int ask_again(int fd)
 {
     static const uint8_t zeros[PROBE_SIZE];
@@ -85,9 +84,9 @@ static bool is_full(int error)
     return error == ENOSPC || error == EDQUOT || error == EFBIG || error == EROFS;
 }
 
-/* After a write that was cut short the file is whole; after a sync that failed nobody knows.
- * A sync of our own file descriptor shows which it was: the kernel tells each of them once of
- * pages that were lost. */
+/* After a short write the file is still consistent, but after a failed sync its state is
+ * unknown. Syncing our own descriptor tells the two apart, because the kernel reports lost
+ * pages once to each descriptor. */
 enum status status_of_write(struct store *store, int code)
 {
     int error = code;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sum.c - the sums of a number's tiers.
+/* sum.c - Store the digest sum of each tier of a generation.
  *
- * Number 4, tier 1 -> the stored form of digest.h, 2,064 bytes: 1,024 lanes of 16 bits, then
- * how many records there are, and the bytes that their leaves take.  Tier hq of number 5 with 3
- * records that take 195 bytes, all lanes zero:
+ * sums: generation 4, tier 1 -> the 2,064-byte format of digest.h. That is 1,024 lanes of 16
+ * bits, the number of records, and the size of their leaves in bytes. This example is the hq
+ * tier of generation 5, with 3 records of 195 bytes in total and all lanes zero:
  *
  *   key     00000005 01
  *   value   0000 ... 0000 0000000000000003 00000000000000c3 */
@@ -26,7 +26,7 @@ static struct slice sum_key(uint8_t buffer[SUM_KEY_SIZE], uint32_t generation, e
     return slice_of(buffer, SUM_KEY_SIZE);
 }
 
-/* Older sums do not say how many bytes the leaves take: they are counted. */
+/* The older format of a sum lacks the size of the leaves, so compute it from the rows. */
 static enum status load_without_bytes(struct store_txn *txn, uint32_t generation,
                                       enum tier tier, struct slice value,
                                       struct digest_sum *out)

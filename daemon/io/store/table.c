@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* table.c - reading and writing one table within a transaction.
- * In a write transaction one cursor for each table stays where it was last used. */
+/* table.c - Wrap LMDB's reads and writes, and add each write to the redo log.
+ *
+ * A write transaction keeps one cursor per table open at the position of its last use. */
 #include "daemon/io/store/table.h"
 
 #include "daemon/io/store/pack.h"
@@ -23,7 +24,8 @@ enum status table_open_all(MDB_txn *txn, unsigned flags, MDB_dbi tables[TABLE_CO
     return OK;
 }
 
-/* A failed write leaves LMDB's transaction dead, and its next answer hides why. */
+/* Remember the first failure of a write transaction. LMDB's transaction is unusable after it,
+ * and later errors would hide the cause. */
 static enum status result(struct store_txn *txn, int code)
 {
     const enum status status = status_of_lmdb(code);
@@ -83,7 +85,8 @@ enum status table_seek(struct store_txn *txn, enum table table, struct slice key
     return status != OK ? status : table_scan_next(&scan, out_key, out_value);
 }
 
-/* Before LMDB does it: key and value may lie in a page that moves then. */
+/* Log the write before LMDB performs it, because the key and value may be in a page that then
+ * moves. */
 static void note(struct store_txn *txn, enum table table, struct slice key,
                  const struct slice *value)
 {
@@ -91,7 +94,8 @@ static void note(struct store_txn *txn, enum table table, struct slice key,
     redo_note(&txn->store->redo, table, key, value);
 }
 
-/* What LMDB refuses because of its key leaves the transaction alive, and is not logged. */
+/* If LMDB rejects the key, the transaction stays usable, so remove the write from the log
+ * record. */
 static int put_noted(struct store_txn *txn, enum table table, MDB_cursor *cursor,
                      struct slice key, const struct slice value[2], MDB_val *v, unsigned flags)
 {

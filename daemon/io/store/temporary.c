@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* temporary.c - directories for stores that are being made. */
+/* temporary.c - Create and remove the temporary directories of new stores. */
 #include "daemon/io/store/temporary.h"
 
 #include "daemon/io/file.h"
@@ -18,7 +18,7 @@ static void close_directory(DIR **directory)
         closedir(*directory);
 }
 
-/* Removes only LMDB's two files: a directory with anything else in it stays. */
+/* Remove only LMDB's two files. A directory that contains anything else stays. */
 static void remove_environment(int parent, const char *name)
 {
     CLEANUP(file_close)
@@ -31,7 +31,7 @@ static void remove_environment(int parent, const char *name)
     (void)unlinkat(parent, name, AT_REMOVEDIR);
 }
 
-/* One that cannot be removed is in nobody's way: the next one has another name. */
+/* Ignore errors. A leftover directory does no harm, because the next one gets another name. */
 void temporary_remove(const char *dir)
 {
     CLEANUP(close_directory) DIR *directory = opendir(dir);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* txn.c - transactions: what was put becomes durable together, or not at all. */
+/* txn.c - Begin, commit and abort transactions, on top of LMDB and the redo log. */
 #include "daemon/io/store.h"
 
 #include "daemon/io/fault.h"
@@ -18,7 +18,8 @@ static enum status noted(struct store *store, enum status status)
     return status;
 }
 
-/* To be committed or aborted.  LMDB frees its cursors then. */
+/* Detach LMDB's transaction, which the caller must commit or abort. That also frees its
+ * cursors. */
 static MDB_txn *release(struct store *store)
 {
     MDB_txn *handle = store->writer.handle;
@@ -30,7 +31,7 @@ static MDB_txn *release(struct store *store)
     return handle;
 }
 
-/* From here on it is there, with all turns of the log in it. */
+/* Make sure that LMDB's write transaction is open and contains all the logged turns. */
 static enum status acquire(struct store *store)
 {
     enum status status;
@@ -116,7 +117,8 @@ static enum status keep_turn(struct store *store, uint32_t log_size, bool is_cop
             mdb_txn_abort(release(store));
         return OK;
     }
-    /* So damage to a record before this one is never taken for a write that was cut short. */
+    /* Flush the earlier records first, so that damage to one is never mistaken for a torn
+     * write. */
     if (!is_copy && store_flush(store) != OK)
         return IO;
     if (log_size != 0)
@@ -214,7 +216,7 @@ enum status store_checkpoint(struct store *store)
         return store->failed ? IO : OK;
     if (!store->writer.open)
         return checkpoint(store);
-    if (store->redo.state == REDO_SEALED) /* the last one failed, and so may this turn's */
+    if (store->redo.state == REDO_SEALED) /* the last checkpoint failed, so this one may too */
         return NO_SPACE;
     store->redo.checkpoint_asked = true;
     return AGAIN;

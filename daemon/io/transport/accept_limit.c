@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* accept_limit.c - strangers may have half of this process's descriptors.  When they have more, the
- * oldest of their connections are ended: peers, local programs and files need room.
+/* accept_limit.c - Limit unauthenticated connections to half of the file descriptors.
  *
- * A stranger was accepted at one of the two ports, and no message of theirs has come yet.
- * libzmq shows such a connection to nobody, but it is among the descriptors.
+ * Above that limit the oldest are closed, because peers, local programs and files also need
+ * descriptors. A connection is unauthenticated (a `stranger` in this file) from when one of the
+ * two ports accepts it until its first message arrives. libzmq does not report such
+ * connections, so they are found by scanning the descriptors.
  *
- * When a connection cannot be accepted, libzmq ends the whole process, unless it knows the
- * error: a local program may not find a descriptor, a network may go down, a firewall may
- * refuse.  To prevent that, its calls of accept4() are answered here: a definition in the
- * program goes before the C library's. */
+ * libzmq aborts the process if accepting a connection fails with an error that it does not
+ * expect. That can happen when no descriptor is left for a local program, a network goes down
+ * or a firewall refuses. To prevent the abort, this file defines accept4(), which takes
+ * precedence over the C library's. */
 #include "daemon/io/transport/accept_limit.h"
 
 #include "daemon/io/transport/state.h"
@@ -29,9 +30,9 @@
 #define HANDSHAKE_MS 1000
 #define WAIT_MS 1
 
-/* What was seen under a descriptor at the last looks. */
+/* What the last scans found at one descriptor. */
 struct stranger {
-    uint16_t port; /* the peer's; 0: none */
+    uint16_t port; /* the remote port; 0 if there is no such connection */
     int64_t since_ms;
 };
 struct candidate {
@@ -53,7 +54,7 @@ static int descriptors_max(void)
     return (int)limit.rlim_cur;
 }
 
-/* The lowest free descriptor: all below it are in use. */
+/* Return the lowest free descriptor. All lower ones are in use. */
 static int lowest_free(int most)
 {
     const int fd = eventfd(0, EFD_CLOEXEC);
@@ -69,7 +70,8 @@ static int lowest_free(int most)
 int transport_accept(int listener, struct sockaddr *address, socklen_t *size,
                      int flags) __asm__("accept4");
 
-/* Peers and strangers leave room for local programs, and those leave some for files. */
+/* TCP connections must leave descriptors for local programs, which must leave some for
+ * files. */
 static int accepted_max(int listener, int most)
 {
     int family = AF_INET;
@@ -79,27 +81,27 @@ static int accepted_max(int listener, int most)
     return family == AF_UNIX ? most - most / 16 : most - most / 4;
 }
 
-/* Without room a connection is not refused: it waits in the kernel's queue, and peers have
- * their turn. */
+/* When descriptors are short, leave the connection in the kernel's queue instead of refusing
+ * it. Connected peers are still served in the meantime. */
 int transport_accept(int listener, struct sockaddr *address, socklen_t *size, int flags)
 {
     const int most = descriptors_max();
     int fd;
 
     if (lowest_free(most) >= accepted_max(listener, most)) {
-        (void)poll(NULL, 0, WAIT_MS); /* libzmq asks again at once */
+        (void)poll(NULL, 0, WAIT_MS); /* libzmq retries at once */
         errno = EAGAIN;
         return -1;
     }
     fd = (int)syscall(SYS_accept4, listener, address, size, flags);
     if (fd < 0 && errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
         (void)poll(NULL, 0, WAIT_MS);
-        errno = ENFILE; /* libzmq takes this for a passing trouble, whatever the socket */
+        errno = ENFILE; /* libzmq treats this as temporary for every kind of socket */
     }
     return fd;
 }
 
-/* --- ending the oldest -------------------------------------------------------------------- */
+/* --- closing the oldest ------------------------------------------------------------------- */
 
 static bool is_accepted(const struct transport *transport, int fd)
 {
@@ -157,7 +159,7 @@ static size_t list_strangers(const struct transport *transport, int most, int64_
     return count;
 }
 
-/* A handshake takes time: connections younger than HANDSHAKE_MS stay. */
+/* Spare connections younger than HANDSHAKE_MS, because a handshake takes time. */
 static void end_oldest(struct transport *transport, size_t count, size_t kept, int64_t now_ms)
 {
     struct candidate *candidate = transport->accept_limit->candidate;

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* connection.c - which connection a frame came by, and how a single one is ended.
+/* connection.c - Find the TCP connection of a frame, and shut down a single connection.
  *
- * libzmq has no call that ends one.  But with each message it tells the descriptor of its
- * connection (ZMQ_SRCFD), which is shut down here: to libzmq's thread it looks as if the peer
- * had hung up.  By then the descriptor may be another connection's, so the peer's port is
- * compared first.  If the ports are the same by chance, that peer only has to dial again. */
+ * libzmq has no call to close one connection, but it reports each message's descriptor
+ * (ZMQ_SRCFD). Shutting that descriptor down looks to libzmq as if the peer had disconnected.
+ * The descriptor may have been reused by then, so the remote port is compared first. If the
+ * ports match by chance, the other peer only has to reconnect. */
 #include "daemon/io/transport/connection.h"
 
 #include "daemon/io/transport/state.h"

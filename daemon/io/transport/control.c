@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* control.c - the control socket, behind the file system's permissions. */
+/* control.c - Bind the control socket, which file permissions protect. */
 #include "daemon/io/transport/control.h"
 
 #include "daemon/io/transport/socket.h"
@@ -13,14 +13,15 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* libzmq removes what is at the path.  Only a socket may be there, which a dead daemon left. */
+/* libzmq deletes any file at the path, so allow only a socket, such as one that a dead daemon
+ * left. */
 static enum status check_path(const char *path)
 {
     struct stat found;
 
     if (strlen(path) >= sizeof((struct sockaddr_un *)NULL)->sun_path)
         return TOO_LARGE;
-    if (path[0] == '\0' || path[0] == '@' || path[0] == '*') /* libzmq's own meanings */
+    if (path[0] == '\0' || path[0] == '@' || path[0] == '*') /* special to libzmq */
         return INVALID;
     if (lstat(path, &found) != 0)
         return errno == ENOENT ? OK : status_of_zmq(errno);
@@ -32,8 +33,8 @@ enum status control_open(struct transport *transport, const char *path)
     const struct socket_option options[] = {
         { ZMQ_LINGER, LINGER_MS },
         { ZMQ_BACKLOG, BACKLOG },
-        /* libzmq tells the writer of a queue that messages were read only at every half of its
-         * limit. */
+        /* Double the limit, because libzmq tells a queue's writer about consumed messages only
+         * after each half of it. */
         { ZMQ_SNDHWM, 2 * CONTROL_REQUESTS_MAX + 1 },
         { ZMQ_RCVHWM, CONTROL_REQUESTS_MAX },
         { ZMQ_HANDSHAKE_IVL, 5000 },
@@ -52,7 +53,7 @@ enum status control_open(struct transport *transport, const char *path)
         socket_open(transport, ZMQ_ROUTER, options, sizeof options / sizeof options[0]);
     if (transport->control == NULL || !socket_limit(transport->control, CONTROL_SIZE_MAX))
         return status_of_zmq(errno);
-    mask = umask(0117); /* 0660 from its first moment on */
+    mask = umask(0117); /* create it with mode 0660 from the start */
     error = socket_bind(transport->control, endpoint) == 0 ? 0 : errno;
     umask(mask);
     if (error != 0)

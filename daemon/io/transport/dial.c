@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dial.c - one socket that dials a numeric address, and when to try again.
+/* dial.c - Connect one socket to an IP address, and schedule retries with backoff.
  *
- * libzmq would retry by itself, but at the same address, for ever, and it does not say why it
- * fails.  After some failures (a refused key) it stops; after others (a handshake that never
- * ends) its pauses do not grow.  So when a monitor reports any trouble, the socket is closed
- * here, and dialled anew after a pause of our own. */
+ * libzmq can reconnect by itself, but it always uses the same address and does not report why
+ * it fails. It gives up after some failures, such as a rejected key. It does not back off after
+ * others, such as a handshake that never finishes. This file therefore closes the socket
+ * whenever its monitor reports trouble, and schedules its own retry. */
 #include "daemon/io/transport/dial.h"
 
 #include "daemon/io/transport/socket.h"
@@ -17,11 +17,11 @@
 #include <string.h>
 
 #define CONNECT_TIMEOUT_MS 5000
-/* Our pauses double from the first to the second value, and get up to a quarter at random. */
+/* The delay doubles from the first value to the second, plus up to 25% of jitter. */
 #define LOST_PAUSE_MS 50
 #define FAILED_PAUSE_MS_MAX 5000
-#define MUTE_MS 4000  /* whoever ends a handshake sooner has refused it */
-#define STRANGE_MIN 3 /* a restart may end one or two handshakes */
+#define MUTE_MS 4000  /* a handshake that fails sooner was rejected, not ignored */
+#define STRANGE_MIN 3 /* a peer's restart may break one or two handshakes */
 
 #define DEALER_HWM 256
 #define SUB_HWM 512
@@ -39,7 +39,8 @@ static void *dial_socket(struct transport *transport, const struct dial *dial,
         TCP_OPTIONS,
         { ZMQ_HEARTBEAT_IVL, type == ZMQ_SUB ? SUB_HEARTBEAT_MS : HEARTBEAT_MS },
         { ZMQ_CONNECT_TIMEOUT, CONNECT_TIMEOUT_MS },
-        /* A SUB would drop subscriptions silently; SUBSCRIPTIONS_MAX bounds them. */
+        /* With a limit, a SUB would silently drop subscriptions. SUBSCRIPTIONS_MAX bounds
+         * them. */
         { ZMQ_SNDHWM, type == ZMQ_SUB ? 0 : DEALER_HWM },
         { ZMQ_RCVHWM, type == ZMQ_SUB ? SUB_HWM : DEALER_HWM },
     };
@@ -58,13 +59,13 @@ static void *dial_socket(struct transport *transport, const struct dial *dial,
 
 static void *dial_monitor(struct transport *transport, void *socket)
 {
-    /* No limit: at one, libzmq's thread would wait until there is room. */
+    /* Set no queue limit, because libzmq's thread would block on a full queue. */
     const struct socket_option options[] = { { ZMQ_LINGER, 0 }, { ZMQ_RCVHWM, 0 } };
     char endpoint[ENDPOINT_SIZE];
     void *monitor;
     int code;
 
-    do { /* the name of one that was interrupted may still be taken */
+    do { /* use a new name each time, since an interrupted call may have taken the last one */
         (void)snprintf(endpoint, sizeof endpoint, "inproc://monitor-%llu",
                        (unsigned long long)++transport->serial);
         code = zmq_socket_monitor(socket, endpoint, EVENTS);
@@ -79,7 +80,7 @@ static void *dial_monitor(struct transport *transport, void *socket)
 
 void dial_close(struct transport *transport, struct dial *dial, int linger_ms)
 {
-    /* The events end first: on a closed monitor libzmq's thread would wait for ever. */
+    /* Stop the events first. libzmq's thread would block forever on a closed monitor. */
     if (dial->socket != NULL && dial->monitor != NULL)
         (void)zmq_socket_monitor(dial->socket, NULL, 0);
     socket_close(&dial->socket, linger_ms);
@@ -156,8 +157,8 @@ static void set_trouble(struct dial *dial, enum trouble trouble, const char *add
     (void)snprintf(dial->trouble_at, sizeof dial->trouble_at, "%s", address);
 }
 
-/* Nobody took the connection.  Silence is known by the time that it took; for all else a search
- * finds the reason. */
+/* The TCP connection failed. The elapsed time reveals a timeout, and a search (reach.h) finds
+ * any other cause. */
 static void not_connected(struct dial *dial, const char *address)
 {
     if (zclock_mono() - dial->opened_ms >= CONNECT_TIMEOUT_MS)

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dialled.c - a link: a DEALER and a SUB that dial one host, and what is told of them.
+/* dialled.c - Manage a link's DEALER and SUB sockets together, and report the link's state.
  *
- * Both dial the same numeric address.  It stays as long as it answers; when it does not, the
- * DEALER searches anew (reach.h), by name if the host is one. */
+ * Both sockets use the same IP address for as long as it answers. When it stops answering, the
+ * DEALER searches for an address again (reach.h), which includes resolving the host's name. */
 #include "daemon/io/transport/dialled.h"
 
 #include "daemon/io/transport/socket.h"
@@ -13,7 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* A link waits so long for its SUB: what is published before that one is up is missed. */
+/* How long a link waits for its SUB. Messages that are published before the SUB is up are
+ * missed. */
 #define SUB_GRACE_MS 1000
 #define LOOK_AT_NAME_MS 500
 
@@ -21,7 +22,7 @@
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
      ZMQ_EVENT_HANDSHAKE_FAILED_AUTH | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED)
 
-/* --- how it fares ------------------------------------------------------------------------- */
+/* --- the state of a link ------------------------------------------------------------------ */
 
 static void judge(struct dialled *dialled, int64_t now_ms)
 {
@@ -36,7 +37,7 @@ static void judge(struct dialled *dialled, int64_t now_ms)
     }
 }
 
-/* The peer is there, or at another address than before: the SUB's pause ends. */
+/* Reconnect the SUB at once, because the peer is back or has a new address. */
 static void sub_now(struct transport *transport, struct dialled *dialled, int64_t now_ms)
 {
     dial_close(transport, &dialled->sub, 0);
@@ -59,14 +60,14 @@ static void succeeded(struct transport *transport, struct dialled *dialled, stru
         return;
     dialled->turn = 0;
     dialled->grace_at_ms = now_ms + SUB_GRACE_MS;
-    /* A SUB from before the DEALER's loss may be just as dead, and not know it yet. */
+    /* A SUB that connected before the DEALER's loss may also be dead without having noticed. */
     if ((!sub->connected && !sub->refused && sub->search == NULL) ||
         (sub->up && sub->connected_ms < dialled->lost_ms))
         sub_now(transport, dialled, now_ms);
 }
 
-/* What was published before the end is received first, however busy this program is.  In this
- * way a chapter that is shut out learns of it. */
+/* Delay closing a SUB until its remaining messages are read, however busy the daemon is. This
+ * is how a chapter learns that it has been suspended or revoked. */
 static bool ends_later(struct dial *dial, unsigned event)
 {
     if (dial->ended && event == ZMQ_EVENT_CONNECT_RETRIED)
@@ -92,7 +93,7 @@ static void failed(struct transport *transport, struct dialled *dialled, struct 
         dialled->grace_at_ms = zclock_mono() + SUB_GRACE_MS;
     }
     dial_failed(transport, dial, event, dialled->address);
-    /* It takes connections, and there is no other address. */
+    /* The address accepts connections, and there is no other to try. */
     if (stranger && (dial->type == ZMQ_SUB || reach_is_numeric(dialled->host)))
         dial->lost_address = false;
 }
@@ -133,7 +134,7 @@ static void use_answer(struct transport *transport, struct dialled *dialled, str
     if (answer->trouble != TROUBLE_NONE) {
         dial->trouble = answer->trouble;
         memcpy(dial->trouble_at, answer->address, sizeof dial->trouble_at);
-        /* Without its name, the host may still be where it was. */
+        /* If the name does not resolve, the host may still be at its last address. */
         if (answer->trouble == TROUBLE_NO_NAME || answer->trouble == TROUBLE_NAME_SILENT)
             dial->lost_address = false;
         dial_pause(dial, DIAL_AWAY_PAUSE_MS, DIAL_AWAY_PAUSE_MS_MAX);
@@ -167,7 +168,7 @@ static int64_t dial_timer(struct transport *transport, struct dialled *dialled,
         failed(transport, dialled, dial, ZMQ_EVENT_DISCONNECTED);
     if (dial->search != NULL && reach_is_answered(dial->search, &answer))
         use_answer(transport, dialled, dial, &answer, now_ms);
-    if (dial->search != NULL && reach_lacks_name(dial->search)) /* asked anew in a while */
+    if (dial->search != NULL && reach_lacks_name(dial->search)) /* retry later */
         use_answer(transport, dialled, dial, &name_silent, now_ms);
     if (dial->search != NULL)
         return now_ms + LOOK_AT_NAME_MS;
@@ -205,10 +206,10 @@ int64_t dialled_timers(struct transport *transport, int64_t now_ms)
     return next_ms;
 }
 
-/* --- what is told ------------------------------------------------------------------------- */
+/* --- reports to the node ------------------------------------------------------------------ */
 
-/* The DEALER's trouble while the link is down, the SUB's while it is up.  What ends before it
- * is told, or within the SUB's grace, is none. */
+/* Check for unreported trouble: the DEALER's while the link is down, or the SUB's while it is
+ * up. Ignore trouble that ends before it is reported or within the SUB's grace period. */
 static bool has_trouble(const struct dialled *dialled, enum transport_port port)
 {
     const struct told *told = &dialled->told[port];
@@ -294,9 +295,9 @@ bool dialled_tell(struct transport *transport, struct transport_message *out)
     return false;
 }
 
-/* --- beginning and end -------------------------------------------------------------------- */
+/* --- opening and closing ------------------------------------------------------------------ */
 
-/* libzmq gives some characters a meaning (";", "*"): those never reach it. */
+/* Reject characters that are special to libzmq, such as ";" and "*". */
 static bool host_valid(const char *host)
 {
     if (*host == '\0')

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* guard.c - ends the connections of a key that has more than it needs, that floods XPUB with
- * subscriptions, or that the caller wants to be rid of for a while. */
+/* guard.c - Disconnect peers that open too many connections, flood XPUB with subscriptions, or
+ * are banned by the node. */
 #include "daemon/io/transport/guard.h"
 
 #include "daemon/io/transport/socket.h"
@@ -10,10 +10,10 @@
 #include <czmq.h>
 #include <string.h>
 
-#define SUBSCRIPTIONS_AT_ONCE 256 /* read before others have their turn */
+#define SUBSCRIPTIONS_AT_ONCE 256 /* read before the other sockets are served */
 #define FLOOD_PAUSE_MS 60000
 
-/* --- keys that have to wait --------------------------------------------------------------- */
+/* --- banned keys -------------------------------------------------------------------------- */
 
 static struct pause *pause_of(struct transport *transport, const uint8_t key[KEY_SIZE])
 {
@@ -65,7 +65,7 @@ static struct subscriber *meet(struct transport *transport, const uint8_t key[KE
             if (subscriber->connection.port == connection->port &&
                 memcmp(subscriber->key, key, KEY_SIZE) == 0)
                 return subscriber;
-            forget(subscriber); /* its descriptor is another connection's now */
+            forget(subscriber); /* its descriptor has been reused */
         }
         if (subscriber->since == 0 && free == NULL)
             free = subscriber;
@@ -87,7 +87,7 @@ static struct subscriber *meet(struct transport *transport, const uint8_t key[KE
     return free;
 }
 
-/* The oldest of too many goes: it is probably the one that is dead. */
+/* If a key has too many connections, close the oldest, which is the most likely to be dead. */
 static void end_surplus(struct transport *transport, const uint8_t key[KEY_SIZE])
 {
     struct subscriber *oldest = NULL;
@@ -108,8 +108,8 @@ static void end_surplus(struct transport *transport, const uint8_t key[KEY_SIZE]
     forget(oldest);
 }
 
-/* Each byte of a topic costs XPUB about 60.  So far more subscriptions than there are origins,
- * and topics longer than a code, mean harm. */
+/* Each byte of a topic costs XPUB about 60 bytes of memory. Treat far more subscriptions than
+ * there are origins, or a topic longer than a chapter code, as an attack. */
 static void take_subscription(struct transport *transport, zmq_msg_t *frame)
 {
     const struct connection connection = connection_of(frame);
@@ -117,7 +117,7 @@ static void take_subscription(struct transport *transport, zmq_msg_t *frame)
     uint8_t key[KEY_SIZE];
 
     if (connection.fd < 0 || !connection_key(frame, key))
-        return; /* a connection ended, and what it had is cancelled */
+        return; /* a closed connection's subscriptions are being canceled */
     subscriber = meet(transport, key, &connection);
     interest_note(&transport->guard.interest[subscriber - transport->guard.subscriber],
                   slice_of(zmq_msg_data(frame), zmq_msg_size(frame)));
@@ -160,7 +160,7 @@ void guard_forget_all(struct transport *transport)
     memset(transport->guard.subscriber, 0, sizeof transport->guard.subscriber);
 }
 
-/* --- all of a key ------------------------------------------------------------------------- */
+/* --- disconnecting a key ------------------------------------------------------------------ */
 
 void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)
 {

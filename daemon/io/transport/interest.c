@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* interest.c - counts subscriptions by their hash, since libzmq does not tell who has which. */
+/* interest.c - Count one subscriber's subscriptions by the hash of their topic. */
 #include "daemon/io/transport/interest.h"
 
 static size_t bucket_of(const uint8_t *topic, size_t size)
@@ -8,7 +8,7 @@ static size_t bucket_of(const uint8_t *topic, size_t size)
 
     for (size_t i = 0; i < size; i++)
         hash = hash * 31 + topic[i];
-    /* Everybody has the topic NUL: no origin shares its bucket. */
+    /* Every subscriber has the empty topic, so give it a bucket that no origin shares. */
     return size == 0 ? 0 : 1 + hash % (INTEREST_BUCKETS - 1);
 }
 

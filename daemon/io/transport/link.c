@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* link.c - handles of links: a serial number, the slot of a peer or client, and the kind. */
+/* link.c - Pack a serial number, a slot and a kind into a link handle. */
 #include "daemon/io/transport/link.h"
 
 #define KIND_BITS 2

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* listen.c - the sockets that peers dial: ROUTER and XPUB, behind CURVE and the ZAP handler. */
+/* listen.c - Bind the ROUTER and XPUB sockets, protected by CURVE and the ZAP handler. */
 #include "daemon/io/transport/listen.h"
 
 #include "daemon/io/transport/socket.h"
@@ -15,27 +15,30 @@
 #define ZMQ_ZAP_ENFORCE_DOMAIN 93
 #endif
 
-/* Queues count messages of up to EVENT_SIZE_MAX, so these are budgets of memory.  ROUTER's is
- * for bursts of small messages: a `want` has at most WANT_CREDIT_MAX chunks in flight.  XPUB
- * drops messages at a slow subscriber, which makes up for them by heads and deltas.  libzmq
- * learns only at every half of the limit that messages have left, so a burst may find no more
- * than that half free: it must hold a beat of each chapter, since all answer HQ's at once. */
+/* A queued message can have EVENT_SIZE_MAX bytes, so these queue limits are memory budgets.
+ * ROUTER's limit allows for bursts of small messages, since a fetch request has at most
+ * WANT_CREDIT_MAX chunks in flight.
+ *
+ * XPUB drops messages for a slow subscriber, which catches up by fetching. libzmq notices that
+ * messages have left only after each half of the limit, so a burst may find just half of the
+ * queue free. That half must hold one heartbeat per chapter, because all chapters answer HQ's
+ * heartbeat at once. */
 #define ROUTER_HWM 128
-#define ROUTER_RCVHWM 16 /* full: the peer waits */
+#define ROUTER_RCVHWM 16 /* when the queue is full, the peer waits */
 #define XPUB_HWM 256
-/* libzmq takes subscriptions for as long as this queue does not run dry, before any can be
- * counted.  So it holds a burst of one for each chapter, and little more. */
+/* libzmq accepts subscriptions until this queue is empty, before any can be counted. The limit
+ * therefore fits a burst of one per chapter and little more. */
 #define XPUB_RCVHWM 96
-#define XPUB_SIZE_MAX 512 /* handshakes and subscriptions, nothing else comes in there */
-/* A subscriber finds a dead connection by its own heartbeat, which no data holds up.  XPUB's
- * only clears away what is left.  It may wait behind data, so it waits for longer than the
- * subscriber's next one takes to come. */
+#define XPUB_SIZE_MAX 512 /* XPUB receives only handshakes and subscriptions */
+/* A subscriber detects a dead connection with its own keep-alive, which no data can delay.
+ * XPUB's keep-alive only cleans up leftovers. It can be stuck behind data, so its timeout is
+ * longer than the subscriber's interval. */
 #define XPUB_HEARTBEAT_MS 60000
 #define XPUB_PATIENCE_MS (SUB_HEARTBEAT_MS + 15000)
 #define REBIND_WAIT_MS 2000
 #define REBIND_POLL_MS 5
 
-/* Without a ZAP handler, or with one that is not asked, CURVE admits everybody. */
+/* CURVE admits every key unless a ZAP handler is consulted, so enforce the ZAP domain. */
 static enum status guard(const struct transport *transport, void *socket, const char *domain)
 {
     const int server = 1;
@@ -91,8 +94,8 @@ static enum status open_xpub(struct transport *transport)
         { ZMQ_BACKLOG, BACKLOG },
         { ZMQ_SNDHWM, XPUB_HWM },
         { ZMQ_RCVHWM, XPUB_RCVHWM },
-        { ZMQ_XPUB_VERBOSER, 1 }, /* of each connection, not of each topic */
-        { ZMQ_XPUB_NODROP, 0 },   /* one slow subscriber must not hold up all */
+        { ZMQ_XPUB_VERBOSER, 1 }, /* report each connection's subscriptions, even duplicates */
+        { ZMQ_XPUB_NODROP, 0 },   /* one slow subscriber must not block the others */
     };
     enum status status;
 
@@ -132,7 +135,8 @@ enum status transport_cut_all(struct transport *transport)
     if (transport->listen_host == NULL)
         return OK;
     listen_close(transport, 0);
-    /* The port of a closed socket is free only when libzmq's thread has closed it, too. */
+    /* A closed socket's port is free only after libzmq's thread has also closed it, so
+     * retry. */
     for (int waited_ms = 0;; waited_ms += REBIND_POLL_MS) {
         if ((status = listen_open(transport)) != ADDRESS_IN_USE || waited_ms >= REBIND_WAIT_MS)
             break;

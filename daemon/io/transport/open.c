@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* open.c - opening and closing the transport.
+/* open.c - Open and close the transport.
  *
- * Sockets are libzmq's own, and each transport has its own context.  All of czmq's zsocks live
- * in one context of the process: there two transports would share one ZAP handler.  Its frames
- * need two system calls each time to resolve a foreign socket.  And without a zsock czmq leaves
- * the signals alone, which are the daemon's. */
+ * The transport uses plain libzmq sockets and its own context, instead of czmq's zsock. All
+ * zsocks share one context per process, so two transports would share one ZAP handler. czmq's
+ * frames also need two system calls for each use with a plain socket. And as long as no zsock
+ * exists, czmq leaves the daemon's signal handlers alone. */
 #include "daemon/io/transport.h"
 
 #include "daemon/io/transport/control.h"
@@ -19,7 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SOCKETS_MAX 16384 /* six of libzmq's for each dialled link */
+#define SOCKETS_MAX 16384 /* each dialled link needs six libzmq sockets */
 
 static enum status set_up(struct transport *transport, const struct transport_config *config)
 {

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peers.c - who is behind a routing id: peers of the ROUTER, clients of the control socket.
- * When the table is full, the one that was silent the longest is forgotten. */
+/* peers.c - Keep a hash table of routing ids, for the ROUTER's peers and the control clients.
+ *
+ * When the table is full, the least recently used entry is evicted. */
 #include "daemon/io/transport/peers.h"
 
 #include "daemon/io/transport/state.h"
 
 #include <string.h>
 
-/* libzmq's own ids are a zero and a counter.  A peer may choose an id that collides, but then a
- * lookup still passes at most LINKS_MAX entries. */
+/* The ids that libzmq generates are a zero byte and a counter. A peer can choose a colliding
+ * id, but a lookup still visits at most LINKS_MAX entries. */
 static uint16_t *bucket_of(struct peers *peers, const uint8_t *routing_id, size_t size)
 {
     uint32_t hash = 2166136261u; /* FNV-1a */

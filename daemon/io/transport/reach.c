@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reach.c - looks a name up and tries its addresses, in a thread for each question. */
+/* reach.c - Resolve a host name and try its addresses, in one thread per search. */
 #include "daemon/io/transport/reach.h"
 
 #include <arpa/inet.h>
@@ -26,8 +26,8 @@ struct reach {
     unsigned turn;
     int fd;
     int64_t asked_ms;
-    atomic_int holders; /* the thread, and who asked */
-    atomic_bool named;  /* the look-up has ended */
+    atomic_int holders; /* reference count: the thread and the caller */
+    atomic_bool named;  /* the name lookup has finished */
     atomic_bool answered;
     struct reach_answer answer;
 };
@@ -80,22 +80,22 @@ static enum trouble trouble_of(int error)
     case ENOBUFS:
     case ENOMEM:
         return TROUBLE_HERE;
-    default: /* unreachable, no such family, forbidden by this machine's firewall */
+    default: /* unreachable, unsupported family, or blocked by the local firewall */
         return TROUBLE_NO_ROUTE;
     }
 }
 
 struct attempts {
     const struct addrinfo *address[ADDRESSES_MAX];
-    struct pollfd item[ADDRESSES_MAX]; /* fd -1: over, or not begun */
+    struct pollfd item[ADDRESSES_MAX]; /* fd is -1 if the attempt is over or has not begun */
     size_t count;
     size_t begun;
-    int64_t next_ms;  /* when the next begins */
-    int64_t until_ms; /* when the last that has begun is given up */
+    int64_t next_ms;  /* when the next attempt begins */
+    int64_t until_ms; /* when the latest attempt times out */
     struct reach_answer *answer;
 };
 
-/* Of several troubles the one that got furthest is told. */
+/* If several attempts fail, report the one that got furthest. */
 static void note(struct attempts *attempts, size_t at, int error)
 {
     struct reach_answer *answer = attempts->answer;
@@ -110,7 +110,7 @@ static void note(struct attempts *attempts, size_t at, int error)
         answer->address[0] = '\0';
 }
 
-/* True if it is connected at once. */
+/* Begin the next attempt. Return true if it connects at once. */
 static bool begin(struct attempts *attempts)
 {
     const size_t at = attempts->begun++;
@@ -139,7 +139,7 @@ static size_t open_count(const struct attempts *attempts)
     return count;
 }
 
-/* True if one is connected; *out_failed if one has failed. */
+/* Return true if an attempt has connected. Set *out_failed if one has failed. */
 static bool look(struct attempts *attempts, bool *out_failed)
 {
     for (size_t i = 0; i < attempts->begun; i++) {
@@ -161,7 +161,7 @@ static bool look(struct attempts *attempts, bool *out_failed)
     return false;
 }
 
-/* Begins the next if it is time; true if that one is connected at once. */
+/* Begin the attempts that are due. Return true if one connects at once. */
 static bool begin_due(struct attempts *attempts, int64_t now_ms, int64_t spacing_ms)
 {
     while (attempts->begun < attempts->count && now_ms >= attempts->next_ms) {
@@ -175,7 +175,7 @@ static bool begin_due(struct attempts *attempts, int64_t now_ms, int64_t spacing
     return false;
 }
 
-/* spacing_ms: until the next is begun, if none has failed. */
+/* spacing_ms is the delay before the next attempt, unless an earlier one fails first. */
 static bool try_all(struct attempts *attempts, int64_t spacing_ms)
 {
     for (;;) {
@@ -207,7 +207,7 @@ static void end_all(struct attempts *attempts, bool connected)
     }
 }
 
-/* --- the question ------------------------------------------------------------------------- */
+/* --- the search --------------------------------------------------------------------------- */
 
 static enum trouble trouble_of_name(int error)
 {
@@ -235,7 +235,8 @@ static void find(struct reach *reach)
     attempts.count = reach_order(list, order, ADDRESSES_MAX);
     for (size_t i = 0; i < attempts.count; i++)
         attempts.address[i] = order[(i + reach->turn) % attempts.count];
-    /* After the first proved to be somebody else's, the next gets its time. */
+    /* If another program answered at an earlier address, give the next address its full
+     * timeout. */
     end_all(&attempts, try_all(&attempts, reach->turn == 0 ? NEXT_AFTER_MS : REACH_CONNECT_MS));
     freeaddrinfo(list);
 }
@@ -256,13 +257,13 @@ static void *run(void *argument)
     find(reach);
     atomic_store(&reach->answered, true);
     if (write(reach->fd, &one, sizeof one) < 0)
-        errno = 0; /* only a full counter: then it is readable */
+        errno = 0; /* fails only if the counter is full, and so already readable */
     drop(reach);
     atomic_fetch_sub(&threads, 1);
     return NULL;
 }
 
-/* Signals are for the thread that asked. */
+/* Block all signals in the new thread, so that they go to the caller's thread. */
 static bool start(struct reach *reach)
 {
     pthread_attr_t attributes;
@@ -355,7 +356,7 @@ bool reach_is_numeric(const char *host)
 {
     char address[NUMERIC_SIZE];
     struct in6_addr binary;
-    const size_t size = strcspn(host, "%"); /* before the zone */
+    const size_t size = strcspn(host, "%"); /* strip the zone */
 
     if (strlen(host) >= sizeof address)
         return false;

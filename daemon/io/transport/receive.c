@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* receive.c - takes messages and hands them over, from one socket after the other. */
+/* receive.c - Receive messages from the sockets, round robin. */
 #include "daemon/io/transport.h"
 
 #include "daemon/io/transport/socket.h"
@@ -16,7 +16,7 @@ static enum taken receive_frame(void *socket, zmq_msg_t *frame)
     return socket_receive(socket, frame) < 0 ? TAKEN_NOTHING : TAKEN;
 }
 
-/* If there are more frames than there should be, all are read and dropped. */
+/* Read and drop any extra frames, which make the message malformed. */
 static enum taken finish(struct transport *transport, void *socket, bool well_formed)
 {
     while (zmq_msg_more(&transport->held) != 0) {
@@ -27,7 +27,8 @@ static enum taken finish(struct transport *transport, void *socket, bool well_fo
     return well_formed ? TAKEN : TAKEN_RUBBISH;
 }
 
-/* The kernel says "...:uid:gid:pid".  -1 if this system does not tell. */
+/* Parse the uid from the peer address, "...:uid:gid:pid". Return -1 if the system does not
+ * report it. */
 static int64_t uid_of(zmq_msg_t *frame)
 {
     const char *address = zmq_msg_gets(frame, "Peer-Address");
@@ -44,7 +45,8 @@ static int64_t uid_of(zmq_msg_t *frame)
     return *end == ':' && uid <= UINT32_MAX ? (int64_t)uid : -1;
 }
 
-/* An IPv4 address as people write it, not as an IPv6 socket sees it; NULL if unknown. */
+/* Return the sender's IP address, without the IPv6 prefix of an IPv4 address. Return NULL if it
+ * is unknown. */
 static const char *address_of(zmq_msg_t *frame)
 {
     const char *address = zmq_msg_gets(frame, "Peer-Address");
@@ -125,7 +127,7 @@ static enum taken take(struct transport *transport, const struct source *source,
     return taken;
 }
 
-/* Takes from the next socket, in turn, that is known to have something. */
+/* Receive from the next socket that is marked as ready. */
 static bool take_next(struct transport *transport, struct transport_message *out)
 {
     for (size_t tried = 0; tried < transport->sources.count; tried++) {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* send.c - sends messages, and begins and ends links. */
+/* send.c - Send and publish messages, and open and close links. */
 #include "daemon/io/transport.h"
 
 #include "daemon/io/transport/socket.h"
@@ -16,7 +16,7 @@ static int send_routed(void *socket, const struct peer *peer, struct slice data)
     return socket_send(socket, data, false) < 0 ? zmq_errno() : 0;
 }
 
-/* 0, or why nothing was sent; EHOSTUNREACH if the link is gone. */
+/* Return 0 or an errno. EHOSTUNREACH means that the link is closed. */
 static int send_to(struct transport *transport, transport_link link, struct slice data)
 {
     const enum link_kind kind = link_kind_of(link);
@@ -70,7 +70,7 @@ enum status transport_publish(struct transport *transport, const char *topic, st
         return TOO_LARGE;
     }
     socket_mark_dirty(transport, transport->xpub);
-    /* The topic goes with its NUL, so that whoever subscribes to "f" does not get "fr". */
+    /* Include the topic's NUL, so that a subscription to "f" does not match "fr". */
     if (socket_send(transport->xpub, slice_of(topic, strlen(topic) + 1), true) < 0 ||
         socket_send(transport->xpub, data, false) < 0) {
         transport->counters.dropped_messages++;

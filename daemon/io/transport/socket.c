@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.c - what all sockets of the transport have in common. */
+/* socket.c - Wrap the libzmq calls that all the transport's sockets use. */
 #include "daemon/io/transport/socket.h"
 
 #include "daemon/io/transport/state.h"
@@ -22,7 +22,7 @@ void *socket_open(struct transport *transport, int type, const struct socket_opt
 
 void socket_close(void **socket, int linger_ms)
 {
-    const int error = errno; /* the caller's: why it gives up the socket */
+    const int error = errno; /* preserve the caller's error */
 
     if (*socket == NULL)
         return;
@@ -39,7 +39,7 @@ void socket_mark_dirty(struct transport *transport, const void *socket)
             transport->sources.source[i].dirty = true;
 }
 
-/* Nothing was done when a call was interrupted. */
+/* An interrupted call has had no effect, so it is safe to repeat. */
 #define REPEATED(result, call)                                                                 \
     do                                                                                         \
         (result) = (call);                                                                     \

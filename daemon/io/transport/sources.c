@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sources.c - waits for all sockets at once, and serves those that no caller reads: ZAP, the
- * monitors, and XPUB's subscriptions.
+/* sources.c - Wait on all sockets, and serve the internal ones: ZAP, monitors and
+ * subscriptions.
  *
- * zmq_poll asks every socket twice, and each question is two system calls.  Here their
- * descriptors are polled, and only those are asked that may have something.  A descriptor tells
- * of news once, and any use of its socket may take that away (ZMQ_FD in zmq_getsockopt(3)). */
+ * zmq_poll() queries every socket twice, and each query costs two system calls. This file polls
+ * the descriptors instead, and queries only the sockets that may be readable. A descriptor is
+ * edge-triggered, and any use of its socket can consume the wake-up (see ZMQ_FD in
+ * zmq_getsockopt(3)). */
 #include "daemon/io/transport/sources.h"
 
 #include "daemon/io/transport/accept_limit.h"
@@ -19,9 +20,9 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#define ASK_ALL_MS 5000 /* so that news that was missed all the same cannot stall a link */
+#define ASK_ALL_MS 5000 /* query every socket this often, in case a wake-up was missed */
 #define FIXED_SOURCES 4
-#define SOURCES_PER_DIALLED 4 /* socket and monitor, or a search, of each of the two */
+#define SOURCES_PER_DIALLED 4 /* for DEALER and SUB: a socket and a monitor, or a search */
 
 static void add_descriptor(struct sources *sources, int fd, struct source source)
 {
@@ -114,7 +115,7 @@ static enum status wait_for_any(struct sources *sources, int64_t now_ms, int64_t
     for (size_t i = 0; i < sources->count; i++) {
         struct source *source = &sources->source[i];
 
-        /* The socket of a connection that has ended is looked at by its timer. */
+        /* A socket whose connection has ended is used by its timer, so always query it. */
         if (all || source->dirty || source->ready ||
             (source->dial != NULL && source->dial->ended))
             ask(source);
@@ -142,7 +143,7 @@ static void serve_inner(struct transport *transport)
             guard_subscriptions(transport);
         else if (source->kind == SOURCE_MONITOR)
             dialled_watch(transport, source->dialled, source->dial);
-        /* A search that has ended is looked at by dialled_timers. */
+        /* dialled_timers() handles a finished search. */
     }
 }
 
@@ -155,7 +156,7 @@ static bool has_messages(const struct transport *transport)
     return transport->guard.flood || dialled_has_news(transport);
 }
 
-/* Tries again to bind, if transport_cut_all could not. */
+/* Retry binding the ports if transport_cut_all() failed to. */
 static int64_t listen_timer(struct transport *transport, int64_t now_ms)
 {
     if (transport->listen_again_ms == 0)

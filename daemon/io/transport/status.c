@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* status.c - libzmq's errors in the project's own terms. */
+/* status.c - Convert libzmq's errno values to enum status. */
 #include "daemon/io/transport/status.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@ enum status status_of_zmq(int error)
     case ENOENT:
     case ENOTDIR:
         return NOT_FOUND;
-    case EADDRNOTAVAIL: /* no address of this machine */
+    case EADDRNOTAVAIL: /* not an address of this machine */
     case ENODEV:
     case ENETDOWN:
         return UNREACHABLE;

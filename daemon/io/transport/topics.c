@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* topics.c - leads a SUB from one set of topics to another. */
+/* topics.c - Change a SUB socket's subscriptions from one set of topics to another. */
 #include "daemon/io/transport/topics.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <zmq.h>
 
-/* The publisher may charge a connection with the last frames of the one before. */
+/* Leave a margin, because the publisher may count the previous connection's last frames toward
+ * this one. */
 #define SPENT_MAX (SUBSCRIPTIONS_MAX * 3 / 4)
 
 static int compare(const void *a, const void *b)
@@ -14,7 +15,7 @@ static int compare(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-/* others may be NULL, here and below. */
+/* `others` may be NULL, here and below. */
 static bool lacks(const struct transport_topics *others, const char *topic)
 {
     return others == NULL ||
@@ -31,7 +32,7 @@ static size_t count_lacking(const struct transport_topics *these,
     return count;
 }
 
-/* Subscribes to, or cancels, those that others lacks. */
+/* Subscribe to, or unsubscribe from, the topics that are in `these` but not in `others`. */
 static bool tell(void *socket, int option, const struct transport_topics *these,
                  const struct transport_topics *others)
 {
@@ -50,8 +51,9 @@ bool topics_subscribe(struct topics *topics, void *socket)
     return tell(socket, ZMQ_SUBSCRIBE, &topics->wanted, NULL);
 }
 
-/* Room is kept for all topics to come back: so a socket gives way when it is needed less, not
- * when it is needed more.  The new ones go first, so that nothing is missed in between. */
+/* Keep enough budget to subscribe to all topics again. A socket is then replaced when it is
+ * needed less, not when it is needed more. Subscribe before unsubscribing, so that no message
+ * is missed in between. */
 bool topics_change(struct topics *topics, void *socket, const struct transport_topics *wanted)
 {
     bool done = socket == NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* zap.c - who may connect: the ZAP handler (RFC 27), which libzmq asks at each handshake. */
+/* zap.c - Implement the ZAP handler (RFC 27), which libzmq consults at each handshake. */
 #include "daemon/io/transport/zap.h"
 
 #include "daemon/io/transport/socket.h"
@@ -10,7 +10,7 @@
 
 #define ZAP_ENDPOINT "inproc://zeromq.zap.01"
 #define Z85_KEY_SIZE 41
-#define ZAP_AT_ONCE 64 /* handshakes, before others have their turn */
+#define ZAP_AT_ONCE 64 /* handshakes answered before the other sockets are served */
 
 enum {
     ZAP_VERSION,
@@ -74,7 +74,7 @@ static void zap_reply(struct transport *transport, zmq_msg_t frame[ZAP_FRAMES], 
         zmq_z85_encode(user, zmq_msg_data(&frame[ZAP_KEY]), KEY_SIZE);
         part[4] = slice_of_text(user);
     }
-    /* The handshake that waits for it fails by itself when its reply cannot be sent. */
+    /* If the reply cannot be sent, the waiting handshake times out by itself. */
     for (size_t i = 0; i < count; i++)
         if (socket_send(transport->zap, part[i], i + 1 < count) < 0)
             return;
@@ -83,7 +83,7 @@ static void zap_reply(struct transport *transport, zmq_msg_t frame[ZAP_FRAMES], 
 static bool zap_answer_one(struct transport *transport)
 {
     zmq_msg_t frame[ZAP_FRAMES];
-    size_t count = 0; /* frames that came, of which the first ZAP_FRAMES are kept */
+    size_t count = 0; /* frames received; only the first ZAP_FRAMES are kept */
     bool more = true;
     bool admitted;
 
