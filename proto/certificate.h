@@ -1,6 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* certificate.h - a closed day in one file, which is checked without a node:
- * [1, genesis, [succession, ...], result, [tally, ...]] (PROTOCOL.md, "Days"). */
+/* certificate.h - Check a certificate, the file that proves the member counts of a count date.
+ *
+ * A certificate holds HQ's signed result, each chapter's signed member count (tally) and the
+ * history of HQ's keys, so it can be checked without a node.  chapterctl does that when it
+ * writes or verifies a certificate, and when it checks a voter's proof against one.
+ *
+ * Format: [1, genesis, [succession, ...], result, [tally, ...]] (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_CERTIFICATE_H
 #define CHAPTERD_CERTIFICATE_H
 
@@ -13,12 +18,13 @@
 struct certificate {
     struct genesis genesis;
     struct day_result result;
-    struct tally tallies[ORIGINS_MAX]; /* result.count of them */
-    bool by_hq[ORIGINS_MAX];           /* a key of HQ signed it */
+    struct tally tallies[ORIGINS_MAX]; /* the first result.count entries are used */
+    bool by_hq[ORIGINS_MAX];           /* true if a key of HQ signed that tally */
 };
 
-/* NULL if it agrees with itself; else the first thing that is wrong, for people.  Whether
- * result.federation is the one that is meant is the caller's to ask. */
+/* Check that the certificate is consistent and correctly signed.  Returns NULL if it is, or
+ * else a description of the first problem.  The caller must check that result.federation is the
+ * expected federation. */
 const char *certificate_check(struct slice bytes, struct certificate *out);
 
 #endif

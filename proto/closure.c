@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* closure.c - where HQ's own epoch was closed. */
+/* closure.c - Sign, decode and verify the statement that closes HQ's epoch. */
 #include "proto/closure.h"
 
 #include <sodium.h>

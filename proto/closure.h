@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* closure.h - where HQ's own epoch was closed, and who signs in the next one: signed with the
- * recovery key, because nobody stands above HQ.
+/* closure.h - Sign and verify the statement that lets a restored HQ sign changes again.
  *
- * Envelope as of heads (head.h), tag "chapterd clos 1" and a NUL; body: [federation, epoch,
- * instance, closed_seq, closed_hash]; epoch is the one that begins. */
+ * After a restore, a node must start a new signing period (epoch).  HQ approves that for a
+ * chapter.  HQ has no higher authority, so its operator signs a closure with the federation's
+ * recovery key.  The closure says where the old epoch ends and which copy of HQ may sign in the
+ * new one.  `chapterd recover` signs it, and every node verifies it in daemon/trust/.
+ *
+ * The envelope is the same as in head.h, with the tag "chapterd clos 1" and a NUL.  The body is
+ * [federation, epoch, instance, closed_seq, closed_hash], where epoch is the new epoch. */
 #ifndef CHAPTERD_PROTO_CLOSURE_H
 #define CHAPTERD_PROTO_CLOSURE_H
 
@@ -13,20 +17,20 @@ struct closure {
     uint8_t federation[HASH_SIZE];
     uint64_t epoch;
     uint64_t instance;
-    uint64_t closed_seq; /* 0: HQ had signed nothing, closed_hash is zeros */
+    uint64_t closed_seq; /* 0 if HQ had signed nothing, and then closed_hash is zeros */
     uint8_t closed_hash[HASH_SIZE];
 };
 
 struct signed_closure {
-    uint16_t size; /* 0: none */
+    uint16_t size; /* 0 if there is no closure */
     uint8_t bytes[SIGNED_CLOSURE_SIZE_MAX];
 };
 
 void closure_sign(const struct closure *closure, const struct sign_key *recovery,
                   struct signed_closure *out_signed);
-/* INVALID if it is not exactly one well-formed envelope and body. */
+/* Decode a closure.  Returns INVALID unless bytes are exactly one well-formed closure. */
 enum status closure_read(struct slice bytes, struct closure *out_closure) MUST_CHECK;
-/* REFUSED if it is not by key. */
+/* Verify the signature.  Returns REFUSED if it was not made with key. */
 enum status closure_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* country.c - ISO 3166-1 alpha-2, in order of the code.
- * XK is among the codes that ISO leaves to their users: everybody writes it for Kosovo. */
+/* country.c - List the ISO 3166-1 alpha-2 codes in alphabetical order.
+ *
+ * XK is a user-assigned code that is widely used for Kosovo. */
 #include "proto/country.h"
 
 #include <stdlib.h>

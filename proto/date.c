@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* date.c - the Gregorian calendar. */
+/* date.c - Convert dates in the Gregorian calendar. */
 #include "proto/date.h"
 
 #include <stdio.h>
@@ -8,7 +8,7 @@
 
 int32_t date_of_month(int32_t month)
 {
-    /* In years that begin with March, the leap day is the last. */
+    /* Count years from March, so that the leap day is the last day of a year. */
     const int32_t year = (month - 2) / 12;
     const int32_t within = (month - 2) % 12;
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* date.h - dates as days since 1970, and months as year * 12 + month - 1.  All in UTC. */
+/* date.h - Convert between dates and months, and format dates.
+ *
+ * A date is the number of days since 1970-01-01, and a month is year * 12 + month - 1.  All
+ * dates are in UTC.  The daemon and the client programs share these functions. */
 #ifndef CHAPTERD_DATE_H
 #define CHAPTERD_DATE_H
 
@@ -10,8 +13,8 @@
 #define DATE_TEXT_SIZE 11
 
 int32_t date_month(int32_t date);
-int32_t date_of_month(int32_t month); /* its first day */
-/* YYYY-MM-DD, as date_parse reads it; returns out. */
+int32_t date_of_month(int32_t month); /* returns the month's first day */
+/* Format a date as YYYY-MM-DD, which date_parse() can read.  Returns out. */
 const char *date_format(int32_t date, char out[DATE_TEXT_SIZE]);
 
 static inline int64_t date_midnight(int32_t date)

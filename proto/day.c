@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day.c - declarations and results. */
+/* day.c - Encode the declaration and the signed result of a count date. */
 #include "proto/day.h"
 #include "proto/envelope.h"
 #include "proto/tally.h"
@@ -159,7 +159,7 @@ void day_write(struct mp_writer *writer, const struct day *day, const struct sig
     }
 }
 
-/* The terms of a closed day are those that were signed. */
+/* For a closed date, take the terms from the signed result. */
 static enum status read_closed(struct slice value, struct day *out)
 {
     struct mp_reader reader;

@@ -1,59 +1,64 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day.h - a day as HQ declares it, and the result with which HQ closes it (PROTOCOL.md,
- * "Days"). */
+/* day.h - Encode HQ's declaration of a count date, and its signed result.
+ *
+ * On a count date, every chapter signs its member count (tally).  HQ can declare such a date
+ * for dues, an election or a report, and later closes it by signing the totals.  daemon/days/
+ * writes and reads these records, and certificate.c checks their results (PROTOCOL.md, section
+ * 23). */
 #ifndef CHAPTERD_DAY_H
 #define CHAPTERD_DAY_H
 
 #include "proto/tally.h"
 
-#define DAY_NOTICE_DAYS 7 /* a day is declared so long before */
+#define DAY_NOTICE_DAYS 7 /* how many days in advance a date must be declared */
 #define DAY_MARK_SIZE 8
 
 enum day_purpose { FOR_NOTHING, FOR_DUES, FOR_ELECTION, FOR_REPORT, FOR_COUNT };
 
-const char *day_purpose_name(enum day_purpose purpose); /* "" for nothing */
-enum day_purpose day_purpose_of(struct slice name);     /* FOR_COUNT if it is none */
+const char *day_purpose_name(enum day_purpose purpose); /* "" for FOR_NOTHING */
+enum day_purpose day_purpose_of(struct slice name);     /* FOR_COUNT if the name is unknown */
 
-/* What HQ declares, and signs again with the result. */
+/* The terms that HQ declares.  HQ signs them again as part of the result. */
 struct day_terms {
     int32_t date;
     enum day_purpose purpose;
-    char currency[4];     /* "": there are no dues */
-    int32_t rates[KINDS]; /* in its smallest unit; below 0: HQ owes */
+    char currency[4];     /* "" if there are no dues */
+    int32_t rates[KINDS]; /* in the currency's smallest unit; negative if HQ pays */
 };
 
-/* Fewer than 2^32 members, as in every tally and result: it cannot overflow. */
+/* Compute the dues.  There must be fewer than 2^32 members, as in every tally and result, so
+ * the sum cannot overflow. */
 int64_t day_dues(const struct day_terms *terms, const uint32_t active[KINDS]);
 
 struct day_result {
     uint8_t federation[HASH_SIZE];
     struct day_terms terms;
-    uint64_t epoch, seq; /* HQ's newest head then, which chooses its key */
+    uint64_t epoch, seq; /* HQ's newest head at that time, which determines the signing key */
     uint32_t active[KINDS];
-    size_t count; /* of tallies */
+    size_t count; /* the number of tallies */
     uint8_t list[HASH_SIZE];
 };
 
-/* Form only: INVALID. */
+/* Decode a result without verifying its signature.  Returns INVALID if it is malformed. */
 enum status day_result_read(struct slice envelope, struct day_result *out) MUST_CHECK;
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 
-/* The value of a record of type day.  Of one that is not closed, result has the terms alone. */
+/* The value of a record of type day.  Until the date is closed, only result.terms is set. */
 struct day {
     struct day_result result;
     bool closed;
-    struct slice envelope; /* of the result, within the value that was read */
+    struct slice envelope; /* the signed result; points into the value that was read */
     struct {
         char code[CODE_SIZE];
-        uint8_t mark[DAY_MARK_SIZE]; /* how the hash of its tally begins */
+        uint8_t mark[DAY_MARK_SIZE]; /* the first bytes of the hash of the chapter's tally */
     } tallies[ORIGINS_MAX];
 };
 
-/* key signs the result of a closed day. */
+/* Encode the record.  If the date is closed, sign its result with key. */
 void day_write(struct mp_writer *writer, const struct day *day, const struct sign_key *key);
 enum status day_read(struct slice value, struct day *out) MUST_CHECK;
 
-/* The id of a tally or a day in the feed of origin; code is the chapter that was counted. */
+/* Compute the id of a tally or day record in origin's feed.  code is the counted chapter. */
 void day_id_of(const uint8_t federation[HASH_SIZE], enum record_type type, const char *origin,
                const char *code, int32_t date, uint8_t out_id[ID_SIZE]);
 

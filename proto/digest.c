@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* digest.c - LtHash over a feed's leaves (Lewi, Kim, Maykov, Weis 2019). */
+/* digest.c - Compute LtHash over a feed's records (Lewi, Kim, Maykov, Weis 2019). */
 #include "proto/digest.h"
 
 #include <sodium.h>

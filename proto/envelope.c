@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* envelope.c - signing a body, and verifying it as it came. */
+/* envelope.c - Sign a body, and verify it exactly as it was received. */
 #include "proto/envelope.h"
 #include "proto/record.h"
 

@@ -1,5 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* envelope.h - a body with its signature: [1, body, signature] (PROTOCOL.md, section 7). */
+/* envelope.h - Wrap bytes with their Ed25519 signature, and verify them.
+ *
+ * An envelope is the MessagePack array [1, body, signature] (PROTOCOL.md, section 7).  The
+ * signature also covers a tag that names the kind of statement, so one kind cannot pass for
+ * another.  head.c, tally.c and day.c use envelopes for everything that they sign. */
 #ifndef CHAPTERD_ENVELOPE_H
 #define CHAPTERD_ENVELOPE_H
 
@@ -11,7 +15,7 @@
 #define ENVELOPE_SIZE_MAX SIGNED_HEAD_SIZE_MAX
 
 struct sign_key {
-    uint8_t secret[64]; /* libsodium's form: seed || public */
+    uint8_t secret[64]; /* libsodium's format: seed || public key */
     uint8_t public_key[KEY_SIZE];
 };
 
@@ -20,15 +24,16 @@ struct envelope {
     uint8_t signature[SIGNATURE_SIZE];
 };
 
-/* Returns the size; it must fit.  Without a key the signature is zeros. */
+/* Sign body and write the envelope, which must fit into out.  Returns its size.  If key is
+ * NULL, the signature is all zeros. */
 size_t envelope_write(const uint8_t tag[TAG_SIZE], struct slice body,
                       const struct sign_key *key, uint8_t *out, size_t out_size);
-/* Form only: INVALID. */
+/* Decode an envelope without verifying its signature.  Returns INVALID if it is malformed. */
 enum status envelope_read(struct slice bytes, size_t size_max, struct envelope *out) MUST_CHECK;
-/* REFUSED if it is not by key. */
+/* Verify the signature.  Returns REFUSED if it was not made with key. */
 enum status envelope_verify(const uint8_t tag[TAG_SIZE], struct slice bytes, size_t size_max,
                             const uint8_t key[KEY_SIZE]) MUST_CHECK;
-/* A chapter's code in a body, filled up with NULs. */
+/* Read a chapter's code from a body, and pad it with NULs. */
 void envelope_read_code(struct mp_reader *reader, char out[CODE_SIZE]);
 
 #endif

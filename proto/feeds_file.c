@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds_file.c - the form of a file with feeds; what is in its messages is judged elsewhere. */
+/* feeds_file.c - Check and write the container of a feeds file.  The daemon validates the
+ * messages in it. */
 #include "proto/feeds_file.h"
 
 #include <sodium.h>
 #include <string.h>
 
-#define NUMBER_AT (FEEDS_FILE_MAGIC_SIZE - 2) /* of the form, in the magic */
+#define NUMBER_AT (FEEDS_FILE_MAGIC_SIZE - 2) /* offset of the format version in the magic */
 
 static enum feeds_file_fault check_magic(struct slice file)
 {

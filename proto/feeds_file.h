@@ -1,8 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds_file.h - feeds in a file, for a USB stick or an e-mail (PROTOCOL.md, section 22).
+/* feeds_file.h - Read and write the file that carries chapters' records to an offline node.
  *
- * "chapterd feeds 1\n" || hash (32) || header || message... || nil.  The hash is BLAKE2b-256
- * of all that follows it, the header [federation, code, written], a message is a bin. */
+ * The file can travel on a USB stick or by e-mail.  The `chapterctl feeds` commands write and
+ * read it.  This module handles only the container, and the daemon verifies the messages in it.
+ *
+ * Format (PROTOCOL.md, section 22):
+ *   "chapterd feeds 1\n" || hash (32 bytes) || header || message... || nil
+ * The hash is BLAKE2b-256 of everything after it.  The header is [federation, code, written].
+ * Each message is a MessagePack bin. */
 #ifndef CHAPTERD_FEEDS_FILE_H
 #define CHAPTERD_FEEDS_FILE_H
 
@@ -15,25 +20,25 @@
 
 enum feeds_file_fault {
     FEEDS_FILE_GOOD,
-    FEEDS_FILE_STRANGE, /* something else */
-    FEEDS_FILE_NEWER,   /* a form of a later version */
-    FEEDS_FILE_SHORT,   /* its end is missing */
+    FEEDS_FILE_STRANGE, /* not a feeds file */
+    FEEDS_FILE_NEWER,   /* a newer version of the format */
+    FEEDS_FILE_SHORT,   /* truncated */
     FEEDS_FILE_DAMAGED
 };
 
 struct feeds_file {
     uint8_t federation[HASH_SIZE];
-    char code[CODE_SIZE]; /* whose node wrote it */
+    char code[CODE_SIZE]; /* the chapter whose node wrote the file */
     uint64_t written;     /* seconds since 1970 */
     struct mp_reader messages;
 };
 
-/* Looks at all of it; file must stay as long as *out is used. */
+/* Check the whole file and read its header.  file must stay valid while *out is in use. */
 enum feeds_file_fault feeds_file_open(struct slice file, struct feeds_file *out) MUST_CHECK;
-/* The next message; false at the end. */
+/* Get the next message.  Returns false at the end. */
 bool feeds_file_next(struct feeds_file *file, struct slice *out_message);
-/* What stands after the lead: the header, then mp_write_bin for each message, then
- * mp_write_nil. */
+/* Write the header, which follows the magic and the hash.  The caller then calls mp_write_bin()
+ * for each message, and finally mp_write_nil(). */
 void feeds_file_write_header(struct mp_writer *writer, const struct feeds_file *file);
 
 #endif

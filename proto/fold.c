@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fold.c - libunistring knows what is a letter, and what an accent. */
+/* fold.c - Fold case and accents, with libunistring's tables for text that is not ASCII. */
 #include "proto/fold.h"
 
 #include <stdlib.h>
@@ -9,9 +9,9 @@
 #include <uninorm.h>
 #include <unistr.h>
 
-#define KNOWN_MAX 4096 /* characters whose folding is remembered */
+#define KNOWN_MAX 4096 /* the size of the cache of folded characters */
 
-/* False if it is not ASCII. */
+/* Fold an ASCII text.  Returns false for any other text. */
 static bool fold_ascii(struct slice text, char out[FOLD_SIZE])
 {
     size_t size = 0;
@@ -70,7 +70,8 @@ void fold_text(struct slice text, char out_folded[FOLD_SIZE])
         free(folded);
 }
 
-/* Unicode does not take these letters apart; who lacks their keys types the plain ones. */
+/* Unicode does not decompose these letters, but people without them on their keyboard type the
+ * plain ones. */
 static void make_plain(char folded[FOLD_SIZE])
 {
     static const char letters[][2][3] = { { "æ", "ae" }, { "ð", "d" }, { "ø", "o" },
@@ -82,7 +83,8 @@ static void make_plain(char folded[FOLD_SIZE])
             memcpy(folded, letters[i][1], sizeof letters[i][1]);
 }
 
-/* libunistring takes microseconds for a name, and a million names have few characters. */
+/* Cache the result.  libunistring takes microseconds per name, and even a million names contain
+ * few distinct characters. */
 static const char *fold_character(ucs4_t character, struct slice bytes)
 {
     static struct known {

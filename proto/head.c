@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* head.c - heads and beats in their signed envelopes. */
+/* head.c - Sign, decode and verify heads and heartbeats. */
 #include "proto/head.h"
 
 #include <sodium.h>
@@ -122,7 +122,7 @@ bool heads_conflict(const struct head *a, const struct head *b)
     return b->seq == a->prev_seq && memcmp(b->hash, a->prev_hash, HASH_SIZE) != 0;
 }
 
-/* --- beats -------------------------------------------------------------------------------- */
+/* --- heartbeats --------------------------------------------------------------------------- */
 
 void beat_sign(const struct beat *beat, const struct sign_key *key,
                struct signed_beat *out_signed)

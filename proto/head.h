@@ -1,10 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* head.h - heads and beats: what an origin signs, and the envelope it travels in.
+/* head.h - Sign, decode and verify the two statements that a chapter makes about its records.
  *
- * Envelope: MessagePack [version, body (bin), signature (bin, 64)]; Ed25519 (RFC 8032) over
- * tag (16 bytes) || version (1 byte) || body as received.  Nothing is re-encoded to be
- * verified; the envelope's bytes are stored and forwarded as they came.
- * head hash = BLAKE2b-256("chapterd head 1\0" || version || body). */
+ * A head states the sequence number and the hash (digest) of all of a chapter's published
+ * records.  The chapter signs one after each batch of changes.  A heartbeat ("beat" in
+ * identifiers) states that a head is still the newest.  Nodes and chapterd-pg check their
+ * copies against heads.
+ *
+ * Both travel in an envelope, the MessagePack array [version, body (bin), signature (bin, 64)].
+ * The signature is Ed25519 (RFC 8032) over tag (16 bytes) || version (1 byte) || body.  An
+ * envelope is verified, stored and forwarded exactly as it was received, and never re-encoded.
+ * A head's hash is BLAKE2b-256("chapterd head 1\0" || version || body). */
 #ifndef CHAPTERD_PROTO_HEAD_H
 #define CHAPTERD_PROTO_HEAD_H
 
@@ -15,7 +20,8 @@
 
 /* Body: [federation, origin, epoch, instance, seq, prev_seq, prev_hash, federation digest,
  * federation count, hq digest, hq count, horizon, roster_epoch, roster_seq].
- * Covers (prev_seq, seq].  prev_hash is zeros and prev_seq 0 in an origin's very first head. */
+ * A head covers the sequence numbers (prev_seq, seq].  In an origin's very first head,
+ * prev_hash is zeros and prev_seq is 0. */
 struct head {
     uint8_t federation[HASH_SIZE];
     char origin[CODE_SIZE];
@@ -29,7 +35,7 @@ struct head {
     uint64_t horizon;
     uint64_t roster_epoch;
     uint64_t roster_seq;
-    uint8_t hash[HASH_SIZE]; /* derived, not in the body */
+    uint8_t hash[HASH_SIZE]; /* computed, not part of the body */
 };
 
 struct signed_head {
@@ -37,9 +43,9 @@ struct signed_head {
     uint8_t bytes[SIGNED_HEAD_SIZE_MAX];
 };
 
-/* Body: [federation, origin, epoch, seq, head hash, boot, counter, hq_boot, hq_counter]: "this
- * is still my newest head"; (hq_boot, hq_counter) echo the newest beat of HQ seen, 0 0 if none.
- * */
+/* Body: [federation, origin, epoch, seq, head hash, boot, counter, hq_boot, hq_counter].
+ * hq_boot and hq_counter echo the newest heartbeat received from HQ.  Both are 0 if there was
+ * none. */
 struct beat {
     uint8_t federation[HASH_SIZE];
     char origin[CODE_SIZE];
@@ -57,15 +63,16 @@ struct signed_beat {
     uint8_t bytes[SIGNED_BEAT_SIZE_MAX];
 };
 
-/* Signs; fills head->hash.  NO other field is derived. */
+/* Sign a head and set head->hash.  The caller must set all other fields. */
 void head_sign(struct head *head, const struct sign_key *key, struct signed_head *out_signed);
-/* Form only (and the hash): INVALID if it is not exactly one well-formed envelope and body, or
- * its fields contradict each other (prev_seq >= seq, horizon > prev_seq, epoch 0, ...). */
+/* Decode a head and compute its hash, without verifying the signature.  Returns INVALID unless
+ * bytes are exactly one well-formed head whose fields are consistent.  For example, prev_seq >=
+ * seq, horizon > prev_seq and epoch 0 are invalid. */
 enum status head_read(struct slice bytes, struct head *out_head) MUST_CHECK;
-/* The signature over the envelope's own bytes; REFUSED if it is not by key. */
+/* Verify the signature.  Returns REFUSED if it was not made with key. */
 enum status head_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 struct slice signed_head_bytes(const struct signed_head *signed_head);
-/* Copies an envelope; TOO_LARGE. */
+/* Copy an envelope.  Returns TOO_LARGE if it does not fit. */
 enum status signed_head_set(struct signed_head *signed_head, struct slice envelope) MUST_CHECK;
 
 void beat_sign(const struct beat *beat, const struct sign_key *key,
@@ -73,8 +80,8 @@ void beat_sign(const struct beat *beat, const struct sign_key *key,
 enum status beat_read(struct slice bytes, struct beat *out_beat) MUST_CHECK;
 enum status beat_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 
-/* Two heads of one origin and epoch whose ranges overlap, or that sit on one another with the
- * wrong hash: proof that the origin signed two histories.  Equal heads are none. */
+/* Return whether two different heads of one origin and epoch prove a fork.  They do if their
+ * ranges overlap, or if one directly follows the other but names the wrong previous hash. */
 bool heads_conflict(const struct head *a, const struct head *b);
 
 #endif

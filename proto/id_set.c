@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* id_set.c - the ids of one list, to see that each is there once. */
+/* id_set.c - Keep a set of record ids in a hash table with linear probing. */
 #include "proto/id_set.h"
 
 #include <sodium.h>
@@ -12,7 +12,7 @@ void id_set_clear(struct id_set *set)
     memset(set->ids, 0, sizeof set->ids);
 }
 
-/* Where id is, or would be put. */
+/* Find the slot that holds id, or the empty slot where it belongs. */
 static uint8_t *slot_of(struct id_set *set, const uint8_t id[ID_SIZE])
 {
     static const uint8_t none[ID_SIZE] = { 0 };

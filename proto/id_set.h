@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* id_set.h - the ids of one list, to see that each is there once.  The caller owns it. */
+/* id_set.h - Detect duplicate record ids in a list of changes.
+ *
+ * This is a fixed-size hash set that the caller allocates.  daemon/records/apply.c uses it
+ * while it validates a message from a peer. */
 #ifndef CHAPTERD_ID_SET_H
 #define CHAPTERD_ID_SET_H
 
@@ -10,21 +13,20 @@
 #include "chapterd/limits.h"
 
 #define ID_SET_SLOTS (2 * EVENT_CHANGES_MAX) /* open addressing, at most half full */
-#define ID_SET_KEY_SIZE 16                   /* of SipHash-2-4 */
+#define ID_SET_KEY_SIZE 16                   /* the key size of SipHash-2-4 */
 
-/* Peers choose the ids: the key, which nobody else knows, keeps them from choosing such as meet
- * in one slot. */
+/* Peers choose the ids.  The secret key prevents them from choosing ids that collide. */
 struct id_set {
     uint8_t key[ID_SET_KEY_SIZE];
-    uint64_t probes;                    /* slots looked at so far */
-    uint8_t ids[ID_SET_SLOTS][ID_SIZE]; /* zeros: empty */
+    uint64_t probes;                    /* the number of slots examined so far */
+    uint8_t ids[ID_SET_SLOTS][ID_SIZE]; /* all zeros in an empty slot */
 };
 
-/* Empty again; the key stays. */
+/* Remove all ids, but keep the key. */
 void id_set_clear(struct id_set *set);
-/* id is not zero. */
+/* Return whether the set contains id, which must not be all zeros. */
 bool id_set_has(struct id_set *set, const uint8_t id[ID_SIZE]);
-/* False if it is there already.  At most EVENT_CHANGES_MAX ids. */
+/* Add id.  Returns false if it is already present.  Add at most EVENT_CHANGES_MAX ids. */
 bool id_set_add(struct id_set *set, const uint8_t id[ID_SIZE]);
 
 #endif

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lanes.c - libsodium makes the keystream, with AVX2 at most.  With AVX-512 it is made
- * here (RFC 8439, 2.3), and added as it leaves the registers. */
+/* lanes.c - Add a ChaCha20 keystream to the lanes of a digest.
+ *
+ * The portable path gets the keystream from libsodium, which uses AVX2 at most.  The AVX-512
+ * path computes it here (RFC 8439, 2.3) and adds it directly from the registers. */
 #include "proto/lanes.h"
 
 #include <sodium.h>
@@ -23,7 +25,7 @@ void lanes_add_scalar(uint16_t lanes[DIGEST_LANES], const uint8_t key[LANES_KEY_
 #define AVX512 __attribute__((target("avx512f,avx512bw")))
 #define INLINED __attribute__((always_inline)) static inline
 #define UNROLLED _Pragma("GCC unroll 16") /* so that arrays stay in registers */
-#define WORDS 16                          /* of a block, and as many blocks are made at once */
+#define WORDS 16 /* words per block, and also blocks computed at once */
 #define BLOCK_LANES ((size_t)32)
 
 AVX512 INLINED void quarter_round(__m512i x[WORDS], int a, int b, int c, int d)
@@ -38,7 +40,8 @@ AVX512 INLINED void quarter_round(__m512i x[WORDS], int a, int b, int c, int d)
     x[b] = _mm512_rol_epi32(_mm512_xor_si512(x[b], x[c]), 7);
 }
 
-/* From one word of each block in a register to one block in each: four perfect shuffles. */
+/* Each register holds one word of every block.  Four perfect shuffles turn that into one whole
+ * block per register. */
 AVX512 INLINED void transpose(__m512i x[WORDS])
 {
     const __m512i low =

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lanes.h - adds ChaCha20's keystream to the 1,024 lanes of a digest: most of a leaf's cost. */
+/* lanes.h - Add a ChaCha20 keystream to an array of 1,024 16-bit sums (lanes).
+ *
+ * digest.c calls this for every record that it hashes.  It is the most expensive step there, so
+ * it has an AVX-512 implementation. */
 #ifndef CHAPTERD_PROTO_LANES_H
 #define CHAPTERD_PROTO_LANES_H
 
@@ -8,9 +11,9 @@
 #define DIGEST_LANES 1024
 #define LANES_KEY_SIZE 32
 
-/* sign is 1 or -1.  With the widest instructions that this processor has. */
+/* Add the keystream (sign 1) or subtract it (sign -1).  Uses AVX-512 if it is available. */
 void lanes_add(uint16_t lanes[DIGEST_LANES], const uint8_t key[LANES_KEY_SIZE], int sign);
-/* The same on any processor. */
+/* Do the same with portable code. */
 void lanes_add_scalar(uint16_t lanes[DIGEST_LANES], const uint8_t key[LANES_KEY_SIZE],
                       int sign);
 

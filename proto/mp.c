@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* mp.c - the reading cursor: one permitted encoding of every value, nothing allocated. */
+/* mp.c - Read MessagePack without allocating, and accept only one encoding of each value. */
 #include "proto/mp.h"
 
 #include <string.h>
@@ -21,11 +21,11 @@ bool slice_copy_text(struct slice slice, char *out, size_t out_size)
 
 /* --- one value's first bytes -------------------------------------------------------------- */
 
-/* What stands at the cursor: its type, the size of its lead, its number, length or count. */
+/* The header of a value: its type, the header's size, and its number, length or count. */
 struct lead {
     enum mp_type type;
     size_t size;
-    uint64_t number; /* of integers: two's complement */
+    uint64_t number; /* two's complement for integers */
 };
 
 static uint64_t big_endian(const uint8_t *at, size_t size)
@@ -37,7 +37,7 @@ static uint64_t big_endian(const uint8_t *at, size_t size)
     return number;
 }
 
-/* A lead byte followed by `wide` bytes; the number must not fit the next shorter form. */
+/* Read a first byte and `wide` more bytes.  The number must not fit a shorter encoding. */
 static struct lead long_lead(const struct mp_reader *reader, enum mp_type type, size_t wide,
                              uint64_t least)
 {
@@ -47,7 +47,7 @@ static struct lead long_lead(const struct mp_reader *reader, enum mp_type type, 
         return lead;
     lead.number = big_endian(reader->at + 1, wide);
     if (lead.number < least)
-        return lead; /* a longer form than needed */
+        return lead; /* not the shortest encoding */
     lead.type = type;
     lead.size = 1 + wide;
     return lead;
@@ -168,8 +168,8 @@ enum mp_type mp_peek(const struct mp_reader *reader)
     return read_lead(reader).type;
 }
 
-/* The lead of the next value if it is of that type; consumed.  Inlined, since each caller
- * then tests for its own type alone. */
+/* Consume the header of the next value, which must have the given type.  This is inlined so
+ * that each caller tests only for its own type. */
 __attribute__((always_inline)) static inline bool take(struct mp_reader *reader,
                                                        enum mp_type type, struct lead *out_lead)
 {
@@ -249,8 +249,8 @@ static inline struct slice take_bytes(struct mp_reader *reader, enum mp_type typ
     return bytes;
 }
 
-/* Size of the character of several bytes that stands there, 0 if it is malformed: the table of
- * well-formed sequences in the Unicode standard (3-7), no overlong forms or surrogates. */
+/* Return the size of the multibyte character at `at`, or 0 if it is malformed.  This follows
+ * table 3-7 of the Unicode standard, which excludes overlong encodings and surrogates. */
 static size_t character_size(const uint8_t *at, size_t left)
 {
     uint8_t least = 0x80;
@@ -281,8 +281,8 @@ static size_t character_size(const uint8_t *at, size_t left)
     return size;
 }
 
-/* Eight bytes of ASCII without NUL?  High bits tell both: of the bytes, and of what is left of
- * them when one is taken from each. */
+/* Test for eight ASCII bytes without NUL.  A byte above 0x7f has its high bit set, and a NUL
+ * gets it when 1 is subtracted from each byte. */
 static bool eight_plain(const uint8_t *at)
 {
     uint64_t word;
@@ -291,7 +291,7 @@ static bool eight_plain(const uint8_t *at)
     return ((word | (word - 0x0101010101010101u)) & 0x8080808080808080u) == 0;
 }
 
-/* UTF-8 without NUL. */
+/* Return whether text is valid UTF-8 without NUL. */
 static bool characters_valid(struct slice text)
 {
     size_t at = 0;
@@ -313,8 +313,8 @@ static bool characters_valid(struct slice text)
     return true;
 }
 
-/* Every text of every row passes here, and most are short ASCII: two pieces that overlap cover
- * those without a loop. */
+/* This runs for every string of every row.  Most are short and ASCII, and two overlapping loads
+ * check those without a loop. */
 static inline bool text_valid(struct slice text)
 {
     uint8_t ends[8];
@@ -364,7 +364,7 @@ void mp_read_text(struct mp_reader *reader, char *out, size_t out_size)
     (void)slice_copy_text(text, out, out_size);
 }
 
-/* A count is never above the bytes left: every element takes at least one. */
+/* Every element takes at least one byte, so a count cannot exceed the remaining bytes. */
 static size_t take_count(struct mp_reader *reader, enum mp_type type, size_t count_max,
                          size_t bytes_each)
 {
@@ -403,7 +403,7 @@ static int compare_keys(struct slice a, struct slice b)
 {
     const size_t size = a.size < b.size ? a.size : b.size;
 
-    for (size_t i = 0; i < size; i++) /* mostly the first byte decides */
+    for (size_t i = 0; i < size; i++) /* the first byte usually decides */
         if (a.data[i] != b.data[i])
             return a.data[i] - b.data[i];
     return a.size < b.size ? -1 : a.size > b.size;
@@ -436,7 +436,7 @@ static void skip_bytes(struct mp_reader *reader, const struct lead *lead)
         reader->at += bytes.size;
 }
 
-/* What an array or a map holds; its lead was taken. */
+/* Skip the elements of an array or a map whose header has been consumed. */
 static void skip_elements(struct mp_reader *reader, const struct lead *lead, unsigned depth)
 {
     const bool map = lead->type == MP_MAP;

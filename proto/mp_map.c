@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* mp_map.c - looking up one key of a map that was validated when it was read. */
+/* mp_map.c - Look up one key in a map that has already been validated. */
 #include "proto/mp.h"
 
 struct slice mp_map_get(struct slice map, const char *key)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* mp_write.c - msgpack-c packs, into the caller's buffer or a bounded one of the heap. */
+/* mp_write.c - Write MessagePack with msgpack-c, into a fixed or a size-limited heap buffer. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -69,7 +69,7 @@ void mp_writer_done(struct mp_writer *writer)
     memset(writer, 0, sizeof *writer);
 }
 
-/* The packer's callback keeps the status; its return values say the same. */
+/* append() records any error in the writer, so the packer's return values can be ignored. */
 
 void mp_write_nil(struct mp_writer *writer)
 {

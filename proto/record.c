@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* record.c - records, changes of them, and roster entries. */
+/* record.c - Encode changes and roster entries, and extract the facts for the member counts. */
 #include "proto/record.h"
 
 #include <sodium.h>
@@ -97,7 +97,7 @@ void change_read(struct mp_reader *reader, unsigned tiers, struct change *out_ch
     }
     if (reader->status != OK)
         return;
-    /* A removal is one in every tier: the record exists in both or in none. */
+    /* A tombstone applies to every tier.  A record exists in both tiers or in neither. */
     if (out_change->type == 0 || out_change->seq == 0 ||
         memcmp(out_change->id, (const uint8_t[ID_SIZE]){ 0 }, ID_SIZE) == 0 ||
         (tiers == TIERS_BOTH && value_is_removal(out_change->value[TIER_FEDERATION]) !=
@@ -120,14 +120,15 @@ static uint16_t month_of(struct slice date)
                       (unsigned)(date.data[6] - '0') - 1);
 }
 
-/* Any two capitals count: a table of countries differs between versions, a census must not. */
+/* Accept any two capital letters.  The table of countries may differ between versions, but all
+ * nodes must get the same counts. */
 static bool country_shaped(struct slice text)
 {
     return text.size == 2 && text.data[0] >= 'A' && text.data[0] <= 'Z' &&
            text.data[1] >= 'A' && text.data[1] <= 'Z';
 }
 
-/* One pass over the map: this runs for every change of every node. */
+/* Make only one pass over the map, because this runs for every change on every node. */
 void member_facts_of(struct slice value, struct member_facts *out_facts)
 {
     struct slice last = SLICE_NONE;

@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.h - who was eligible on a day: a Merkle tree (RFC 6962, 2.1) over random tokens, and the
- * line with which a member proves a place in it (PROTOCOL.md, "Days"). */
+/* roll.h - Build the voter roll for an election, and check members' proofs of eligibility.
+ *
+ * A roll is a Merkle tree (RFC 6962, 2.1) with one random token per eligible member.  The
+ * chapter signs the root.  Each member gets a proof, one line of text ("line" in identifiers)
+ * that shows that they are on the roll without naming them.  daemon/days/rolls.c builds rolls,
+ * and chapterctl checks proofs (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_ROLL_H
 #define CHAPTERD_ROLL_H
 
@@ -13,7 +17,7 @@
 struct roll_line {
     int32_t date;
     char code[CODE_SIZE];
-    uint32_t number; /* from 1 */
+    uint32_t number; /* the position on the roll, from 1 */
     enum member_kind kind;
     uint8_t token[ROLL_TOKEN_SIZE];
     size_t steps;
@@ -22,16 +26,16 @@ struct roll_line {
 
 void roll_leaf(enum member_kind kind, const uint8_t token[ROLL_TOKEN_SIZE],
                uint8_t out_leaf[HASH_SIZE]);
-/* Folds count hashes into their root, in hashes[0], which is there even if count is 0.  Unless
- * line is NULL, the path of the one at index is appended to its path. */
+/* Reduce count hashes to their root, in hashes[0].  That element must exist even if count is 0.
+ * If line is not NULL, append the path of the hash at index to line->path. */
 void roll_fold(uint8_t (*hashes)[HASH_SIZE], size_t count, size_t index,
                struct roll_line *line);
-/* Does the line lead to the root of a roll of so many members? */
+/* Return whether the proof leads to root, in a roll of `size` members. */
 bool roll_line_proves(const struct roll_line *line, uint64_t size,
                       const uint8_t root[HASH_SIZE]);
 
 void roll_line_format(const struct roll_line *line, char out[ROLL_LINE_SIZE]);
-/* NULL, or what is wrong with it, for people.  White space is ignored. */
+/* Parse a proof, ignoring white space.  Returns NULL, or a description of the problem. */
 const char *roll_line_parse(struct slice text, struct roll_line *out);
 
 #endif

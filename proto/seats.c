@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* seats.c - the values of an office, of an income and of the rules. */
+/* seats.c - Encode and decode offices, income and the rules for chapters. */
 #include "proto/seats.h"
 
 static bool get_text(struct slice map, const char *key, size_t size_max, struct slice *out)

@@ -1,35 +1,40 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* seats.h - the values of an office, of an income and of the federation's rules for chapters.
- * Readers take values that were validated as MessagePack; slices point into these. */
+/* seats.h - Encode the governance records: terms of office, income, and rules for chapters.
+ *
+ * daemon/governance/ and the handlers for offices, funding and health use these functions.  The
+ * read functions require values that were validated as MessagePack, and the slices that they
+ * return point into those values. */
 #ifndef CHAPTERD_PROTO_SEATS_H
 #define CHAPTERD_PROTO_SEATS_H
 
 #include "proto/date.h"
 #include "proto/record.h"
 
-#define SEAT_TEXT_MAX 128 /* bytes of a body, a seat, who appoints, a source */
+#define SEAT_TEXT_MAX 128 /* the most bytes in a body, seat, appointed_by or source */
 #define HOLDER_TEXT_MAX 256
 
 struct office {
     uint8_t id[ID_SIZE];
     struct slice body;
     struct slice seat;
-    struct slice holder;       /* size 0: this node may not see it */
-    struct slice appointed_by; /* size 0: not said */
+    struct slice holder;       /* empty if this node may not see it */
+    struct slice appointed_by; /* empty if not stated */
     int32_t begins;            /* days since 1970 */
-    int32_t ends;              /* the last day; OFFICE_OPEN_END */
+    int32_t ends;              /* the last day, or OFFICE_OPEN_END */
     bool left;                 /* the holder left during that day */
 };
 #define OFFICE_OPEN_END INT32_MAX
 
-/* A trustee's name is for every node, that of a chapter's officer for HQ: holder_tier. */
+/* Encode the office's value for one tier.  holder_tier is the tier of the holder's name:
+ * federation for a trustee, and hq for a chapter's officer. */
 void office_write(struct mp_writer *writer, const struct office *office, enum tier tier,
                   enum tier holder_tier);
 bool office_read(const struct change *record, struct office *out_office);
 bool office_has_ended(const struct office *office, int32_t day);
 bool office_is_held(const struct office *office, int32_t day);
 
-/* The sum of a whole shelf of them fits into 63 bits, and each into a double. */
+/* Each amount fits into a double, and the sum of TYPED_RECORDS_MAX amounts fits into 63
+ * bits. */
 #define INCOME_AMOUNT_MAX INT64_C(999999999999999)
 #define INCOME_YEAR_MIN 1900
 #define INCOME_YEAR_MAX 9999
@@ -38,14 +43,14 @@ struct income {
     uint8_t id[ID_SIZE];
     struct slice source;
     uint64_t year;
-    char currency[4]; /* "": this node does not see it, nor the amount */
+    char currency[4]; /* "" if this node may not see the currency and the amount */
     int64_t amount;   /* in the currency's smallest unit */
 };
 
 void income_write(struct mp_writer *writer, const struct income *income, enum tier tier);
 bool income_read(const struct change *record, struct income *out_income);
 
-/* In the order of their names. */
+/* In the alphabetical order of their names. */
 enum rule_kind { RULE_DAYS_MISSED_MAX, RULE_GRACE_DAYS, RULE_MEMBERS_MIN, RULE_OFFICES };
 #define RULE_KINDS 4
 #define RULE_NUMBER_MAX 1000000
@@ -54,8 +59,8 @@ enum rule_kind { RULE_DAYS_MISSED_MAX, RULE_GRACE_DAYS, RULE_MEMBERS_MIN, RULE_O
 
 struct rule {
     bool set;
-    int32_t since;   /* the day on which it became what it is */
-    uint64_t number; /* of RULE_OFFICES: of seats */
+    int32_t since;   /* the day on which the rule got its current value */
+    uint64_t number; /* for RULE_OFFICES, the number of seats */
 };
 struct rules {
     struct rule rule[RULE_KINDS];
@@ -63,11 +68,11 @@ struct rules {
 };
 
 const char *rule_name(enum rule_kind kind);
-/* What one rule wants: a number, or a list of seats. */
+/* Encode or decode the value that one rule requires: a number, or a list of seats. */
 void rule_write(struct mp_writer *writer, const struct rules *rules, enum rule_kind kind);
 void rule_read(struct mp_reader *reader, enum rule_kind kind, struct rules *rules);
 void rules_write(struct mp_writer *writer, const struct rules *rules);
-/* A rule that is absent or malformed is not set. */
+/* Decode all rules.  An absent or malformed rule is left unset. */
 void rules_read(struct slice value, struct rules *out_rules);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* succession.c - a signing key gives way to another. */
+/* succession.c - Sign, decode and verify a change of signing key. */
 #include "proto/succession.h"
 
 #include <sodium.h>

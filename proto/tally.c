@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tally.c - tallies, and the detail that their hash stands for. */
+/* tally.c - Encode a tally and the detailed figures whose hash it contains. */
 #include "proto/tally.h"
 #include "proto/envelope.h"
 

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tally.h - one chapter's members when a day began, with a signature that stands by itself
- * (PROTOCOL.md, "Days"). */
+/* tally.h - Encode, sign and verify a chapter's member count for a count date (a tally).
+ *
+ * A tally counts the members at the start of the date.  It has its own signature, so it can be
+ * checked without the chapter's other records.  daemon/days/ writes tallies.  The daemon,
+ * chapterctl and chapterd-pg read them (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_TALLY_H
 #define CHAPTERD_TALLY_H
 
@@ -8,7 +11,7 @@
 #include "proto/envelope.h"
 #include "proto/record.h"
 
-/* Figures are indexed by kind - 1, status - 1 and figures_country. */
+/* The figures are indexed by kind - 1, status - 1 and figures_country(). */
 #define KINDS (KIND_COUNT - 1)
 #define STATUSES (MEMBER_STATUS_COUNT - 1)
 #define COUNTRIES (1 + 26 * 26)
@@ -18,10 +21,10 @@ struct figures {
     uint32_t by_country[COUNTRIES][KINDS]; /* active members */
 };
 
-/* Two capital letters as an index; 0: the country is withdrawn. */
+/* Convert two capital letters to an index.  Index 0 means that the country is not published. */
 size_t figures_country(const char country[2]);
 const char *figures_country_code(size_t index, char out[3]);
-/* Counts so many more, or fewer, of members like that; kind NONE counts nowhere. */
+/* Add count members with these facts.  count may be negative.  KIND_NONE is ignored. */
 void figures_add(struct figures *figures, const struct member_facts *facts, int64_t count);
 uint64_t kinds_sum(const uint32_t by_kind[KINDS]);
 
@@ -29,8 +32,8 @@ struct tally {
     uint8_t federation[HASH_SIZE];
     char code[CODE_SIZE];
     int32_t date;
-    uint64_t at; /* seconds since 1970: the moment that the figures are of; 0: clocks differ */
-    uint64_t epoch, seq; /* of the head that was counted */
+    uint64_t at; /* when the figures were taken, in seconds since 1970; 0 if clocks differed */
+    uint64_t epoch, seq; /* the head that was counted */
     uint8_t head[HASH_SIZE];
     uint8_t key[KEY_SIZE];
     uint32_t active[KINDS];
@@ -39,7 +42,7 @@ struct tally {
     uint8_t roll[HASH_SIZE];
 };
 
-/* Form only: INVALID. */
+/* Decode a tally without verifying its signature.  Returns INVALID if it is malformed. */
 enum status tally_read(struct slice envelope, struct tally *out) MUST_CHECK;
 enum status tally_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 
@@ -48,16 +51,20 @@ struct tally_record {
     struct tally tally;
     struct figures figures;
     uint8_t salt[SALT_SIZE];
-    uint64_t waiting; /* expired members among the active: the operator was asked */
-    /* Within the value that was read: */
+    /* expired members still counted as active, pending the operator's decision */
+    uint64_t waiting;
+    /* These slices point into the value that was read. */
     struct slice envelope;
-    struct slice chapters; /* of HQ's own: [code, ...] that are in the day; else empty */
+    /* in HQ's own tally, [code, ...] of the chapters taking part; else empty */
+    struct slice chapters;
 };
 
-/* Derives key, active and detail, and signs.  Without a key it is a draft: nobody signed it. */
+/* Compute tally.key, tally.active and tally.detail, then sign and encode the record.  If key is
+ * NULL, the result is an unsigned draft. */
 void tally_record_write(struct mp_writer *writer, struct tally_record *record,
                         const struct sign_key *key);
-/* INVALID, also if detail and tally contradict each other.  The signature is not looked at. */
+/* Decode the record without verifying its signature.  Returns INVALID if it is malformed, or if
+ * the detailed figures contradict the tally. */
 enum status tally_record_read(struct slice value, struct tally_record *out) MUST_CHECK;
 
 #endif

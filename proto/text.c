@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* text.c - codes, UUIDs, dates and hex, from and to text. */
+/* text.c - Parse and format chapter codes, UUIDs, dates and hexadecimal digits. */
 #include <string.h>
 
 #include "proto/record.h"
@@ -43,7 +43,8 @@ void uuid_format(const uint8_t id[ID_SIZE], char out_text[UUID_TEXT_SIZE])
     *at = '\0';
 }
 
-/* -1 if it is none.  A table: no processor guesses whether a digit or a letter is next. */
+/* Return the digit's value, or -1.  A table avoids branches that the processor cannot
+ * predict. */
 static int hex_digit(uint8_t byte)
 {
     static const uint8_t one_more[UINT8_MAX + 1] = {
@@ -79,7 +80,7 @@ bool uuid_parse(struct slice text, uint8_t out_id[ID_SIZE])
         at += 2;
     }
     if (any == 0)
-        return false; /* the nil UUID names nothing */
+        return false; /* the nil UUID is not a valid id */
     memcpy(out_id, id, ID_SIZE);
     return true;
 }
@@ -99,20 +100,20 @@ void uuid_make_v7(uint64_t time_ms, const uint8_t random[10], uint8_t out_id[ID_
     out_id[8] = (uint8_t)(0x80 | (out_id[8] & 0x3f));
 }
 
-/* Of the ten random bytes, those that count on: behind version and variant. */
+/* The counter starts at this one of the ten random bytes, after the version and variant. */
 #define UUID_COUNTER_AT 3
 
 static void seed(struct uuid_maker *maker, uint64_t time_ms, const uint8_t random[10])
 {
     maker->time_ms = time_ms;
     memcpy(maker->random, random, sizeof maker->random);
-    maker->random[UUID_COUNTER_AT] &= 0x7f; /* room to count */
+    maker->random[UUID_COUNTER_AT] &= 0x7f; /* leave space for increments */
 }
 
 void uuid_make_next(struct uuid_maker *maker, uint64_t time_ms, const uint8_t random[10],
                     uint8_t out_id[ID_SIZE])
 {
-    /* By how much, nobody can tell. */
+    /* Increment by a random amount, so that the next id cannot be guessed. */
     uint64_t carry = 1 + ((uint64_t)random[0] << 24 | (uint64_t)random[1] << 16 |
                           (uint64_t)random[2] << 8 | random[3]);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* text_key.c - trimming, normalising and hashing of texts.
- * libunistring knows Unicode's rules.  Most texts are ASCII and do not need them. */
+/* text_key.c - Trim, normalize and hash texts.
+ *
+ * libunistring supplies the Unicode rules.  Most texts are ASCII and take a faster path. */
 #include "proto/text_key.h"
 
 #include <sodium.h>
@@ -11,8 +12,8 @@
 #include <uninorm.h>
 #include <unistr.h>
 
-#define SMALL_SIZE 512   /* of texts that are normalised on the stack */
-#define LETTERS_MAX 4096 /* that are remembered */
+#define SMALL_SIZE 512   /* texts up to this size are normalized on the stack */
+#define LETTERS_MAX 4096 /* the size of the cache of characters */
 #define LETTER_SIZE 16
 #define CAPITAL_SIGMA 0x3a3
 
@@ -21,7 +22,7 @@ static bool is_ascii_ink(uint8_t byte)
     return byte > ' ' && byte < 0x7f;
 }
 
-/* Apart, so that the texts that need nothing pay nothing for it. */
+/* Not inlined, to keep the common path in text_trim() fast. */
 __attribute__((noinline)) static struct slice trim_by_unicode(struct slice text)
 {
     ucs4_t character;
@@ -85,7 +86,7 @@ static uint64_t hash_of(const uint8_t *data, size_t size)
     return key == 0 ? 1 : key;
 }
 
-/* False if it is not ASCII, or larger than out. */
+/* Lowercase an ASCII text.  Returns false if it is not ASCII or does not fit. */
 static bool lower_ascii(struct slice text, uint8_t out[SMALL_SIZE])
 {
     uint8_t all = 0;
@@ -125,7 +126,7 @@ bool text_key_normalised(struct slice text, uint64_t *out_key)
 
 static bool is_combining(const uint8_t *at, size_t left)
 {
-    /* U+0300 to U+036F: the accents of Latin, Greek and Cyrillic; others carry meaning */
+    /* U+0300 to U+036F are Latin, Greek and Cyrillic accents.  Other marks carry meaning. */
     return left >= 2 && (at[0] == 0xcc || (at[0] == 0xcd && at[1] <= 0xaf));
 }
 
@@ -134,8 +135,8 @@ static bool is_between_words(uint8_t byte)
     return byte <= ' ' || byte == ',' || byte == '-' || byte == '.' || byte == '\'';
 }
 
-/* Takes the accents out of a decomposed text.  White space, dashes and the typographic
- * apostrophe become spaces. */
+/* Remove the accents from a decomposed text.  Replace white space, dashes and the typographic
+ * apostrophe with spaces. */
 static size_t strip(uint8_t *text, size_t size)
 {
     ucs4_t character;
@@ -156,7 +157,7 @@ static size_t strip(uint8_t *text, size_t size)
     return kept;
 }
 
-/* The sum of the words' hashes does not depend on their order; 0 if there are none. */
+/* Add up the words' hashes, so that their order does not matter.  Returns 0 without words. */
 static uint64_t hash_of_words(const uint8_t *text, size_t size)
 {
     uint64_t sum = 0;
@@ -173,15 +174,15 @@ static uint64_t hash_of_words(const uint8_t *text, size_t size)
     return sum;
 }
 
-/* What is left of one character in a name. */
+/* The normalized form of one character of a name. */
 struct letter {
     ucs4_t character;
-    bool alone; /* whatever stands beside it */
+    bool alone; /* true if it does not depend on the neighboring characters */
     uint8_t size;
     uint8_t bytes[LETTER_SIZE];
 };
 
-/* Only the capital sigma and marks, which are put in order, depend on their neighbours
+/* Only the capital sigma and combining marks, which get reordered, depend on their neighbors
  * (Unicode, 3.11 and 3.13). */
 static void learn_letter(struct letter *letter, ucs4_t character, struct slice bytes)
 {
@@ -199,8 +200,9 @@ static void learn_letter(struct letter *letter, ucs4_t character, struct slice b
     }
 }
 
-/* libunistring takes a microsecond for a name, and a million names have few characters.  False
- * if it has to see the whole name. */
+/* Normalize a name from cached characters.  libunistring takes a microsecond per name, and even
+ * a million names contain few distinct characters.  Returns false if libunistring must process
+ * the whole name. */
 static bool lower_by_letters(struct slice name, uint8_t out[SMALL_SIZE], size_t *out_size)
 {
     static struct letter letters[LETTERS_MAX];

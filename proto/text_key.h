@@ -1,27 +1,29 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* text_key.h - how texts are compared when a row is matched with a member.
- * Two texts are the same if they are equal after NFC, trimming and lower-casing.
- * The daemon picks members for an import by these rules, so a client with wider ones cannot use
- * "like" of members.list.  Keys are for one thread. */
+/* text_key.h - Hash names and other texts, so that an imported row can be matched to a member.
+ *
+ * Two texts get the same key if they are equal after trimming, lowercasing and Unicode
+ * normalization (NFC).  The importer uses these keys, and so does the daemon when it selects
+ * candidates for the "like" argument of members.list.  A client with looser matching rules
+ * therefore cannot use that argument.  The functions that make keys are not thread-safe. */
 #ifndef CHAPTERD_PROTO_TEXT_KEY_H
 #define CHAPTERD_PROTO_TEXT_KEY_H
 
 #include "proto/mp.h"
 
-/* text, which must be UTF-8, without Unicode's white space at both ends. */
+/* Remove Unicode white space from both ends of text, which must be valid UTF-8. */
 struct slice text_trim(struct slice text);
 
-/* A hash under a secret of this process, so that nobody can make collisions. */
+/* A hash with a secret per-process key, so that an attacker cannot construct collisions. */
 struct text_key {
     uint64_t high;
     uint64_t low;
 };
-/* Of the bytes. */
+/* Hash the exact bytes. */
 struct text_key text_key_of(struct slice text);
-/* Of the normalised text; never 0.  False only without memory. */
+/* Hash the normalized text.  The key is never 0.  Returns false only if memory runs out. */
 bool text_key_normalised(struct slice text, uint64_t *out_key) MUST_CHECK;
-/* The same of a person's name: neither the order of its words tells names apart, nor what
- * stands between them, nor accents.  "PETIT, Zoe" is "Zoé Petit". */
+/* Do the same for a person's name, but also ignore word order, separators and accents.  "PETIT,
+ * Zoe" gets the same key as "Zoé Petit". */
 bool text_key_name(struct slice name, uint64_t *out_key) MUST_CHECK;
 
 #endif

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfer.c - the two records of a move, and its box. */
+/* transfer.c - Encode the two records of a transfer, and encrypt the member's fields. */
 #include "proto/transfer.h"
 #include "proto/typed_records.h"
 
 #include <sodium.h>
 
-#define PAIR_SIZE 4 /* the last bytes of an id */
+#define PAIR_SIZE 4 /* the last bytes of an id, which identify the two chapters */
 #define LABEL_SIZE_MAX (TRANSFER_PLAIN_MAX - TRANSFER_FIELDS_MAX)
 
 _Static_assert(TRANSFER_SEALED_MAX == TRANSFER_PLAIN_MAX + crypto_box_SEALBYTES,
@@ -83,7 +83,7 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
         mp_write_key_text(writer, "why", whys[transfer->why]);
 }
 
-/* Its place among the words; 0 if it is none of them. */
+/* Return the index of the key's value in words, or 0 if it is not one of them. */
 static int get_word(struct slice map, const char *key, const char *const *words, int count)
 {
     struct slice text;
@@ -159,7 +159,8 @@ bool transfer_read(const struct change *record, const char *origin,
 
 /* --- the box ------------------------------------------------------------------------------ */
 
-/* What stands before the fields: by it no third chapter can offer a box as its own. */
+/* Write the label that precedes the fields.  It prevents a third chapter from offering a copied
+ * box as its own. */
 static void write_label(struct mp_writer *writer, const struct transfer *transfer,
                         const uint8_t federation[HASH_SIZE])
 {

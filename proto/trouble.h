@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* trouble.h - why a node cannot be reached, for people: what is wrong, and what to do next. */
+/* trouble.h - Explain why a node cannot be reached, and what to do about it.
+ *
+ * The daemon's log and diagnostics, `chapterd join` and `chapterctl explain` all use these
+ * texts, so they describe a connection problem in the same words. */
 #ifndef CHAPTERD_PROTO_TROUBLE_H
 #define CHAPTERD_PROTO_TROUBLE_H
 
@@ -10,20 +13,21 @@
 #include <stdint.h>
 
 struct trouble_place {
-    const char *peer;    /* code of the node that is dialled */
-    const char *address; /* HOST:PORT, as it is dialled; of TROUBLE_ONE_PORT: this node's */
-    const char *at;      /* the IP address that was tried; "": none */
-    bool second;         /* of the port after that one, where the peer publishes */
-    bool joining;        /* there is no daemon here yet */
+    const char *peer;    /* the code of the other node */
+    const char *address; /* the peer's HOST:PORT; for TROUBLE_ONE_PORT, this node's */
+    const char *at;      /* the IP address that was tried, or "" */
+    bool second;         /* the problem is with the next port, where updates are published */
+    bool joining;        /* this node is still joining, so no daemon runs here */
 };
 
 #define TROUBLE_TEXT_SIZE 768
 
-/* "none" and words of a later version: TROUBLE_NONE. */
+/* Parse a problem's name.  "none" and unknown names give TROUBLE_NONE. */
 enum trouble trouble_of_word(const char *word);
 const char *trouble_word(enum trouble trouble);
-/* Both without a full stop at the end.  The remedy begins with a command; "at CODE: " before it
- * says where to type it. */
+/* Write the explanation and the remedy.  The explanation has no final period.  The remedy
+ * starts with a command, prefixed with "at CODE: " if it must be run on another node.  Advice
+ * follows in parentheses, after three spaces. */
 void trouble_explain(enum trouble trouble, const struct trouble_place *place,
                      char out_text[TROUBLE_TEXT_SIZE], char out_remedy[TROUBLE_TEXT_SIZE]);
 

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* typed_records.c - ids of the records that are few among many members. */
+/* typed_records.c - Give a record id the prefix of its type. */
 #include "proto/typed_records.h"
 
 void typed_records_mark_id(enum record_type type, uint8_t id[ID_SIZE])
 {
-    /* Below every UUIDv7 since 1984: new members go on being appended to their table. */
+    /* This sorts below every UUIDv7 since 1984, so new members are still appended at the end of
+     * the table. */
     const uint8_t prefix[TYPED_RECORDS_PREFIX_SIZE] = { 0, 'c', 'd', (uint8_t)type };
 
     memcpy(id, prefix, sizeof prefix);

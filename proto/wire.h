@@ -1,9 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* wire.h - the messages between nodes, as structs; each is one MessagePack array whose first
- * element is its type.  PROTOCOL.md gives every byte, vectors/ an example of each.
+/* wire.h - Encode and decode the messages that nodes send to each other.
  *
- * Readers check form and bounds, never meaning; slices point into the message.  Lists inside a
- * message stay encoded and are walked with wire_next_*, so that nothing is allocated. */
+ * Each message is a MessagePack array whose first element is its type.  PROTOCOL.md specifies
+ * every byte, and vectors/ has an example of each message.  The daemon uses all of them.  The
+ * client library and chapterd-pg decode only lists of changes.
+ *
+ * The read functions check format and limits, but not meaning.  They allocate nothing, and
+ * their slices point into the message.  Lists stay encoded, and wire_next_*() iterates over
+ * them. */
 #ifndef CHAPTERD_PROTO_WIRE_H
 #define CHAPTERD_PROTO_WIRE_H
 
@@ -36,43 +40,46 @@ enum wire_type {
     WIRE_TYPE_LAST = WIRE_AWAITED
 };
 
-/* A list that is still encoded: count elements, to be read one by one from reader. */
+/* A list that is still encoded.  Its elements are read one by one from reader. */
 struct wire_list {
     struct mp_reader reader;
-    size_t count; /* left */
+    size_t count; /* the number of elements left */
 };
 
 /* [1, version, capabilities, federation, code, reply, entries]
- * Sent by the dialler when a link is up, answered with reply = true; again by either side
- * whenever the vectors seem to differ.  capabilities: bits, unknown ones ignored; the upper 32
- * of them are the sender's software. */
+ * The connecting node sends a hello when a link comes up, and the other answers with reply set
+ * to true.  Either side sends another if their version vectors seem to differ.  capabilities is
+ * a bit set in which unknown bits are ignored.  Its upper 32 bits are the sender's software
+ * version. */
 #define WIRE_ONE_PORT 1u  /* the sender cannot subscribe to the receiver */
-#define WIRE_TRIES 2u     /* it knows trial, and answers */
-#define WIRE_DAYS 16u     /* it knows days */
-#define WIRE_VOUCHES 32u  /* HQ: each of its beats says that no day is due */
-#define WIRE_UNPACKS 256u /* it takes changes that are compressed */
-#define WIRE_HINTS 512u   /* it sends hints, and relies on them */
+#define WIRE_TRIES 2u     /* the sender answers reachability probes (WIRE_TRIAL) */
+#define WIRE_DAYS 16u     /* the sender supports count dates */
+#define WIRE_VOUCHES 32u  /* HQ sends heartbeats only while no count date is due */
+#define WIRE_UNPACKS 256u /* the sender accepts compressed changes */
+#define WIRE_HINTS 512u   /* the sender sends hints and relies on them */
 struct wire_hello {
     uint64_t version;
     uint32_t capabilities;
-    uint32_t software; /* major, minor and patch, a byte each; 0: it does not say */
+    uint32_t software; /* major, minor and patch, one byte each; 0 if not stated */
     uint8_t federation[HASH_SIZE];
-    char code[CODE_SIZE]; /* the sender; the link's proven key must be this chapter's */
-    bool reply;           /* true: an answer, not to be answered */
+    char code[CODE_SIZE]; /* the sender, which must own the link's authenticated key */
+    bool reply;           /* true in an answer, which must not be answered */
     struct wire_list entries;
 };
-/* [origin, epoch, seq, hash, hq_epoch, hq_seq, beat envelope or nil]: what the sender has */
+/* [origin, epoch, seq, hash, hq_epoch, hq_seq, beat envelope or nil]
+ * The newest head and heartbeat that the sender holds of one feed. */
 struct wire_hello_entry {
     char origin[CODE_SIZE];
-    uint64_t epoch; /* 0: nothing yet */
+    uint64_t epoch; /* 0 if the sender holds nothing yet */
     uint64_t seq;
     uint8_t hash[HASH_SIZE];
-    uint64_t hq_epoch; /* tier hq; 0 if not held */
+    uint64_t hq_epoch; /* the position in tier hq; 0 if that tier is not held */
     uint64_t hq_seq;
     struct slice beat; /* SLICE_NONE if none */
 };
 
-/* [2, tiers, since, head envelope, [changes]]: leads from since (or later) to the head. */
+/* [2, tiers, since, head envelope, [changes]]
+ * The changes lead to the head from sequence number `since`, or from any later one. */
 struct wire_event {
     unsigned tiers; /* TIERS_FEDERATION or TIERS_BOTH */
     uint64_t since;
@@ -80,69 +87,69 @@ struct wire_event {
     struct wire_list changes;
 };
 
-/* [3, beat envelope] */
+/* [3, beat envelope]: a heartbeat. */
 struct wire_beat {
     struct slice beat;
 };
 
-/* [4, hash]: BLAKE2b-256 over the sender's vector, see wire_vector_hash */
+/* [4, hash]: the hash of the sender's version vector.  See wire_vector_hash(). */
 struct wire_vector {
     uint8_t hash[HASH_SIZE];
 };
 
-/* [5, request, origin, epoch, since, hash, tiers, credit]: epoch and since 0 ask for a
- * snapshot. */
+/* [5, request, origin, epoch, since, hash, tiers, credit]
+ * A fetch request.  If epoch and since are 0, it asks for a snapshot. */
 struct wire_want {
-    uint64_t request; /* chosen by the asker, echoed in the answer */
+    uint64_t request; /* chosen by the requester and echoed in the answer */
     char origin[CODE_SIZE];
     uint64_t epoch;
     uint64_t since;
-    uint8_t hash[HASH_SIZE]; /* of the asker's head; zeros if none */
+    uint8_t hash[HASH_SIZE]; /* the hash of the requester's head; zeros if it has none */
     unsigned tiers;
-    uint64_t credit; /* chunks that may be under way */
+    uint64_t credit; /* how many chunks may be in transit */
 };
 
 /* [6, request, index, origin, epoch, since, base, tiers, [changes], head envelope or nil]
- * The chunk that carries the head is the last. */
+ * One chunk of the answer to a fetch request.  The last chunk carries the head. */
 struct wire_changes {
     uint64_t request;
     uint64_t index; /* from 0 */
     char origin[CODE_SIZE];
     uint64_t epoch;
-    uint64_t since; /* 0: the list is the whole state */
-    uint64_t base;  /* the responder's seq when it began */
+    uint64_t since; /* 0 if the answer is a snapshot */
+    uint64_t base;  /* the responder's sequence number when the answer began */
     unsigned tiers;
     struct wire_list changes;
     struct slice head; /* SLICE_NONE before the last chunk */
 };
 
-/* [7, request, chunks]: that many more chunks may be sent */
+/* [7, request, chunks]: permission to send that many more chunks. */
 struct wire_credit {
     uint64_t request;
     uint64_t chunks;
 };
 
-/* [8, head envelope, head envelope or nil]: two heads that conflict, or one that the receiver
- * may hold a conflicting one to. */
+/* [8, head envelope, head envelope or nil]
+ * Two conflicting heads, or one head that may conflict with a head that the receiver holds. */
 struct wire_evidence {
     struct slice head[2];
 };
 
-/* [9, request, reason] in answer to a want */
+/* [9, request, reason]: the refusal of a fetch request. */
 enum wire_refusal_reason {
-    REFUSAL_NOTHING_NEWER = 1, /* than the asker's state */
-    REFUSAL_NOT_HELD = 2,      /* no finished feed, or not that tier */
+    REFUSAL_NOTHING_NEWER = 1, /* nothing is newer than the requester's state */
+    REFUSAL_NOT_HELD = 2,      /* the feed is incomplete here, or that tier is not held */
     REFUSAL_BUSY = 3,
-    REFUSAL_RESTARTED = 4 /* horizon or epoch moved: ask again */
+    REFUSAL_RESTARTED = 4 /* the horizon or epoch changed, so ask again */
 };
 struct wire_refusal {
     uint64_t request;
     uint64_t reason;
 };
 
-/* [10, version, secret, code, sign key, curve key, address or "", signature]: the signature is
- * by the sign key, over "chapterd enrol 1" (16 bytes) || every byte of the message before the
- * signature itself (that is, all but its last 64 bytes). */
+/* [10, version, secret, code, sign key, curve key, address or "", signature]
+ * A request to enroll.  The sign key signs "chapterd enrol 1" (16 bytes) followed by the whole
+ * message except its last 64 bytes, which are the signature. */
 #define TOKEN_SECRET_SIZE 32
 struct wire_enrol {
     uint64_t version;
@@ -158,12 +165,13 @@ enum wire_enrol_result {
     ENROL_OK = 0,
     ENROL_UNKNOWN = 1, /* no such invitation */
     ENROL_EXPIRED = 2,
-    ENROL_USED = 3,    /* by other keys */
-    ENROL_WAITING = 4, /* for HQ's approval; ask again */
+    ENROL_USED = 3,    /* already used with other keys */
+    ENROL_WAITING = 4, /* waiting for HQ's approval, so ask again */
     ENROL_MALFORMED = 5,
-    ENROL_NOT_NOW = 6 /* HQ cannot write; ask again */
+    ENROL_NOT_NOW = 6 /* HQ cannot write, so ask again */
 };
-/* Of ENROL_NOT_NOW, as (0, why) in the place of the roster. */
+/* The reason for ENROL_NOT_NOW.  It is sent as (0, why) in place of the roster epoch and
+ * seq. */
 enum wire_enrol_why {
     ENROL_WHY_UNSAID = 0,
     ENROL_WHY_NO_PLACE = 1,  /* the roster has ORIGINS_MAX entries */
@@ -175,11 +183,11 @@ struct wire_enrolled {
     uint64_t roster_seq;
 };
 
-/* [12, instance, head envelope or nil]: a chapter asks HQ to close its epoch
- * and to open the next for a fresh instance. */
+/* [12, instance, head envelope or nil]
+ * A chapter asks HQ to close its epoch and to open the next one for a new instance. */
 struct wire_epoch_request {
     uint64_t instance;
-    struct slice head; /* where it stands; SLICE_NONE if it has nothing */
+    struct slice head; /* the chapter's newest head, or SLICE_NONE */
 };
 
 /* [13, instance, answer]: answer is an enum epoch_answer (daemon/core/epoch.h). */
@@ -188,25 +196,27 @@ struct wire_epoch_reply {
     uint64_t answer;
 };
 
-/* [14, tiers, head envelope]: I keep the state of your feed at this head of a closed epoch,
- * which the new one may lack. */
+/* [14, tiers, head envelope]
+ * The sender has retained the receiver's feed at this head of a closed epoch.  The new epoch
+ * may lack some of those changes. */
 struct wire_offer {
     unsigned tiers;
     struct slice head;
 };
 
-/* [15, head hash]: what was offered is dealt with, and may be let go. */
+/* [15, head hash]: the offered state has been dealt with and may be deleted. */
 struct wire_settled {
     uint8_t hash[HASH_SIZE];
 };
 
-/* [16, closure envelope]: HQ's own epoch, see closure.h */
+/* [16, closure envelope]: the end of HQ's own epoch.  See closure.h. */
 struct wire_closure {
     struct slice closure;
 };
 
-/* [17, [[node, origin, epoch, seq], ...]], ascending by node, origin: what nodes' files hold
- * nothing of any more (PROTOCOL.md, R13.18). */
+/* [17, [[node, origin, epoch, seq], ...]], sorted by node and then by origin
+ * Purge confirmations.  Each says that a node's files hold no removed data of origin's feed up
+ * to that horizon (PROTOCOL.md, R13.18). */
 struct wire_cleared {
     struct wire_list entries;
 };
@@ -217,35 +227,36 @@ struct wire_cleared_entry {
     uint64_t seq;
 };
 
-/* [21, first, second]: what became of a trial [20], for each of the asker's two ports. */
+/* [21, first, second]: the result of a reachability probe [20], for each of the two ports. */
 enum wire_reached {
     REACHED = 0,
-    REACHED_NOT_TRIED = 1,  /* asked too soon, or busy */
-    REACHED_NO_ADDRESS = 2, /* in the roster */
-    REACHED_NO_NAME = 3,    /* it is not resolved */
+    REACHED_NOT_TRIED = 1,  /* asked too soon, or the responder is busy */
+    REACHED_NO_ADDRESS = 2, /* the roster has no address */
+    REACHED_NO_NAME = 3,    /* the host name does not resolve */
     REACHED_NO_ROUTE = 4,
     REACHED_SILENT = 5,
     REACHED_CLOSED = 6,
-    REACHED_OTHER = 7 /* something else is there */
+    REACHED_OTHER = 7 /* another program answers there */
 };
 struct wire_tried {
-    uint64_t port[2]; /* an enum wire_reached, or one of a later version */
+    uint64_t port[2]; /* an enum wire_reached, or a value from a newer version */
 };
 
-/* [22, name, seq]: HQ confirms no more of the receiver's erasures until the database of that
- * name has; it has come up to the horizon seq. */
+/* [22, name, seq]
+ * HQ cannot confirm the receiver's later erasures until the named database does.  That database
+ * has reached the horizon seq. */
 #define DATABASE_NAME_SIZE 73
 struct wire_awaited {
     char name[DATABASE_NAME_SIZE];
     uint64_t seq;
 };
 
-/* Type of a message, 0 if it has none.  Reads nothing else. */
+/* Return the type of a message, or 0 if it has none.  Reads nothing else. */
 unsigned wire_type_of(struct slice message);
 
 enum status wire_read_hello(struct slice message, struct wire_hello *out) MUST_CHECK;
 enum status wire_read_event(struct slice message, struct wire_event *out) MUST_CHECK;
-/* Tiers, since and head alone: what follows was not looked at, changes are empty. */
+/* Read only tiers, since and head.  The rest is not checked, and out->changes is empty. */
 enum status wire_peek_event(struct slice message, struct wire_event *out) MUST_CHECK;
 enum status wire_read_beat(struct slice message, struct wire_beat *out) MUST_CHECK;
 enum status wire_read_vector(struct slice message, struct wire_vector *out) MUST_CHECK;
@@ -254,9 +265,9 @@ enum status wire_read_changes(struct slice message, struct wire_changes *out) MU
 enum status wire_read_credit(struct slice message, struct wire_credit *out) MUST_CHECK;
 enum status wire_read_evidence(struct slice message, struct wire_evidence *out) MUST_CHECK;
 enum status wire_read_refusal(struct slice message, struct wire_refusal *out) MUST_CHECK;
-/* Verifies the signature, too (REFUSED). */
+/* Also verify the signature, and return REFUSED if it is wrong. */
 enum status wire_read_enrol(struct slice message, struct wire_enrol *out) MUST_CHECK;
-/* The secret of what may be an enrol, of which nothing else is looked at: is it known? */
+/* Read only the secret of an enrollment request, so that the caller can look it up first. */
 bool wire_read_enrol_secret(struct slice message, uint8_t out_secret[TOKEN_SECRET_SIZE]);
 enum status wire_read_enrolled(struct slice message, struct wire_enrolled *out) MUST_CHECK;
 enum status wire_read_epoch_request(struct slice message,
@@ -267,24 +278,25 @@ enum status wire_read_offer(struct slice message, struct wire_offer *out) MUST_C
 enum status wire_read_closure(struct slice message, struct wire_closure *out) MUST_CHECK;
 enum status wire_read_settled(struct slice message, struct wire_settled *out) MUST_CHECK;
 
-/* [18, succession envelope] */
+/* [18, succession envelope]: a change of signing key. */
 enum status wire_read_key(struct slice message, struct slice *out_succession) MUST_CHECK;
 enum status wire_read_cleared(struct slice message, struct wire_cleared *out) MUST_CHECK;
-/* [19, address or ""]: where the sender can be dialled from now on. */
+/* [19, address or ""]: the sender's new address. */
 enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZE]) MUST_CHECK;
 
-/* [20]: can you reach me where the roster says? */
+/* [20]: a request to probe whether the sender is reachable at its address in the roster. */
 enum status wire_read_trial(struct slice message) MUST_CHECK;
 enum status wire_read_tried(struct slice message, struct wire_tried *out) MUST_CHECK;
 enum status wire_read_awaited(struct slice message, struct wire_awaited *out) MUST_CHECK;
 
-/* The next element; false at the end.  The whole list was validated when the message was read:
- * ids of changes are NOT yet known to be unique, seqs ARE ascending. */
+/* Get the next element, or return false at the end.  The whole list was validated when the
+ * message was read.  Sequence numbers are known to ascend, but ids may still be duplicated. */
 bool wire_next_entry(struct wire_list *list, struct wire_hello_entry *out);
 bool wire_next_cleared(struct wire_list *list, struct wire_cleared_entry *out);
 bool wire_next_change(struct wire_list *list, unsigned tiers, struct change *out);
 
-/* Writers.  Lists: begin, then the elements (wire_write_entry, change_write), then end. */
+/* To write a message with a list, call its _begin function, write each element (such as with
+ * wire_write_entry() or change_write()), and call its _end function if it has one. */
 void wire_write_hello_begin(struct mp_writer *writer, const struct wire_hello *hello,
                             size_t entries);
 void wire_write_entry(struct mp_writer *writer, const struct wire_hello_entry *entry);
@@ -293,7 +305,7 @@ void wire_write_event_begin(struct mp_writer *writer, unsigned tiers, uint64_t s
 void wire_write_beat(struct mp_writer *writer, struct slice beat);
 void wire_write_vector(struct mp_writer *writer, const uint8_t hash[HASH_SIZE]);
 void wire_write_want(struct mp_writer *writer, const struct wire_want *want);
-/* The head is written by wire_write_changes_end: SLICE_NONE unless it is the last chunk. */
+/* wire_write_changes_end() writes the head.  Pass SLICE_NONE except in the last chunk. */
 void wire_write_changes_begin(struct mp_writer *writer, const struct wire_changes *changes,
                               size_t count);
 void wire_write_changes_end(struct mp_writer *writer, struct slice head);
@@ -318,10 +330,9 @@ void wire_write_awaited(struct mp_writer *writer, const struct wire_awaited *awa
 void wire_write_cleared_begin(struct mp_writer *writer, size_t entries);
 void wire_write_cleared_entry(struct mp_writer *writer, const struct wire_cleared_entry *entry);
 
-/* Hash of a vector: BLAKE2b-256 over "chapterd vec 1\0\0", then for each origin with epoch > 0,
- * in ascending order of origin: origin (16, NUL-padded), epoch (8, big-endian), seq (8), hash
- * (32).
- * entries must be in that order; beats and tier hq do not count. */
+/* Hash a version vector.  entries must be sorted by origin.  The hash is BLAKE2b-256 over
+ * "chapterd vec 1\0\0" and then, for each origin with epoch > 0: origin (16 bytes, NUL-padded),
+ * epoch (8, big-endian), seq (8) and hash (32).  Heartbeats and tier hq are not included. */
 void wire_vector_hash(const struct wire_hello_entry *entries, size_t count,
                       uint8_t out_hash[HASH_SIZE]);
 

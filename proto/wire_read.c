@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* wire_read.c - messages between nodes: form and bounds, whole lists up front. */
+/* wire_read.c - Decode messages between nodes, and check their format and limits.
+ *
+ * A list is validated completely when its message is read, so iterating over it cannot fail. */
 #include <sodium.h>
 #include <string.h>
 
@@ -48,7 +50,7 @@ static unsigned read_tiers(struct mp_reader *reader)
     return (unsigned)tiers;
 }
 
-/* The bytes of an envelope, whose own form is head.h's to check; nil stands for none. */
+/* Read the bytes of an envelope, which must not be empty.  head.c checks their format. */
 static struct slice read_envelope(struct mp_reader *reader, size_t size_max)
 {
     const struct slice envelope = mp_read_bin(reader, size_max);
@@ -94,7 +96,7 @@ bool wire_next_change(struct wire_list *list, unsigned tiers, struct change *out
     return true;
 }
 
-/* Validates the list that begins here and leaves the reader behind it. */
+/* Validate the list that starts at the reader, and move the reader past it. */
 static struct wire_list read_changes_list(struct mp_reader *reader, unsigned tiers)
 {
     struct wire_list list;
@@ -102,7 +104,7 @@ static struct wire_list read_changes_list(struct mp_reader *reader, unsigned tie
 
     list.count = mp_read_array(reader, EVENT_CHANGES_MAX);
     list.reader = *reader;
-    list.reader.validated = true; /* when it is read again */
+    list.reader.validated = true; /* for the second pass */
     for (size_t i = 0; i < list.count && reader->status == OK; i++) {
         struct change change;
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* wire_write.c - messages between nodes, written. */
+/* wire_write.c - Encode messages between nodes. */
 #include <sodium.h>
 #include <string.h>
 
@@ -121,7 +121,7 @@ void wire_write_refusal(struct mp_writer *writer, uint64_t request,
 void wire_write_enrol(struct mp_writer *writer, const struct wire_enrol *enrol,
                       const struct sign_key *key)
 {
-    static const char tag[] = "chapterd enrol 1"; /* 16 bytes count, not the NUL */
+    static const char tag[] = "chapterd enrol 1"; /* 16 bytes are signed, without the NUL */
     uint8_t material[16 + ENROL_SIZE_MAX];
     uint8_t signature[SIGNATURE_SIZE] = { 0 };
     size_t size;
@@ -133,7 +133,7 @@ void wire_write_enrol(struct mp_writer *writer, const struct wire_enrol *enrol,
     mp_write_bin(writer, enrol->sign_key, KEY_SIZE);
     mp_write_bin(writer, enrol->curve_key, KEY_SIZE);
     mp_write_text(writer, enrol->address);
-    mp_write_bin(writer, signature, sizeof signature); /* its place; filled below */
+    mp_write_bin(writer, signature, sizeof signature); /* a placeholder, filled in below */
     if (writer->status != OK)
         return;
     ASSERT(writer->size <= ENROL_SIZE_MAX);

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* words.c - escaping, quoting, names and "did you mean".
- * Names come from strangers: a character that moves the cursor or turns text around must not
- * reach a terminal or a log. */
+/* words.c - Escape and quote text, validate names, and suggest corrections.
+ *
+ * Names come from untrusted sources.  A character that moves the cursor or reverses the
+ * direction of text must not reach a terminal or a log. */
 #include "proto/words.h"
 
 #include <stdio.h>
 #include <string.h>
 #include <unistr.h>
 
-/* Joiners (U+200C, U+200D) are part of Persian and Indic names and stay. */
+/* The joiners U+200C and U+200D are allowed, because Persian and Indic names need them. */
 static const struct {
     ucs4_t first;
     ucs4_t last;
@@ -33,7 +34,8 @@ static bool is_hidden(ucs4_t character)
     return false;
 }
 
-/* In UTF-16 units, as JSON has them: an escaped JSON text is the same JSON text. */
+/* Escape in UTF-16 units, as JSON does, so that escaping does not change a JSON text's
+ * meaning. */
 static size_t format_hidden(char out[WORDS_SHOWN_SIZE], ucs4_t character)
 {
     const int length = character > 0xffff
@@ -173,7 +175,8 @@ static size_t distance_of(const char *a, const char *b)
 
 struct suggestion words_suggest(const char *word)
 {
-    /* what is this far is no likeness: one slip in three letters, two in four, three in six */
+    /* Allow one edit in a word of two or three letters, two from four letters, and three from
+     * six. */
     return (struct suggestion){ .word = word, .distance = least(strlen(word) / 2, 3) + 1 };
 }
 

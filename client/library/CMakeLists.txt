@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-# libchapterd-client, for chapterctl and for other people's programs: chapterd/client.h.
+# Build libchapterd-client (chapterd/client.h), which chapterctl and third-party programs link.
 file(GLOB sources CONFIGURE_DEPENDS *.c)
 foreach(name digest envelope head lanes mp mp_map mp_write record status text wire_read)
     list(APPEND sources ${PROJECT_SOURCE_DIR}/proto/${name}.c)
@@ -7,12 +7,12 @@ endforeach()
 add_library(chapterd-client-parts OBJECT ${sources})
 target_link_libraries(chapterd-client-parts PRIVATE
     PkgConfig::ZMQ PkgConfig::SODIUM ${CHAPTERD_MSGPACK})
-# What is linked before its time has no form for the optimiser of whole programs.
+# These objects are partially linked below, which rules out link-time optimization.
 target_compile_options(chapterd-client-parts PRIVATE -fno-lto)
 
-# One object, in which only chapterd_* can be seen: no other name may meet one of the program.
-# On 32-bit x86 each object has the same helper functions, in groups of which a linker keeps one: a
-# name that only this object sees must not go with its group.
+# Link them into one object that exports only chapterd_*, so that no other symbol can clash with the
+# program's own.  On 32-bit x86, each object has the same helper functions in section groups, and
+# the linker keeps only one copy.  Dissolve the groups, so that a local symbol is not dropped too.
 set(whole ${CMAKE_CURRENT_BINARY_DIR}/whole.o)
 set(client ${CMAKE_CURRENT_BINARY_DIR}/client.o)
 add_custom_command(OUTPUT ${client}
@@ -32,7 +32,7 @@ if(NOT PROJECT_IS_TOP_LEVEL)
     return()
 endif()
 
-# For pkg-config and find_package(chapterd).  Both find their files from where they lie.
+# Install the files for pkg-config and find_package(chapterd).  Both use relative paths.
 include(CMakePackageConfigHelpers)
 set(package ${CMAKE_INSTALL_LIBDIR}/cmake/chapterd)
 file(RELATIVE_PATH CHAPTERD_PREFIX /${CMAKE_INSTALL_LIBDIR}/pkgconfig /)

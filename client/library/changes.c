@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* changes.c - changes of members, gathered as the request wants them. */
+/* changes.c - Collect changes to members, and send them in one members.apply request. */
 #include <stdlib.h>
 
 #include "client/library/questions.h"

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* connection.h - a client of the library: its requests, their replies, and what failed. */
+/* connection.h - Define the state of the client library's connection to the daemon.
+ *
+ * The state holds the sockets, the pending requests and the last error.  This header is private
+ * to the library.  Programs see only the opaque handle in include/chapterd/client.h. */
 #ifndef CHAPTERD_LIBRARY_CONNECTION_H
 #define CHAPTERD_LIBRARY_CONNECTION_H
 
@@ -13,24 +16,24 @@
 struct pending {
     uint64_t id;
     bool done;
-    uint64_t code;  /* an enum status; a newer daemon may have more of them */
-    uint8_t *reply; /* heap, once it is done */
+    uint64_t code;  /* an enum status, or an unknown code from a newer daemon */
+    uint8_t *reply; /* on the heap, once done is true */
     struct slice result;
 };
 
 struct chapterd_client {
     char *path;
     void *context;
-    void *dealer;  /* NULL: not connected */
-    void *monitor; /* tells when the connection was lost */
+    void *dealer;  /* NULL if not connected */
+    void *monitor; /* reports when the connection is lost */
     unsigned connections;
     uint64_t next_id;
-    struct pending window[CHAPTERD_UNDER_WAY_MAX]; /* a ring */
+    struct pending window[CHAPTERD_UNDER_WAY_MAX]; /* a ring buffer */
     size_t first;
     size_t count;
     struct mp_writer request;
-    uint8_t *taken;         /* the reply that was received last */
-    struct value_tree tree; /* the values of an answer */
+    uint8_t *taken;         /* the reply that was returned last */
+    struct value_tree tree; /* the decoded values of that reply */
     unsigned timeout_ms;
     unsigned extra_ms;
     bool (*go_on)(void *context);
@@ -40,7 +43,7 @@ struct chapterd_client {
     char remedy[ERROR_SIZE];
 };
 
-/* Notes why a question fails; returns code. */
+/* Record why a request failed.  Returns code. */
 enum chapterd_code connection_fail(struct chapterd_client *client, enum chapterd_code code,
                                    const char *error, const char *remedy);
 enum chapterd_code connection_no_memory(struct chapterd_client *client);

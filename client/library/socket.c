@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.c - the control socket as a path: found, and tried. */
+/* socket.c - Find the path of the control socket, and test whether a daemon listens there. */
 #include "client/library/socket.h"
 
 #include <errno.h>
@@ -19,7 +19,7 @@ static const char *variable(const char *name)
     return value == NULL || value[0] == '\0' ? NULL : value;
 }
 
-/* The socket of a daemon that runs as this user; NULL if there is none. */
+/* Return the socket of a daemon that runs as this user, or NULL if there is none. */
 static char *find_own_socket(void)
 {
     const char *state = variable("XDG_STATE_HOME");

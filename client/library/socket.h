@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.h - where the daemon's control socket is, and whether anybody listens there. */
+/* socket.h - Find the daemon's control socket, and test whether a daemon listens there.
+ *
+ * The client library looks for the socket in chapterd_open(), and tests it before each new
+ * connection. */
 #ifndef CHAPTERD_LIBRARY_SOCKET_H
 #define CHAPTERD_LIBRARY_SOCKET_H
 
@@ -8,10 +11,10 @@
 
 #define SOCKET_PATH_SIZE sizeof(((struct sockaddr_un *)NULL)->sun_path)
 
-/* The first of: given, $CHAPTERD_SOCKET, the socket of this user's daemon, the system's.  Heap
- * of the caller; NULL only without memory. */
+/* Choose the first of: given, $CHAPTERD_SOCKET, the socket of this user's daemon, and the
+ * system's socket.  The caller frees the result.  Returns NULL only if memory runs out. */
 char *socket_find(const char *given);
-/* 0, or the errno of a plain connection to it.  path fits SOCKET_PATH_SIZE. */
+/* Try to connect.  Returns 0 or an errno value.  path must fit into SOCKET_PATH_SIZE. */
 int socket_try(const char *path);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sum.c - the digest of a copy that a program keeps. */
+/* sum.c - Compute the digest of a program's own copy of a feed. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,7 +20,7 @@ struct chapterd_sum *chapterd_sum_new(const char *chapter, const char *tier)
 
     if (sum == NULL)
         return NULL;
-    /* Of a chapter that can be none, no digest is ever right. */
+    /* An invalid chapter code needs no error here, because its digest will never match. */
     (void)slice_copy_text(slice_of_text(chapter), sum->chapter, sizeof sum->chapter);
     sum->tier = strcmp(tier, "hq") == 0 ? TIER_HQ : TIER_FEDERATION;
     return sum;

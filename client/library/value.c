@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* value.c - MessagePack as values that a program reaches by name. */
+/* value.c - Decode MessagePack into a tree of values, and provide the public accessors. */
 #include "client/library/value.h"
 
 #include <stdlib.h>
@@ -7,11 +7,11 @@
 
 struct chapterd_value {
     enum chapterd_type type;
-    int64_t number;   /* also of a bool */
-    size_t count;     /* of a list or map */
-    size_t size;      /* of bytes */
-    const void *data; /* of a text or bytes */
-    const char *name; /* in a map; else "" */
+    int64_t number;   /* also holds a bool */
+    size_t count;     /* the elements of a list or map */
+    size_t size;      /* the size of binary data */
+    const void *data; /* a text or binary data */
+    const char *name; /* the key in a map, or "" */
     const struct chapterd_value *next;
 };
 
@@ -23,8 +23,8 @@ struct filling {
     char *next_text;
 };
 
-/* How many values there are, keys included, and how many bytes their texts take.  Whatever
- * holds others stands before them, so one loop meets all. */
+/* Count the values, including keys, and the bytes that their texts need.  A container precedes
+ * its elements, so one loop visits them all. */
 static bool measure(struct slice bytes, size_t *out_values, size_t *out_text_size)
 {
     struct mp_reader reader;
@@ -63,7 +63,7 @@ static const char *copy_text(struct filling *filling)
 
 static struct chapterd_value *take_value(struct filling *filling, const char *name);
 
-/* NOLINTNEXTLINE(misc-no-recursion): the depth was checked when the answer came */
+/* NOLINTNEXTLINE(misc-no-recursion): the depth was checked when the answer arrived */
 static void take_items(struct filling *filling, struct chapterd_value *list, bool named)
 {
     struct chapterd_value *last = NULL;

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* value.h - MessagePack as values that a program reaches by name. */
+/* value.h - Decode a MessagePack answer into a tree of values.
+ *
+ * The client library builds one tree per answer.  Programs read it with chapterd_get() and the
+ * other accessors in include/chapterd/client.h. */
 #ifndef CHAPTERD_LIBRARY_VALUE_H
 #define CHAPTERD_LIBRARY_VALUE_H
 
@@ -7,14 +10,15 @@
 #include "proto/mp.h"
 
 struct value_tree {
-    struct chapterd_value *values; /* a value, then those in it, then the next one */
+    struct chapterd_value *values; /* in depth-first order */
     char *texts;
 };
 
-/* Replaces what is in the tree.  bytes: one value of the permitted form, as mp_valid has it or
- * made of such.  They must stay, for what is binary points into them.  NO_MEMORY. */
+/* Replace the tree's contents.  bytes must be one value that mp_valid() accepts, or be
+ * assembled from such values.  They must outlive the tree, because binary values point into
+ * them.  May return NO_MEMORY. */
 enum status value_tree_read(struct value_tree *tree, struct slice bytes) MUST_CHECK;
-/* The outermost value. */
+/* Return the outermost value. */
 const struct chapterd_value *value_tree_root(const struct value_tree *tree);
 void value_tree_clear(struct value_tree *tree);
 

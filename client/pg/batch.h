@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* batch.h - some thousand changes of one feed, written together within its transaction. */
+/* batch.h - Write a few thousand changes of one chapter to PostgreSQL at once.
+ *
+ * feed.c calls this repeatedly within one transaction.  Each call updates the raw records, the
+ * tables derived from them, and the running hash that is later compared with the signed one. */
 #ifndef CHAPTERD_PG_BATCH_H
 #define CHAPTERD_PG_BATCH_H
 
@@ -10,15 +13,15 @@
 
 struct batch_entry {
     uint8_t id[ID_SIZE];
-    struct change tiers[TIERS_PUBLISHED]; /* seq 0: that tier does not change */
-    bool is_new;                          /* the database is known to have nothing of that id */
+    struct change tiers[TIERS_PUBLISHED]; /* seq is 0 in a tier that does not change */
+    bool is_new;                          /* the database is known not to have this id */
 };
 
-/* An id may have one change in each tier, in one entry or in two.  The entries are used up.
- * sums: of the feed's rows, before and after. */
+/* Write the entries and update sums, the feed's digest sums.  An id may have one change per
+ * tier, in one entry or in two.  The entries are overwritten. */
 bool batch_write(struct pg *pg, const char *chapter, struct batch_entry *entries, size_t count,
                  struct digest_sum sums[TIERS_PUBLISHED]);
-/* Deletes the removals that a horizon has passed. */
+/* Delete the tombstones up to horizon, and subtract them from sum. */
 bool batch_forget(struct pg *pg, const char *chapter, enum tier tier, uint64_t horizon,
                   struct digest_sum *sum);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* derived.c - the one way from records to rows, for following, migrating and verifying alike. */
+/* derived.c - Turn records into rows.  Updating, migrating and verifying all use this code. */
 #include "client/pg/derived.h"
 
 #include "client/pg/row.h"
@@ -112,7 +112,7 @@ static void take_page(const struct pg *pg, const char *chapter, const PGresult *
 bool derived_from_records(struct pg *pg, const char *chapter, const char *schema,
                           struct recount *out_recount)
 {
-    /* A row of tier federation brings tier hq along: a page may end between them. */
+    /* Fetch tier hq together with tier federation, because a page could end between them. */
     static const char all[] =
         "DECLARE records NO SCROLL CURSOR FOR SELECT " RECORD_COLUMNS ","
         " CASE WHEN lead(id) OVER keys = id THEN lead(packed) OVER keys END"

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* derived.h - rows of the tables for people, on their way into the database. */
+/* derived.h - Fill the tables that users query, such as `member`, from the raw records.
+ *
+ * Rows are buffered and then sent to PostgreSQL with COPY.  batch.c does this for new changes.
+ * schema.c rebuilds the tables after a migration, and verify.c builds copies to compare. */
 #ifndef CHAPTERD_PG_DERIVED_H
 #define CHAPTERD_PG_DERIVED_H
 
@@ -13,16 +16,18 @@ struct derived {
 
 void derived_init(struct derived *derived);
 void derived_done(struct derived *derived);
-/* tiers: a record in each; seq 0 where it is not held.  A removal gives no row. */
+/* Buffer the row for one record.  tiers has the record in each tier, with seq 0 where it is not
+ * held.  A tombstone produces no row. */
 void derived_add(struct derived *derived, const struct pg *pg, const char *chapter,
                  const struct change tiers[TIERS_PUBLISHED]);
-/* Copies what was added into the tables of that schema, and forgets it. */
+/* Copy the buffered rows into the tables of schema, and empty the buffers. */
 bool derived_send(struct pg *pg, struct derived *derived, const char *schema);
-/* Deletes all rows that were made of that chapter's feed. */
+/* Delete all rows that were derived from the chapter's feed. */
 bool derived_delete(struct pg *pg, const char *chapter);
 
-/* A query of the table record that begins with these columns can be read row by row.  False if
- * the bytes are no change, or not the one that the other columns say (no pg_fail). */
+/* Decode one row of a query on the table `record`.  The query must start with RECORD_COLUMNS.
+ * Returns false, without calling pg_fail(), if the bytes are not a valid change or contradict
+ * the other columns. */
 #define RECORD_COLUMNS "tier, id, type, seq, removed, packed"
 bool derived_read_record(const PGresult *result, int row, enum tier *out_tier,
                          struct change *out_change);
@@ -31,8 +36,8 @@ struct recount {
     struct digest_sum sum[TIERS_PUBLISHED];
     uint64_t unreadable;
 };
-/* Within a transaction: makes the rows of all that the table record has of a chapter, in the
- * tables of that schema, and sums the records up on the way. */
+/* Derive the rows for all of a chapter's records into the tables of schema, and recompute the
+ * digest sums.  Must be called inside a transaction. */
 bool derived_from_records(struct pg *pg, const char *chapter, const char *schema,
                           struct recount *out_recount);
 

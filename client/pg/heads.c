@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* heads.c - lists of signed heads, and how far apart they are. */
+/* heads.c - Load and compare lists of signed heads. */
 #include "client/pg/heads.h"
 
 #include <stdlib.h>
@@ -64,7 +64,7 @@ static bool make_room(struct heads *heads, size_t count)
     return heads->feeds != NULL;
 }
 
-/* The tiers of a feed come one after the other. */
+/* Add a head.  The tiers of one feed must be added consecutively. */
 static void add(struct heads *heads, enum tier tier, const struct place *place)
 {
     if (heads->count == 0 ||
@@ -73,7 +73,7 @@ static void add(struct heads *heads, enum tier tier, const struct place *place)
     heads->feeds[heads->count - 1].tier[tier] = *place;
 }
 
-/* A feed begins with its chapter's code, so either may be a feed or a code. */
+/* A feed begins with its chapter's code, so each argument may be a feed or a code. */
 static int compare(const void *a, const void *b)
 {
     return strcmp(a, b);

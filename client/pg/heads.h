@@ -1,14 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* heads.h - where the feeds stand: at the node, or in the database. */
+/* heads.h - Compare how far the node and the database have come in each chapter's changes.
+ *
+ * Each position is a head, the chapter's signed statement of its records at a sequence number.
+ * The commands run, status and verify load the heads from both sides to find what differs. */
 #ifndef CHAPTERD_PG_HEADS_H
 #define CHAPTERD_PG_HEADS_H
 
 #include "client/pg/pg.h"
 #include "proto/head.h"
 
-#define POSITION_SIZE 256 /* of the daemon's texts of that name */
+#define POSITION_SIZE 256 /* for the daemon's "position" strings */
 
-/* A tier of a feed at a head; all zeros where it is not held. */
+/* The head of one tier of a feed.  All zeros if that tier is not held. */
 struct place {
     struct head head;
     struct signed_head bytes;
@@ -19,36 +22,37 @@ struct feed_places {
     struct place tier[TIERS_PUBLISHED];
 };
 
-/* Begins as zeros, and may be filled again and again. */
+/* Start with a zeroed struct.  It can be filled any number of times. */
 struct heads {
-    struct feed_places *feeds; /* ascending by chapter */
+    struct feed_places *feeds; /* sorted by chapter */
     size_t count;
-    char position[POSITION_SIZE]; /* the node's word for all of them together */
+    char position[POSITION_SIZE]; /* the node's token for this whole set of heads */
 };
 
 void heads_done(struct heads *heads);
-/* Waits up to wait_ms while they are those of the last call.  Sets pg->node, pg->federation. */
+/* Get the node's heads.  If they have not changed since the last call, wait up to wait_ms for a
+ * change.  Also sets pg->node and pg->federation. */
 bool heads_of_node(struct pg *pg, int wait_ms, struct heads *heads);
-/* Of the table position or heard.  A row that contradicts itself counts as none. */
+/* Read the heads from the table `position` or `heard`.  Inconsistent rows are skipped. */
 bool heads_of_table(struct pg *pg, const char *table, struct heads *heads);
-/* Never NULL: a feed that is not there is held in no tier. */
+/* Find a chapter's heads.  Never returns NULL: an unknown chapter has no tiers. */
 const struct feed_places *heads_find(const struct heads *heads, const char *chapter);
-/* The first chapter of either that comes after that one ("" at first); NULL at the end. */
+/* Return the next chapter in either list.  Start with after = "".  Returns NULL at the end. */
 const char *heads_next(const struct heads *a, const struct heads *b, const char *after);
 bool heads_equal(const struct feed_places *a, const struct feed_places *b);
-/* Has mine, in a tier, what the node has not? */
+/* Return whether mine is ahead of the node in any tier. */
 bool heads_ahead(const struct feed_places *mine, const struct feed_places *node);
-/* How many changes mine lacks: at least 1 unless they are equal. */
+/* Return how many changes mine lacks.  This is at least 1 unless the heads are equal. */
 uint64_t heads_behind(const struct feed_places *mine, const struct feed_places *node);
 
-/* Of both tables, for a query to read and a COPY to write. */
+/* The columns that both tables have, for queries and for COPY. */
 #define PLACE_COLUMNS "chapter, tier, epoch, seq, hash, records, head"
-/* False if the row contradicts itself (no pg_fail). */
+/* Decode a row.  Returns false, without calling pg_fail(), if the row is inconsistent. */
 bool place_read(const PGresult *result, int row, enum tier *out_tier, struct place *out);
-/* Begins a row of these columns, and of so many more. */
+/* Start a row with these columns.  The caller appends `more` further columns. */
 void place_write(struct mp_writer *rows, enum tier tier, const struct place *place,
                  size_t more);
-/* False if the bytes are no head. */
+/* Set a place from a signed head.  Returns false if the bytes are not a head. */
 bool place_set(struct place *place, struct slice bytes);
 bool place_equal(const struct place *a, const struct place *b);
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* node.h - questions to the daemon. */
+/* node.h - Send requests from chapterd-pg to the local daemon.
+ *
+ * These functions wrap the client library, and record its errors with pg_fail(). */
 #ifndef CHAPTERD_PG_NODE_H
 #define CHAPTERD_PG_NODE_H
 
@@ -7,10 +9,10 @@
 
 #include "client/pg/pg.h"
 
-/* Takes the arguments, which may be NULL for want of memory.  The result stays until the next
- * question. */
+/* Send a request.  Takes ownership of arguments, which may be NULL after a failed allocation.
+ * The result is valid until the next request. */
 bool node_ask(struct pg *pg, const char *command, json_t *arguments, struct slice *out_result);
-/* The same with a result that is the caller's. */
+/* Do the same, but return the result as JSON that the caller owns. */
 json_t *node_ask_json(struct pg *pg, const char *command, json_t *arguments);
 bool node_malformed(struct pg *pg);
 

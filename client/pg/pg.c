@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pg.c - failures, the log, and the clock. */
+/* pg.c - Record and print errors, write the log, and read the clock. */
 #include "client/pg/pg.h"
 
 #include <stdarg.h>
@@ -7,7 +7,7 @@
 
 #include "client/output/print.h"
 
-/* libpq's messages have several lines, some of them indented. */
+/* Join the lines of a libpq message, some of which are indented. */
 static void make_one_line(char *text)
 {
     size_t size = 0;

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* row.c - a row is the count of its columns, then each one's size and bytes, all big-endian. */
+/* row.c - Encode a row as its column count, then each column's size and bytes, all
+ * big-endian. */
 #include "client/pg/row.h"
 
 #include <endian.h>
 #include <stdlib.h>
 
-#define DAYS_TO_2000 10957 /* from there PostgreSQL counts */
+#define DAYS_TO_2000 10957 /* PostgreSQL counts from 2000-01-01 */
 
 static void put(struct mp_writer *rows, uint64_t number, size_t size)
 {
@@ -75,7 +76,7 @@ void row_jsonb(struct mp_writer *rows, const json_t *object)
     if (object != NULL && dumped == NULL)
         rows->status = NO_MEMORY;
     put(rows, 1 + text.size, 4);
-    put(rows, 1, 1); /* the version of the form */
+    put(rows, 1, 1); /* the version of the jsonb format */
     mp_write_raw(rows, text);
     free(dumped);
 }

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* row.h - rows in the binary form of COPY, in which no text needs escaping.
- * An mp_writer serves as the buffer: it grows, and keeps its first error. */
+/* row.h - Encode rows in the binary format of PostgreSQL's COPY, which needs no escaping.
+ *
+ * chapterd-pg builds every row that it inserts with these functions.  An mp_writer serves as
+ * the buffer, because it grows as needed and keeps its first error. */
 #ifndef CHAPTERD_PG_ROW_H
 #define CHAPTERD_PG_ROW_H
 
@@ -17,8 +19,9 @@ void row_bytes(struct mp_writer *rows, struct slice bytes); /* bytea, text or uu
 void row_text(struct mp_writer *rows, const char *text);    /* "" becomes NULL */
 void row_boolean(struct mp_writer *rows, bool value);
 void row_bigint(struct mp_writer *rows, int64_t value);
-void row_date(struct mp_writer *rows, int32_t days);     /* since 1970 */
-void row_time(struct mp_writer *rows, uint64_t seconds); /* since 1970; too late becomes NULL */
+void row_date(struct mp_writer *rows, int32_t days); /* since 1970 */
+/* since 1970; NULL after ROW_TIME_MAX */
+void row_time(struct mp_writer *rows, uint64_t seconds);
 void row_jsonb(struct mp_writer *rows, const json_t *object); /* NULL becomes {} */
 
 #endif

@@ -1,20 +1,25 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* schema.h - whether a database is one that this program may write, and who does. */
+/* schema.h - Create and check the database schema, and coordinate the processes that write.
+ *
+ * `chapterd-pg init` creates or migrates the schema.  The other commands check that it has the
+ * right version and belongs to this node.  A lock ensures that only one `run` is active. */
 #ifndef CHAPTERD_PG_SCHEMA_H
 #define CHAPTERD_PG_SCHEMA_H
 
 #include "client/pg/pg.h"
 
-/* Makes the schema and the roles, or migrates; all or nothing.  Version 0: there was none. */
+/* Create the schema and the roles, or migrate them, in one transaction.  *out_from is 0 if
+ * there was no schema. */
 bool schema_init(struct pg *pg, unsigned *out_from, unsigned *out_to);
-/* Is it whole, of this program's version, and of pg->node or of no node yet? */
+/* Check that the schema is complete, has this program's version, and belongs to pg->node or to
+ * no node yet. */
 bool schema_check(struct pg *pg);
-/* Begins a transaction that writes, after all others of that kind, and checks the same.  The
- * database is pg->node's from then on.  The caller ends it with sql_end in any case. */
+/* Begin a write transaction, wait for other writers, and make the same checks.  This binds the
+ * database to pg->node.  The caller must call sql_end(), even after a failure. */
 bool schema_begin(struct pg *pg);
-/* Is this connection the one that follows now?  It stays that until it ends. */
+/* Try to become the active `run`.  The connection keeps that lock until it closes. */
 bool schema_lead(struct pg *pg, bool *out_leads);
-/* Is there such a connection? */
+/* Find out whether any connection holds that lock. */
 bool schema_is_led(struct pg *pg, bool *out_led);
 
 #endif

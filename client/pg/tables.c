@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tables.c - fields as columns.  The folder schema has the same tables in SQL. */
+/* tables.c - Map the fields of records to columns.  schema/ defines the same tables in SQL. */
 #include "client/pg/tables.h"
 
 #include <sodium.h>
@@ -11,7 +11,7 @@
 #include "client/session/json_mp.h"
 #include "proto/tally.h"
 
-/* --- a record's fields, of which each column takes its own -------------------------------- */
+/* --- taking fields from a record ---------------------------------------------------------- */
 
 struct field {
     struct slice name;
@@ -33,7 +33,7 @@ static struct field *find(struct fields *fields, struct slice name)
     return NULL;
 }
 
-/* Of a field in both tiers the first counts, as at the node. */
+/* Collect a value's fields.  If a field is in both tiers, the first wins, as in the daemon. */
 static void gather(struct fields *fields, struct slice value)
 {
     struct slice last = SLICE_NONE;
@@ -71,7 +71,7 @@ static void begin_fields(struct fields *fields, struct mp_writer *rows,
     begin_row(rows, record->chapter, record, columns);
 }
 
-/* The reader stands at the field's value; at nil if there is no such field. */
+/* Point the reader at the field's value, or at nil if there is no such field. */
 static struct field *open_field(struct fields *fields, const char *name,
                                 struct mp_reader *out_reader)
 {
@@ -81,7 +81,7 @@ static struct field *open_field(struct fields *fields, const char *name,
     return field;
 }
 
-/* True: the caller writes the column.  Else it is NULL. */
+/* Return true if the caller should write the column.  Otherwise write NULL. */
 static bool take(struct fields *fields, struct field *field, bool fits)
 {
     if (field == NULL || !fits) {
@@ -92,7 +92,7 @@ static bool take(struct fields *fields, struct field *field, bool fits)
     return true;
 }
 
-/* fits NULL: any text.  Returns what was written. */
+/* Write a text column and return its value.  If fits is NULL, any text is accepted. */
 static struct slice take_text(struct fields *fields, const char *name,
                               bool (*fits)(struct slice text))
 {
@@ -166,14 +166,14 @@ static bool is_status(struct slice text)
     return member_status_of(text) != MEMBER_NONE;
 }
 
-/* Assigned or not, as `counts` has it. */
+/* Accept unassigned codes too, as `counts` does. */
 static bool is_country(struct slice text)
 {
     return text.size == 2 && text.data[0] >= 'A' && text.data[0] <= 'Z' &&
            text.data[1] >= 'A' && text.data[1] <= 'Z';
 }
 
-/* Short enough for an index, and one line in a list of addresses. */
+/* A valid address is short enough for an index, and takes one line in a list of addresses. */
 static bool is_email(struct slice text)
 {
     const char *reason;
@@ -181,7 +181,8 @@ static bool is_email(struct slice text)
     return field_check(field_rule_of(slice_of_text("email")), text, &reason) == OK;
 }
 
-/* As the node tells persons apart.  SQL's lower() would depend on the database's locale. */
+/* Normalize the address as the node does when it counts distinct persons.  SQL's lower() would
+ * depend on the database's locale. */
 static void write_mailbox(struct mp_writer *rows, struct slice email)
 {
     bool plain = true;
@@ -239,7 +240,7 @@ static void write_member(struct mp_writer *rows, const struct record *record)
 
 /* --- the others --------------------------------------------------------------------------- */
 
-/* Only what a node would take into its roster: so there is one row for a code. */
+/* Accept only entries that a node would add to its roster, so that each code has one row. */
 static void write_chapter(struct mp_writer *rows, const struct record *record)
 {
     const struct slice value = record->open->value[TIER_FEDERATION];
@@ -306,7 +307,7 @@ static void write_countries(struct mp_writer *rows, const struct figures *figure
     row_jsonb(rows, countries);
 }
 
-/* Only HQ counts for others. */
+/* Only HQ may publish a tally for another chapter. */
 static void write_tally(struct mp_writer *rows, const struct record *record)
 {
     struct tally_record read;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tables.h - the tables for people, and how a record becomes a row of one.  No I/O.
+/* tables.h - Describe the tables that users query, and convert a record into a row.
  *
- * A chapter may sign any value, and one row that PostgreSQL refuses would stop its feed for
- * good.  So a column takes only what has its form; all else goes to the column `other`. */
+ * derived.c calls these conversions, which do no I/O.  A chapter can sign any value, and a row
+ * that PostgreSQL rejects would block that chapter's updates permanently.  So a column takes
+ * only values of the right format, and everything else goes into the column `other`. */
 #ifndef CHAPTERD_PG_TABLES_H
 #define CHAPTERD_PG_TABLES_H
 
@@ -12,16 +13,17 @@
 struct record {
     const char *federation; /* in hexadecimal digits */
     const char *chapter;
-    const struct change *open; /* tier federation; no removal */
-    struct slice hq;           /* the value of tier hq; size 0 if there is none */
+    const struct change *open; /* the record in tier federation; never a tombstone */
+    struct slice hq;           /* the value in tier hq; empty if there is none */
 };
 
 struct derived_table {
     const char *name;
     enum record_type type;
-    const char *columns; /* after chapter, id and seq */
-    const char *origin;  /* SQL: whose feed a row is made of */
-    void (*write)(struct mp_writer *rows, const struct record *record); /* one row, or none */
+    const char *columns; /* the columns after chapter, id and seq */
+    const char *origin;  /* an SQL expression for the feed that a row comes from */
+    /* writes one row or none */
+    void (*write)(struct mp_writer *rows, const struct record *record);
 };
 
 #define TABLE_COUNT 5

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MPL-2.0
--- Version 1: records, positions, members and chapters.
+-- Version 1 creates the tables for records, positions, members and chapters.
 -- Every unique key begins with the column chapter, so that Citus can distribute by it.
 CREATE SCHEMA IF NOT EXISTS chapterd;
 COMMENT ON SCHEMA chapterd IS 'What a node of the federation may see: a copy to read, kept by chapterd-pg(8)';
@@ -12,7 +12,7 @@ CREATE TABLE chapterd.about (
     heard      timestamptz,
     signed_off boolean NOT NULL DEFAULT false
 );
-ALTER TABLE chapterd.about REPLICA IDENTITY FULL; -- else a publication would forbid updates
+ALTER TABLE chapterd.about REPLICA IDENTITY FULL; -- otherwise a publication would forbid updates
 INSERT INTO chapterd.about VALUES (1, '{record,position,heard,member,chapter}');
 COMMENT ON TABLE chapterd.about IS 'One row: the version of this schema, and the node that it follows';
 COMMENT ON COLUMN chapterd.about.tables IS 'Those that chapterd-pg fills';
@@ -55,7 +55,7 @@ CREATE TABLE chapterd.position (
     sum     bytea NOT NULL,
     written timestamptz NOT NULL DEFAULT now()
 );
-ALTER TABLE chapterd.position ALTER sum SET STORAGE EXTERNAL; -- it does not compress
+ALTER TABLE chapterd.position ALTER sum SET STORAGE EXTERNAL; -- the sum is incompressible
 COMMENT ON TABLE chapterd.position IS 'Where this database stands in each feed; written in one transaction with the rows';
 COMMENT ON COLUMN chapterd.position.sum IS 'The running sum of the records, which gives the digest';
 

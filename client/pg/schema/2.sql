@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: MPL-2.0
--- Version 2: offices, income and tallies.
+-- Version 2 adds the tables for offices, income and tallies.
 UPDATE chapterd.about SET version = 2, tables = tables || '{office,income,tally}';
 
 CREATE TABLE chapterd.office (

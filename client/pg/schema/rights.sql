@@ -1,5 +1,6 @@
 -- SPDX-License-Identifier: MPL-2.0
--- The two roles, and what they may do.  Each init runs this: a dump brings no roles along.
+-- Create the two roles and grant their privileges.  Every init runs this script, because a dump
+-- does not contain roles.
 DO $$
 DECLARE
     name text;
@@ -12,7 +13,7 @@ BEGIN
     FOR name IN SELECT unnest(tables) FROM chapterd.about LOOP
         EXECUTE format('GRANT INSERT, DELETE ON chapterd.%I TO chapterd_writer', name);
     END LOOP;
-    -- verify makes the rows once more, to compare
+    -- verify rebuilds the rows in temporary tables to compare them.
     EXECUTE format('GRANT TEMPORARY ON DATABASE %I TO chapterd_writer', current_database());
 END
 $$;
