@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* skips.h - Report cmocka cases that could not run.
  *
- * A case calls SKIP() when a package, a privilege or a kernel feature is missing.  main() passes
- * cmocka's result through skips_exit_code(), so that ctest reports the test as skipped.  With
- * CI=true, a skip is a failure.  tests/e2e/skips.py does the same for tests written in Python. */
+ * A case calls SKIP() when a package, a privilege or a kernel feature is missing.  main()
+ * passes cmocka's result through skips_exit_code(), so that ctest reports the test as skipped.
+ * With CI=true, a skip is a failure.  tests/e2e/skips.py does the same for tests written in
+ * Python. */
 #ifndef TESTS_SKIPS_H
 #define TESTS_SKIPS_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* bench.h - what both programs of the benchmark need: they end at the first thing that is
- * wrong. */
+/* bench.h - Provide a clock, number parsing and error checks for the C benchmark programs.
+ *
+ * The programs limit and probe include this header.  They exit at the first error. */
 #ifndef CHAPTERD_BENCH_H
 #define CHAPTERD_BENCH_H
 

@@ -1,30 +1,33 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* limit.h - the physical limit of chapterd's work: how fast this machine can do what must be
- * done of it, with nothing around it.  What bench.py sets beside chapterd.
+/* limit.h - Measure how fast this machine can do chapterd's essential work, with no overhead.
  *
- *   limit import CSV DIR MEMBERS RECEIVERS          members written, sent, verified, stored
- *   limit write  CSV DIR WRITES RECEIVERS           one at a time, from the start to stored
- *   limit update CSV DIR MEMBERS RECEIVERS UPDATES  of random ones of so many members
- *   limit sync   CSV DIR MEMBERS RECEIVERS          a feed, tier federation, to a new node
+ * bench.py runs the program limit as a baseline for chapterd.  It prints one JSON object.
  *
- * One process writes, one for each receiver takes over what it publishes.  Included, as
- * chapterd has it: the CSV's rows as MessagePack values in three tiers, LtHash over the leaves
- * of both published tiers, one Ed25519 signature and one LMDB commit for each 1,000 records
- * (`write`: for each one, `sync`: for each 8,000) at both ends, PUB/SUB over CURVE and TCP on
- * loopback, and at the receiver the same strict reading, the signature, the recomputed digests,
- * its own commit.  LMDB's durability is the default one, and a record is published after it is
- * durable.
+ *   limit import CSV DIR MEMBERS RECEIVERS          write, send, verify and store members
+ *   limit write  CSV DIR WRITES RECEIVERS           time single writes until they are stored
+ *   limit update CSV DIR MEMBERS RECEIVERS UPDATES  update members chosen at random
+ *   limit sync   CSV DIR MEMBERS RECEIVERS          send the public fields to a new node
  *
- * Left out, because it is not the work itself but what makes it a daemon: clients and their
- * protocol, merging into what was there, history, census, distinct persons, the index of
- * sequence numbers, heads and beats of others, several feeds, quotas, forks, gaps, relaying,
- * the roster's access control (CURVE encrypts, but whoever has the server's key may subscribe).
- * Prints one JSON object.
+ * One process writes and publishes, and each receiver is another process.  The program does
+ * this work in the same way as chapterd:
+ *   - It encodes the CSV's rows as MessagePack values in three visibility levels (tiers).
+ *   - It computes the LtHash digest of both published tiers.
+ *   - It signs once (Ed25519) and commits to LMDB at both ends for every 1,000 records.
+ *     `write` does so for every record, and `sync` for every 8,000.
+ *   - It publishes a record only after it is durable, with LMDB's default durability.
+ *   - It uses PUB/SUB over CURVE and TCP on loopback.
+ *   - The receiver parses strictly, verifies the signature and recomputes the digests.
  *
- * limit.c          the command, the processes
- * limit_store.c    LMDB: id -> seq, salt, values
- * limit_write.c    the CSV's rows, the writer
- * limit_receive.c  a receiver */
+ * It leaves out what only a daemon needs: clients and their protocol, merging with existing
+ * records, history, member counters, distinct persons, the index of sequence numbers, other
+ * nodes' heads and heartbeats, multiple feeds, quotas, forks, gaps, relaying and access
+ * control.  CURVE encrypts the connection, but any client that has the server's key may
+ * subscribe.
+ *
+ *   limit.c          the command line and the processes
+ *   limit_store.c    the LMDB table, which maps an id to its sequence number, salt and values
+ *   limit_write.c    the CSV reader and the writer
+ *   limit_receive.c  a receiver */
 #ifndef CHAPTERD_BENCH_LIMIT_H
 #define CHAPTERD_BENCH_LIMIT_H
 

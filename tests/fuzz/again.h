@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* again.h - what decodes must encode to the same bytes: each form of the protocol, read with
- * the real reader and written again with the real writer.  For fuzzers and tests alike. */
+/* again.h - Check that anything that decodes is encoded back into the same bytes.
+ *
+ * Each function reads one of the protocol's formats with the real reader, and writes it with
+ * the real writer.  The fuzzers and the unit tests call them. */
 #ifndef CHAPTERD_AGAIN_H
 #define CHAPTERD_AGAIN_H
 

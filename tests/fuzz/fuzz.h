@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fuzz.h - the one function of every fuzzer, under libFuzzer's name; aborts at a defect. */
+/* fuzz.h - Declare the entry point that every fuzzer defines.
+ *
+ * libFuzzer or replay.c calls it once per input.  It aborts if it finds a bug. */
 #ifndef CHAPTERD_FUZZ_H
 #define CHAPTERD_FUZZ_H
 

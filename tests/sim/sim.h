@@ -1,28 +1,32 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim.h - the simulator: real nodes and real LMDB under virtual time, a simulated network and
- * faults.
+/* sim.h - Simulate a federation of real nodes, with virtual time, a fake network and faults.
  *
- * A plan (sim_plan.h) decides everything.  Two runs of a plan give the same trace hash.  The
- * seams are the linker's: this program defines transport.h, clock.h, fault.h and libsodium's
- * source of randomness itself, and remembers which signatures it has verified before.
+ * The files of the simulator share this header, and so does the fuzzer `node`.  A plan
+ * (sim_plan.h) determines the whole run, so two runs of one plan give the same trace hash.  The
+ * nodes use real LMDB.  At link time, the simulator substitutes its own transport.h, clock.h,
+ * fault.h and source of randomness, and caches verified signatures.  See README.md.
  *
- * sim_plan.c     what is to happen
- * sim_world.c    clock, dice, trace; time goes on, and the plan with it
- * sim_nodes.c    nodes start and crash; directories are copied and damaged
- * sim_found.c    a federation is founded
- * sim_load.c     the writers, and what they were promised
- * sim_operators.c what operators ask for: erasing, tiers, keys, places
- * sim_transfers.c members who move to another chapter
- * sim_days.c     midnights, tallies and results
- * sim_packets.c  packets under way
- * sim_network.c  transport.h: links, streams, faults of the network
- * sim_liar.c     what a chapter that lies makes of what its node sends
- * sim_check.c    what must hold after every step
- * sim_rules.c    the same of what operators asked for
- * sim_final.c    what must hold once the faults have stopped
- * sim_workers.c  many runs, in several processes
- * sim_shrink.c   a failing plan made small
- * sim.c          the command line */
+ *   sim.c            Parse the command line.
+ *   sim_workers.c    Run many seeds in several processes.
+ *   sim_plan.c       Generate a plan from a seed.
+ *   sim_plan_file.c  Read and write plans as files.
+ *   sim_shrink.c     Minimize a failing plan.
+ *   sim_world.c      Advance the clock, carry out the plan and record the trace.
+ *   sim_found.c      Set up a federation.
+ *   sim_nodes.c      Start and crash nodes, and copy and damage their directories.
+ *   sim_load.c       Write members, and remember which writes were acknowledged.
+ *   sim_operators.c  Erase members, change tiers and keys, and suspend or revoke chapters.
+ *   sim_transfers.c  Transfer members between chapters.
+ *   sim_days.c       Check the member counts that are signed at midnight.
+ *   sim_days_plan.c  Add midnights to a plan.
+ *   sim_network.c    Implement transport.h, with network faults.
+ *   sim_packets.c    Hold the packets that are in transit.
+ *   sim_crypto.c     Cache verified signatures.
+ *   sim_liar.c       Falsify the messages of a dishonest chapter.
+ *   sim_check.c      Check the invariants after every step.
+ *   sim_rules.c      Check the invariants of the operators' actions.
+ *   sim_redo.c       Check what is sent before the redo log is flushed.
+ *   sim_final.c      Check the final state after the faults have stopped. */
 #ifndef CHAPTERD_SIM_H
 #define CHAPTERD_SIM_H
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim_days.h - midnights pass: the truth is kept beside, and compared with what is signed. */
+/* sim_days.h - Simulate midnights, when chapters sign their member counts.
+ *
+ * The simulator keeps its own record of the true counts.  During a run and at its end, it
+ * compares them with what the nodes have signed. */
 #ifndef CHAPTERD_SIM_SIM_DAYS_H
 #define CHAPTERD_SIM_SIM_DAYS_H
 

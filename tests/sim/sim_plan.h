@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim_plan.h - what is to happen in one run: drawn from a seed, or read from a file.
+/* sim_plan.h - Describe what happens in one simulator run.
  *
- * A plan and the same program give the same run, to the bit.  What a plan does not say (how
- * long a packet travels, which bit flips) follows from its seed, apart for each pair of nodes
- * and each action, so that taking one action out of a plan leaves the rest as it was as far as
- * it can: by that plans are shrunk. */
+ * A plan is generated from a seed or read from a file.  With the same program, a plan always
+ * gives exactly the same run.  Details such as a packet's delay come from the plan's seed, with
+ * a separate random stream for each pair of nodes and each action.  Removing one action
+ * therefore changes the rest of the run as little as possible, which lets sim_shrink.c minimize
+ * a plan. */
 #ifndef CHAPTERD_SIM_PLAN_H
 #define CHAPTERD_SIM_PLAN_H
 

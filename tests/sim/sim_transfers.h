@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim_transfers.h - members who move to another chapter: nobody is lost, nobody counted
- * twice. */
+/* sim_transfers.h - Simulate transfers of members between chapters.
+ *
+ * The simulator calls these functions to plan and perform transfers, and to check that no
+ * member is lost or counted twice. */
 #ifndef CHAPTERD_TESTS_SIM_SIM_TRANSFERS_H
 #define CHAPTERD_TESTS_SIM_SIM_TRANSFERS_H
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* sim_wrap.h - the linker's names for wrapped functions (--wrap), which nodes call. */
+/* sim_wrap.h - Declare the functions that the simulator intercepts with the linker's --wrap.
+ *
+ * sim_nodes.c wraps memory allocation to make it fail.  sim_crypto.c wraps signature
+ * verification to cache its results. */
 #ifndef CHAPTERD_SIM_WRAP_H
 #define CHAPTERD_SIM_WRAP_H
 

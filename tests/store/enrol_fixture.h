@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* enrol_fixture.h - HQ, and chapters that ask to be taken in: a real node with a real store, a
- * transport that only remembers what was sent, and clocks that the tests move.  Included once
- * by each program. */
+/* enrol_fixture.h - Set up an HQ node and chapters that ask to join it, for enrollment tests.
+ *
+ * The node and its store are real.  A fake transport records what is sent, and the test
+ * controls the clocks.  Include this header only once per program. */
 #ifndef CHAPTERD_ENROL_FIXTURE_H
 #define CHAPTERD_ENROL_FIXTURE_H
 

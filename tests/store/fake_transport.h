@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* fake_transport.h - what a fixture's transport does not do: no peers, no publishing, no
- * waiting.  The fixture defines struct transport and fake before, and transport_receive and
- * transport_send after it. */
+/* fake_transport.h - Stub out the network functions that the test fixtures do not need.
+ *
+ * The stubs have no peers, publish nothing and never wait.  A fixture defines struct transport
+ * and the variable `fake` before it includes this header.  It then defines transport_receive()
+ * and transport_send(). */
 #ifndef CHAPTERD_FAKE_TRANSPORT_H
 #define CHAPTERD_FAKE_TRANSPORT_H
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* history.h - a history of one feed that follows from its sequence numbers, so that after any
- * crash it can be said what must be there.  Include store_fixture.h before it. */
+/* history.h - Write a predictable series of changes to a store, and check the result.
+ *
+ * Each change is computed from its sequence number, so a test knows what the store must contain
+ * after any crash.  Include store_fixture.h before this header. */
 #ifndef CHAPTERD_TEST_HISTORY_H
 #define CHAPTERD_TEST_HISTORY_H
 

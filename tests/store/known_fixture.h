@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* known_fixture.h - HQ's node, whose knowledge of chapters is set by hand.  Included once by a
- * program, instead of node_fixture.h. */
+/* known_fixture.h - Set up an HQ node, and let a test set what it knows about each chapter.
+ *
+ * The tests of diagnostics such as `explain` and `doctor` use this instead of running peers.
+ * It includes node_fixture.h.  Include it only once per program. */
 #ifndef CHAPTERD_KNOWN_FIXTURE_H
 #define CHAPTERD_KNOWN_FIXTURE_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* node_fixture.h - HQ's node with a real store, a transport that hands in what a test asks and
- * keeps what is answered, and clocks that the test moves.  Included once by a program, after
- * nothing else. */
+/* node_fixture.h - Run an HQ node inside a test, with a real store but no network.
+ *
+ * A fake transport delivers the test's requests and records the replies, and the test controls
+ * the clocks.  Include this header first, and only once per program. */
 #ifndef CHAPTERD_NODE_FIXTURE_H
 #define CHAPTERD_NODE_FIXTURE_H
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peer_fixture.h - a chapter that HQ has enrolled, with its keys.  Included once by a program,
- * instead of node_fixture.h. */
+/* peer_fixture.h - Enroll a chapter at a test's HQ node, and keep the chapter's keys.
+ *
+ * A test can then sign messages as that chapter.  This header includes node_fixture.h.  Include
+ * it only once per program. */
 #ifndef CHAPTERD_PEER_FIXTURE_H
 #define CHAPTERD_PEER_FIXTURE_H
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* store_fixture.h - a store in a directory of its own for each test, and helpers around it.
- * Each program of tests includes it first. */
+/* store_fixture.h - Create a store in a temporary directory for each test case.
+ *
+ * It also has helpers that write and compare rows.  Store tests include it before the other
+ * test headers. */
 #ifndef CHAPTERD_STORE_FIXTURE_H
 #define CHAPTERD_STORE_FIXTURE_H
 

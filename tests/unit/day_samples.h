@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_samples.h - a closed day of the sample federation, which tests may spoil part by part. */
+/* day_samples.h - Build the signed member counts and certificate of a sample count date.
+ *
+ * Unit tests corrupt its parts one at a time to check that each error is detected.  The
+ * protocol examples in vector_days.h use it too. */
 #ifndef CHAPTERD_UNIT_DAY_SAMPLES_H
 #define CHAPTERD_UNIT_DAY_SAMPLES_H
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* replica_fixture.h - a replica with two feeds and three peers, and steps to tell it. */
+/* replica_fixture.h - Set up the logic that decides what to fetch from which peer, for tests.
+ *
+ * The fixture is a replica (daemon/core/replica.h) with two feeds and three peers.  Its helpers
+ * give the replica one input at a time, such as a clock tick or a peer's claim. */
 #ifndef CHAPTERD_REPLICA_FIXTURE_H
 #define CHAPTERD_REPLICA_FIXTURE_H
 

@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_days.h - the examples of a tally, a day, its certificate and a line of its roll. */
+/* vector_days.h - Build and check the protocol examples for count dates.
+ *
+ * These are a chapter's signed count (tally), HQ's record of the date, its certificate and a
+ * voter's proof.  vectors_test.c compares them with the files in proto/vectors. */
 #ifndef CHAPTERD_UNIT_VECTOR_DAYS_H
 #define CHAPTERD_UNIT_VECTOR_DAYS_H
 

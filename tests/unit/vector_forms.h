@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_forms.h - the examples of proto/vectors: what each is for, the names of its fields,
- * and how it is made from the sample federation.  Included once by each program. */
+/* vector_forms.h - Build and check the protocol examples for records and messages.
+ *
+ * Each example is made from the sample federation in vector_samples.h.  vectors_test.c compares
+ * them with the files in proto/vectors.  Include this header only once per program. */
 #ifndef CHAPTERD_VECTOR_FORMS_H
 #define CHAPTERD_VECTOR_FORMS_H
 

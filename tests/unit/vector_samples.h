@@ -1,10 +1,14 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_samples.h - the small federation of proto/vectors, the same on every machine: HQ, and
- * the chapter fr with two members, one of whom is removed.  Included once by each program.
+/* vector_samples.h - Build the small, deterministic federation used in the protocol examples.
  *
- * Keys come from seeds that count up: HQ's from 00, fr's from 20, the recovery key's from 40;
- * CURVE secrets from 60 and 80.  fr's feed: head 1 (empty), head 3 (Zoe put at 2, an
- * organization at 3), head 5 (Zoe changed at 4, the organization removed at 5). */
+ * It consists of HQ and the chapter fr, which has two members and removes one of them.  Unit
+ * tests include this header once per program.
+ *
+ * Each key's seed is a run of ascending bytes.  HQ's starts at 0x00, fr's at 0x20 and the
+ * recovery key's at 0x40.  The CURVE secrets start at 0x60 and 0x80.  fr signs three heads:
+ *   head 1  is empty
+ *   head 3  adds Zoe (sequence number 2) and an organization (3)
+ *   head 5  changes Zoe (4) and removes the organization (5) */
 #ifndef CHAPTERD_VECTOR_SAMPLES_H
 #define CHAPTERD_VECTOR_SAMPLES_H
 

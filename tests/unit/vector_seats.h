@@ -1,5 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_seats.h - the examples of an office, an income, the rules and a move. */
+/* vector_seats.h - Build and check the protocol examples for governance and transfers.
+ *
+ * These are an office, an income record, the rules for chapters and a member's transfer.
+ * vectors_test.c compares them with the files in proto/vectors. */
 #ifndef CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
 #define CHAPTERD_TESTS_UNIT_VECTOR_SEATS_H
 

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_table.h - one row for each example of proto/vectors, in the order of PROTOCOL.md:
- * FORM(file, fuzzer, explanation, make, check, names of the fields). */
+/* vector_table.h - List the examples in proto/vectors, in the order of PROTOCOL.md.
+ *
+ * vectors_test.c goes through this table.  Each row has the format FORM(file, fuzzer,
+ * explanation, make, check, field names). */
 
 FORM("genesis", "token",
      "# The genesis of a federation: [1, name, HQ's first signing key, recovery key, created\n"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* vector_text.h - the worked examples of proto/vectors as text: written field by field with
- * what each means, and read again.  Included once by each program of tests.
+/* vector_text.h - Write and parse the annotated hex files in proto/vectors.
  *
- * Lines that begin with "#" explain; "name: value" lines state something about the example (a
- * hash, a key); all other lines are hex, up to a "#".  White space in hex means nothing. */
+ * Unit tests include this header once per program.  In those files, a line that starts with "#"
+ * is a comment.  A "name: value" line states a fact about the example, such as a hash or a key.
+ * Every other line is hex, up to an optional "#".  White space in hex is ignored. */
 #ifndef CHAPTERD_VECTOR_TEXT_H
 #define CHAPTERD_VECTOR_TEXT_H
 

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* bytes_source.h - a struct slice as the source of a reader. */
+/* bytes_source.h - Let a file reader take its input from memory.
+ *
+ * Unit tests and fuzzers use it to pass a struct slice to the CSV and spreadsheet readers. */
 #ifndef BYTES_SOURCE_H
 #define BYTES_SOURCE_H
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_fixture.h - rows and columns out of one line of text, for the tests of import.
- * Cells are cut at "|". */
+/* import_fixture.h - Build rows and column lists from one line of text, for the import tests.
+ *
+ * Cells are separated by "|". */
 #ifndef IMPORT_FIXTURE_H
 #define IMPORT_FIXTURE_H
 
