@@ -199,7 +199,8 @@ static void word_trouble(json_t *result)
         return;
     trouble_explain(kind, &place, text, remedy);
     if (is_general(result)) {
-        whole = json_sprintf("%s. %s: %s", json_text(result, "text"), place.peer, text);
+        whole = json_sprintf("%s. %s is unreachable: %s", json_text(result, "text"), place.peer,
+                             text);
     } else {
         time_format_span(json_count(trouble, "seconds"), span);
         whole = json_sprintf("%s has been unreachable for %s: %s. This node has its data up to "

@@ -26,7 +26,7 @@ export function remedyOf(remedy) {
     if (!remedy) {
         return null;
     }
-    const [, explained] = remedy.match(/^(?:run )?chapterctl explain ([a-z0-9-]+)(?: to see why)?$/) ?? [];
+    const [, explained] = remedy.match(/^chapterctl explain ([a-z0-9-]+)$/) ?? [];
 
     if (explained !== undefined) {
         return el("p", { class: "remedy" }, explanationOf(explained));
