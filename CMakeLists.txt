@@ -65,11 +65,11 @@ else()
     set(CHAPTERD_MSGPACK PkgConfig::MSGPACK)
 endif()
 
-# These two whoever links the library needs, too.
+# Programs that link the client library need these two as well.
 pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET GLOBAL libzmq>=4.3.4)
 pkg_check_modules(SODIUM REQUIRED IMPORTED_TARGET GLOBAL libsodium>=1.0.18)
 
-# Part of somebody else's project this is the library alone, and needs no more than that.
+# Inside another project, build only the client library, which needs no other dependencies.
 add_subdirectory(client/library)
 if(NOT CHAPTERD_PROGRAMS)
     return()
@@ -79,15 +79,15 @@ pkg_check_modules(CZMQ REQUIRED IMPORTED_TARGET libczmq>=4.2.1)
 pkg_check_modules(LMDB REQUIRED IMPORTED_TARGET lmdb>=0.9.24)
 pkg_check_modules(ZSTD REQUIRED IMPORTED_TARGET libzstd>=1.4)
 pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.13)
-pkg_check_modules(SECCOMP IMPORTED_TARGET libseccomp>=2.5) # without it there is less sandbox
+pkg_check_modules(SECCOMP IMPORTED_TARGET libseccomp>=2.5) # optional: it strengthens the sandbox
 pkg_check_modules(SMARTCOLS REQUIRED IMPORTED_TARGET smartcols>=2.38)
 pkg_check_modules(XLSXWRITER REQUIRED IMPORTED_TARGET xlsxwriter>=1.1.4) # export --for excel
 pkg_check_modules(ZIP REQUIRED IMPORTED_TARGET libzip>=1.7)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib) # client/http
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75) # client/http
-pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat>=2.4.1) # the first that bounds entities
+pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat>=2.4.1) # limits entity expansion
 
-# chapterd_find_library(name header library): for those without a pkg-config file
+# chapterd_find_library(name header library): find a library that has no pkg-config file
 function(chapterd_find_library name header library)
     find_path(${name}_INCLUDE_DIR ${header} REQUIRED)
     find_library(${name}_LIBRARY ${library} REQUIRED)
@@ -99,6 +99,7 @@ endfunction()
 chapterd_find_library(CSV csv.h csv)
 chapterd_find_library(UNISTRING uninorm.h unistring)
 
+include(daemon/package/manuals.cmake)
 add_subdirectory(proto)
 add_subdirectory(daemon)
 add_subdirectory(client)
@@ -107,5 +108,5 @@ if(BUILD_TESTING AND PROJECT_IS_TOP_LEVEL)
     add_subdirectory(tests)
 endif()
 if(PROJECT_IS_TOP_LEVEL)
-    include(daemon/package/package.cmake) # last: it asks what is installed
+    include(daemon/package/package.cmake) # last, because it needs all install rules
 endif()

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-# The operator's program: no database, no keys, nothing of the daemon's.
+# Builds chapterctl, the operator's program.  It has no database or keys and uses no daemon code.
 # The layers are a library, so that tests can link their parts.
 file(GLOB sources CONFIGURE_DEPENDS */*.c */*/*.c)
 list(FILTER sources EXCLUDE REGEX "/client/(library|pg)/")
@@ -11,7 +11,7 @@ add_executable(chapterctl main.c)
 target_link_libraries(chapterctl PRIVATE client)
 set_target_properties(chapterctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 install(TARGETS chapterctl)
-install(FILES chapterctl.1 DESTINATION ${CMAKE_INSTALL_MANDIR}/man1)
+chapterd_manual(client/doc/chapterctl.1.md)
 configure_file(chapterd-metrics.service.in chapterd-metrics.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-metrics.service DESTINATION lib/systemd/system)
 install(FILES monitoring/alerts.yml monitoring/dashboard.json
@@ -19,7 +19,7 @@ install(FILES monitoring/alerts.yml monitoring/dashboard.json
 
 add_subdirectory(pg)
 
-# The page of `chapterctl web`: files, as they are.
+# The files of the web UI are served and installed unchanged.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/chapterd)
 file(CREATE_LINK ${CMAKE_CURRENT_SOURCE_DIR}/web/page ${PROJECT_BINARY_DIR}/share/chapterd/web
     SYMBOLIC)
@@ -27,7 +27,7 @@ install(DIRECTORY web/page/ DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd/web)
 configure_file(chapterd-web.service.in chapterd-web.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-web.service DESTINATION lib/systemd/system)
 
-# Its entry in the desktop's menu.
+# The web UI's entry in the desktop menu.
 configure_file(desktop/chapterd.desktop.in chapterd.desktop @ONLY)
 configure_file(desktop/open-page ${PROJECT_BINARY_DIR}/share/chapterd/open-page COPYONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd.desktop
@@ -36,7 +36,7 @@ install(PROGRAMS desktop/open-page DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd
 install(FILES web/page/icon.svg DESTINATION ${CMAKE_INSTALL_DATADIR}/icons/hicolor/scalable/apps
     RENAME chapterd.svg)
 
-# Completion, where each shell looks.  Debian's zsh looks elsewhere below /usr than others do.
+# Install the completion scripts where each shell looks.  Debian's zsh uses its own directory.
 set(zsh_completions ${CMAKE_INSTALL_DATADIR}/zsh/site-functions)
 if(CMAKE_INSTALL_PREFIX STREQUAL "/usr" AND EXISTS /etc/debian_version)
     set(zsh_completions ${CMAKE_INSTALL_DATADIR}/zsh/vendor-completions)
@@ -58,7 +58,7 @@ foreach(script IN ITEMS
 endforeach()
 add_custom_target(completion ALL DEPENDS ${completions})
 
-# Texts in other languages; client/po/update keeps them in step with the sources.
+# Translations.  client/po/update keeps them in sync with the sources.
 find_program(CHAPTERD_MSGFMT msgfmt REQUIRED)
 file(GLOB catalogues CONFIGURE_DEPENDS po/*.po)
 foreach(catalogue IN LISTS catalogues)
@@ -73,7 +73,7 @@ foreach(catalogue IN LISTS catalogues)
         DESTINATION ${CMAKE_INSTALL_LOCALEDIR}/${language}/LC_MESSAGES)
 endforeach()
 
-# How people write countries, languages and months is Unicode's and ISO's knowledge, not ours.
+# The names of countries, languages and months come from Unicode's CLDR and from iso-codes.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_path(CHAPTERD_CLDR main/en.xml PATHS /usr/share/unicode/cldr/common NO_DEFAULT_PATH
     DOC "Folder common of Unicode's CLDR")

@@ -12,7 +12,7 @@ file(GLOB sources CONFIGURE_DEPENDS *.c control/*/*.c ${patterns})
 add_library(node STATIC ${sources})
 target_link_libraries(node PUBLIC core io proto PRIVATE UNISTRING::UNISTRING PkgConfig::ZSTD m)
 
-# What `chapterd WORD` does, apart from main, so that tests can link it.
+# The commands of chapterd are a library without main, so that tests can link them.
 file(GLOB sources CONFIGURE_DEPENDS program/*.c)
 list(FILTER sources EXCLUDE REGEX "/main\\.c$")
 add_library(program STATIC ${sources})
@@ -22,7 +22,7 @@ add_executable(chapterd program/main.c)
 target_link_libraries(chapterd PRIVATE program transport)
 set_target_properties(chapterd PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 install(TARGETS chapterd)
-install(FILES chapterd.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8)
+chapterd_manual(daemon/doc/chapterd.8.md)
 configure_file(chapterd.service.in chapterd.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd.service DESTINATION lib/systemd/system)
 install(FILES package/chapterd.sysusers DESTINATION lib/sysusers.d RENAME chapterd.conf)

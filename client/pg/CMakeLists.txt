@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: MPL-2.0
-# chapterd-pg: a program and a package of its own, so that chapters need no libpq.
+# chapterd-pg is a separate program and package, so that other nodes do not need libpq.
 pkg_check_modules(PQ IMPORTED_TARGET libpq>=14)
 if(NOT PQ_FOUND)
     message(STATUS "Without libpq (libpq-dev) chapterd-pg is not built")
     return()
 endif()
 
-# The scripts of the folder schema become arrays: C promises no long texts.
+# Embed the SQL scripts in schema/ as arrays, because C limits the length of string literals.
 function(script_as_array name out)
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS schema/${name}.sql)
     file(READ schema/${name}.sql digits HEX)
@@ -30,7 +30,7 @@ target_link_libraries(chapterd-pg PRIVATE client PkgConfig::PQ)
 target_link_options(chapterd-pg PRIVATE LINKER:--as-needed) # no spreadsheets, no HTTP
 set_target_properties(chapterd-pg PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 install(TARGETS chapterd-pg COMPONENT pg)
-install(FILES chapterd-pg.8 DESTINATION ${CMAKE_INSTALL_MANDIR}/man8 COMPONENT pg)
+chapterd_manual(client/doc/chapterd-pg.8.md COMPONENT pg)
 configure_file(chapterd-pg.service.in chapterd-pg.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-pg.service DESTINATION lib/systemd/system
     COMPONENT pg)
