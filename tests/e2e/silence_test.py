@@ -72,7 +72,10 @@ def cut_for_a_while(f, fr, lu, ways, seconds, stale):
     for node in f.running():
         wait_until(lambda: node.status()["node"]["state"] == "ok", HEARD, node.code + " is ok")
     with open(fr.log) as log:
-        check("link_down" not in log.read(), "fr's links were hurt, too")
+        lost = [line for line in log if "link_down" in line]
+    if stale:  # after this long, fr has rightly given up the connection from lu
+        lost = [line for line in lost if " peer=lu " not in line]
+    check(not lost, "fr lost a connection: %s" % lost)
 
 
 def links_held(*ways, seconds=16, stale=False):
