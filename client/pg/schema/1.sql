@@ -2,7 +2,7 @@
 -- Version 1 creates the tables for records, positions, members and chapters.
 -- Every unique key begins with the column chapter, so that Citus can distribute by it.
 CREATE SCHEMA IF NOT EXISTS chapterd;
-COMMENT ON SCHEMA chapterd IS 'What a node of the federation may see: a copy to read, kept by chapterd-pg(8)';
+COMMENT ON SCHEMA chapterd IS 'A read-only copy of the data that one node may see, maintained by chapterd-pg(8)';
 
 CREATE TABLE chapterd.about (
     version    integer NOT NULL,
@@ -14,9 +14,9 @@ CREATE TABLE chapterd.about (
 );
 ALTER TABLE chapterd.about REPLICA IDENTITY FULL; -- otherwise a publication would forbid updates
 INSERT INTO chapterd.about VALUES (1, '{record,position,heard,member,chapter}');
-COMMENT ON TABLE chapterd.about IS 'One row: the version of this schema, and the node that it follows';
-COMMENT ON COLUMN chapterd.about.tables IS 'Those that chapterd-pg fills';
-COMMENT ON COLUMN chapterd.about.heard IS 'When the node was last heard; about twice a minute while nothing changes';
+COMMENT ON TABLE chapterd.about IS 'One row with the schema version and the node that this database follows';
+COMMENT ON COLUMN chapterd.about.tables IS 'The tables that chapterd-pg fills';
+COMMENT ON COLUMN chapterd.about.heard IS 'The last contact with the node. Updated about twice a minute when nothing changes';
 
 CREATE TABLE chapterd.record (
     chapter text COLLATE "C",
@@ -29,11 +29,11 @@ CREATE TABLE chapterd.record (
     PRIMARY KEY (chapter, id, tier)
 );
 CREATE INDEX record_removals ON chapterd.record (chapter, tier, seq) WHERE removed;
-COMMENT ON TABLE chapterd.record IS 'Each record in each tier, as published. The tables for people are made from it';
-COMMENT ON COLUMN chapterd.record.tier IS 'federation: every node has it; hq: HQ and the chapter itself';
-COMMENT ON COLUMN chapterd.record.removed IS 'A removal has no fields, and stays until its chapter forgets it';
-COMMENT ON COLUMN chapterd.record.type IS '1 member, 2 office, 3 income, 4 chapter, 5 tally; PROTOCOL.md has all';
-COMMENT ON COLUMN chapterd.record.packed IS 'The change in MessagePack: READER.md says how these give the digest';
+COMMENT ON TABLE chapterd.record IS 'Every record in every tier, as published. The other tables are derived from it';
+COMMENT ON COLUMN chapterd.record.tier IS 'federation (visible to every node) or hq (visible to HQ and the chapter)';
+COMMENT ON COLUMN chapterd.record.removed IS 'True for a tombstone, which has no fields and stays until its chapter drops it';
+COMMENT ON COLUMN chapterd.record.type IS '1 member, 2 office, 3 income, 4 chapter, 5 tally. PROTOCOL.md lists all types';
+COMMENT ON COLUMN chapterd.record.packed IS 'The change in MessagePack. READER.md explains how to compute the digest from it';
 
 CREATE TABLE chapterd.heard (
     chapter text COLLATE "C",
@@ -45,10 +45,10 @@ CREATE TABLE chapterd.heard (
     head    bytea NOT NULL,
     PRIMARY KEY (chapter, tier)
 );
-COMMENT ON TABLE chapterd.heard IS 'Where the node stood in each feed when it was last heard';
-COMMENT ON COLUMN chapterd.heard.hash IS 'Of the head';
-COMMENT ON COLUMN chapterd.heard.records IS 'How many the head says, without removals';
-COMMENT ON COLUMN chapterd.heard.head IS 'As its chapter signed it, with the digest';
+COMMENT ON TABLE chapterd.heard IS 'The position of the node in each feed at the last contact';
+COMMENT ON COLUMN chapterd.heard.hash IS 'The hash of the head';
+COMMENT ON COLUMN chapterd.heard.records IS 'The number of records according to the head, without tombstones';
+COMMENT ON COLUMN chapterd.heard.head IS 'The head, with its digest, as the chapter signed it';
 
 CREATE TABLE chapterd.position (
     LIKE chapterd.heard INCLUDING ALL,
@@ -56,8 +56,8 @@ CREATE TABLE chapterd.position (
     written timestamptz NOT NULL DEFAULT now()
 );
 ALTER TABLE chapterd.position ALTER sum SET STORAGE EXTERNAL; -- the sum is incompressible
-COMMENT ON TABLE chapterd.position IS 'Where this database stands in each feed; written in one transaction with the rows';
-COMMENT ON COLUMN chapterd.position.sum IS 'The running sum of the records, which gives the digest';
+COMMENT ON TABLE chapterd.position IS 'The position of this database in each feed, written in the same transaction as the rows';
+COMMENT ON COLUMN chapterd.position.sum IS 'The running sum of the records, from which the digest is computed';
 
 CREATE TABLE chapterd.member (
     chapter      text COLLATE "C",
@@ -88,17 +88,17 @@ CREATE INDEX member_country ON chapterd.member (country);
 CREATE INDEX member_joined ON chapterd.member (joined);
 CREATE INDEX member_expires ON chapterd.member (expires) WHERE expires IS NOT NULL;
 COMMENT ON TABLE chapterd.member IS 'Memberships of any status. A field that is not published to this node is NULL';
-COMMENT ON COLUMN chapterd.member.chapter IS 'The code of the chapter whose member it is; hq for those of HQ';
+COMMENT ON COLUMN chapterd.member.chapter IS 'The code of the chapter, or hq for direct members of HQ';
 COMMENT ON COLUMN chapterd.member.kind IS 'individual, organization or affiliate';
-COMMENT ON COLUMN chapterd.member.status IS 'active, pending, lapsed, suspended or left; figures count the active';
-COMMENT ON COLUMN chapterd.member.mailbox IS 'email in lower case and NFC: search and join by this';
+COMMENT ON COLUMN chapterd.member.status IS 'active, pending, lapsed, suspended or left. Only active members are counted';
+COMMENT ON COLUMN chapterd.member.mailbox IS 'The e-mail address in lower case and Unicode NFC. Use it for searches and joins';
 COMMENT ON COLUMN chapterd.member.unsubscribed IS 'The field mail is "no"';
 COMMENT ON COLUMN chapterd.member.country IS 'ISO 3166-1, two letters';
 COMMENT ON COLUMN chapterd.member.language IS 'BCP 47';
 COMMENT ON COLUMN chapterd.member.expires IS 'The last day of the membership';
-COMMENT ON COLUMN chapterd.member.other IS 'Fields without a column, and values that do not have the form of theirs';
-COMMENT ON COLUMN chapterd.member.updated IS 'By the clock of the chapter';
-COMMENT ON COLUMN chapterd.member.seq IS 'The number of its last change in the feed of the chapter';
+COMMENT ON COLUMN chapterd.member.other IS 'Fields that have no column, and values that do not fit the type of their column';
+COMMENT ON COLUMN chapterd.member.updated IS 'The time of the last change, by the clock of the chapter';
+COMMENT ON COLUMN chapterd.member.seq IS 'The sequence number of the last change in the feed of the chapter';
 
 CREATE TABLE chapterd.chapter (
     chapter text COLLATE "C" PRIMARY KEY,
@@ -111,8 +111,8 @@ CREATE TABLE chapterd.chapter (
 );
 COMMENT ON TABLE chapterd.chapter IS 'The roster: HQ and the chapters';
 COMMENT ON COLUMN chapterd.chapter.state IS 'enrolled, suspended or revoked';
-COMMENT ON COLUMN chapterd.chapter.address IS 'Of its node; NULL if that only dials out';
-COMMENT ON COLUMN chapterd.chapter.id IS 'Of its record in the feed of HQ';
+COMMENT ON COLUMN chapterd.chapter.address IS 'The address of the node. NULL if it accepts no incoming connections';
+COMMENT ON COLUMN chapterd.chapter.id IS 'The id of the roster record in the feed of HQ';
 
 CREATE VIEW chapterd.counts_by_country AS
 SELECT country, count(*) AS memberships,
@@ -127,7 +127,7 @@ SELECT mailbox, min(name) AS name, array_agg(chapter ORDER BY chapter, id) AS ch
        array_agg(id ORDER BY chapter, id) AS ids
 FROM chapterd.member WHERE status = 'active' AND kind = 'individual'
 GROUP BY mailbox, CASE WHEN mailbox IS NULL THEN chapter || id::text END;
-COMMENT ON VIEW chapterd.persons IS 'A row for each person, as HQ counts them: the active individuals of one address, or one who has none';
+COMMENT ON VIEW chapterd.persons IS 'One row per person, as HQ counts them. Active individuals who share an e-mail address are one person';
 
 CREATE VIEW chapterd.growth AS
 SELECT month, count(*) AS joined,
@@ -135,7 +135,7 @@ SELECT month, count(*) AS joined,
 FROM (SELECT date_trunc('month', joined::timestamp)::date AS month
       FROM chapterd.member WHERE status = 'active' AND kind IS NOT NULL) months
 GROUP BY month;
-COMMENT ON VIEW chapterd.growth IS 'The active members of today by month of joining. Who has left is missing, so the past looks too small';
+COMMENT ON VIEW chapterd.growth IS 'Active members by month of joining. Former members are missing, so past figures are too low';
 
 CREATE VIEW chapterd.recipients AS
 SELECT mailbox AS email, regexp_replace(name, '[[:cntrl:]]', ' ', 'g') AS name,
@@ -148,11 +148,11 @@ COMMENT ON VIEW chapterd.recipients IS 'Active members with an address that has 
 
 CREATE VIEW chapterd.sympa AS
 SELECT email, min(name) AS gecos FROM chapterd.recipients GROUP BY email;
-COMMENT ON VIEW chapterd.sympa IS 'Each address of recipients once, with a name: for include_sql_query of Sympa';
+COMMENT ON VIEW chapterd.sympa IS 'The distinct addresses in recipients, with names, for include_sql_query in Sympa';
 
 CREATE VIEW chapterd.mailman AS
 SELECT DISTINCT email FROM chapterd.recipients;
-COMMENT ON VIEW chapterd.mailman IS 'Each address of recipients once: for Mailman';
+COMMENT ON VIEW chapterd.mailman IS 'The distinct addresses in recipients, for Mailman';
 
 CREATE VIEW chapterd.proof AS
 SELECT chapter, tier, coalesce(held.records, 0) AS records, node.records AS node_records,
@@ -163,4 +163,4 @@ FROM chapterd.position here
 FULL JOIN chapterd.heard node USING (chapter, tier)
 FULL JOIN (SELECT chapter, tier, count(*) AS records FROM chapterd.record
            WHERE NOT removed GROUP BY chapter, tier) held USING (chapter, tier);
-COMMENT ON VIEW chapterd.proof IS 'Count and position of each feed beside what the node said when it was last heard. chapterd-pg verify looks at the contents';
+COMMENT ON VIEW chapterd.proof IS 'The count and position of each feed, next to those that the node last reported. Run chapterd-pg verify to check the contents';

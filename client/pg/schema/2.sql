@@ -16,9 +16,9 @@ CREATE TABLE chapterd.office (
     PRIMARY KEY (chapter, id)
 );
 CREATE INDEX office_ends ON chapterd.office (ends);
-COMMENT ON TABLE chapterd.office IS 'Terms of office, past ones too: trustees at hq, officers at their chapter';
-COMMENT ON COLUMN chapterd.office.holder IS 'The name of an officer is for HQ and the own chapter; elsewhere NULL';
-COMMENT ON COLUMN chapterd.office.ends IS 'The last day; NULL for an open end';
+COMMENT ON TABLE chapterd.office IS 'Past and present terms of office. Trustees belong to hq, and officers to their chapter';
+COMMENT ON COLUMN chapterd.office.holder IS 'The name of the holder. For an officer it is NULL except at HQ and at that chapter';
+COMMENT ON COLUMN chapterd.office.ends IS 'The last day of the term. NULL if no end is set';
 
 CREATE TABLE chapterd.income (
     chapter  text COLLATE "C",
@@ -33,8 +33,8 @@ CREATE TABLE chapterd.income (
 );
 CREATE INDEX income_year ON chapterd.income (year);
 COMMENT ON TABLE chapterd.income IS 'The income of the federation, by source and year';
-COMMENT ON COLUMN chapterd.income.amount IS 'In the smallest unit of the currency, such as cents; NULL but at HQ';
-COMMENT ON COLUMN chapterd.income.currency IS 'ISO 4217; NULL but at HQ';
+COMMENT ON COLUMN chapterd.income.amount IS 'The amount in the smallest unit of the currency, such as cents. NULL except at HQ';
+COMMENT ON COLUMN chapterd.income.currency IS 'ISO 4217. NULL except at HQ';
 
 CREATE TABLE chapterd.tally (
     chapter       text COLLATE "C",
@@ -50,8 +50,8 @@ CREATE TABLE chapterd.tally (
     PRIMARY KEY (chapter, id)
 );
 CREATE INDEX tally_date ON chapterd.tally (date);
-COMMENT ON TABLE chapterd.tally IS 'Active members when a day began, as each feed states them now, late ones too. chapterctl days show says which ones count';
-COMMENT ON COLUMN chapterd.tally.chapter IS 'Who published it';
-COMMENT ON COLUMN chapterd.tally.counted IS 'Whose members these are: the same, but where HQ counted in the place of a chapter';
-COMMENT ON COLUMN chapterd.tally.counted_at IS 'The moment that the figures are of; NULL where clocks differed';
-COMMENT ON COLUMN chapterd.tally.countries IS 'Active members by country; "" for those without one';
+COMMENT ON TABLE chapterd.tally IS 'Active members at the start of each count date, as currently published, including late tallies. chapterctl days show lists the ones that count';
+COMMENT ON COLUMN chapterd.tally.chapter IS 'The node that published the tally';
+COMMENT ON COLUMN chapterd.tally.counted IS 'The chapter whose members were counted. It differs from chapter if HQ counted in its place';
+COMMENT ON COLUMN chapterd.tally.counted_at IS 'The time to which the figures refer. NULL if the clocks disagreed';
+COMMENT ON COLUMN chapterd.tally.countries IS 'Active members by country. The key "" is for members without a country';
