@@ -101,7 +101,7 @@ static enum exit_code keep_all(struct session *session, const char *id, const js
     if (session_options(session)->form == OUTPUT_JSON)
         print_json(stdout, said);
     else
-        print_line("this person keeps all %zu memberships and will not be listed again",
+        print_line("this person keeps their %zu memberships and will not be listed again",
                    json_array_size(members));
     return EXIT_OK;
 }

@@ -363,6 +363,10 @@ static bool by_own_nothing(const struct subject *subject, struct finding *out)
         holding += feed_compare(claim->epoch, claim->seq, subject->mine->epoch,
                                 subject->mine->seq) >= 0;
     }
+    if (connected == 0)
+        return finding_is(out, CAUSE_NONE,
+                          "all is well: this node is %s, and no other node is connected",
+                          subject->code);
     return finding_is(
         out, CAUSE_NONE,
         "all is well: this node is %s, and %zu of %zu connected %s %s its latest change",

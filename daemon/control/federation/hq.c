@@ -53,7 +53,7 @@ enum status control_hq(struct request *request, struct mp_writer *writer)
     if (!slice_copy_text(ARGUMENT(request, address)->text, address, sizeof address) ||
         address[0] == '\0' || !address_announceable(address))
         return request_error(request, USAGE, "chapterctl hq hq.example.org:7440",
-                             "HQ's address must have the form HOST:PORT");
+                             "HQ's address must be in the format HOST:PORT");
     if ((link = dial_probe(node, &roster_find(node, "hq")->entry, address)) == NULL)
         return request_error(request, INVALID, "chapterctl hq hq.example.org:7440",
                              "this node cannot connect to that address");
