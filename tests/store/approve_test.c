@@ -90,7 +90,7 @@ static void test_its_chapter_is_there_since(void **state)
     assert_int_equal(ask(hq, &late), ENROL_WAITING);
     assert_int_equal(ask(hq, &fr), ENROL_OK);
     assert_status(approve(hq, &token, &error), EXISTS);
-    assert_non_null(strstr(error, "in the roster already"));
+    assert_non_null(strstr(error, "already in the roster"));
     assert_memory_equal(roster_find(hq->node, "fr")->entry.sign_key, fr.enrol.sign_key,
                         KEY_SIZE);
 }

@@ -23,7 +23,7 @@ static void test_requests_are_strict(void **state)
     id = ask(hq, "counts", "by", "shoe size", NULL, NULL);
     assert_refused(answer_to(hq, id), USAGE, "\"shoe size\"");
     id = ask(hq, "members.get", NULL, NULL, NULL, NULL);
-    assert_refused(answer_to(hq, id), USAGE, "needs \"id\"");
+    assert_refused(answer_to(hq, id), USAGE, "requires the argument \"id\"");
     id = ask(hq, "members.get", "id", "not-an-id", NULL, NULL);
     assert_refused(answer_to(hq, id), USAGE, "a UUID");
     id = ask(hq, "members.list", "limit", "many", NULL, NULL);
@@ -217,7 +217,7 @@ static void test_a_dropped_turn_says_so(void **state)
     }
     turns(hq, 1);
     assert_true(reply_to(id, &reply));
-    assert_refused(reply, NO_SPACE, "nothing of this was done");
+    assert_refused(reply, NO_SPACE, "Nothing was changed");
     assert_int_equal(uint_of(ask_ok(hq, "counts", NULL, NULL, NULL, NULL), "memberships"), 0);
     put_members(hq, &member, 1);
     assert_int_equal(uint_of(ask_ok(hq, "counts", NULL, NULL, NULL, NULL), "memberships"), 1);
@@ -239,7 +239,7 @@ static void test_a_dropped_turn_is_read_again(void **state)
         assert_false(reply_to(counts, &reply));
     }
     turns(hq, 2);
-    assert_refused(answer_to(hq, put), NO_SPACE, "nothing of this was done");
+    assert_refused(answer_to(hq, put), NO_SPACE, "Nothing was changed");
     assert_refused(answer_to(hq, nobody), NOT_FOUND, "xx");
     reply = answer_to(hq, counts);
     assert_int_equal(reply.code, OK);
@@ -459,7 +459,7 @@ static void test_status_and_the_rest(void **state)
                      STORE_FORMAT);
     assert_text(ask_ok(hq, "invite", "chapter", "fr", NULL, NULL), "chapter", "fr");
     assert_refused(answer_to(hq, ask(hq, "verify", "against", "hq", NULL, NULL)), USAGE,
-                   "this very node");
+                   "cannot be compared with itself");
     assert_refused(answer_to(hq, ask(hq, "verify", "against", "fr", NULL, NULL)), NOT_FOUND,
                    "fr");
 }

@@ -85,14 +85,15 @@ static void test_what_hq_lacks(void **state)
     monotonic_ms += 9999;
     assert_at_hq(hq, 5, 14, "none", ""); /* news of it may be on the way */
     monotonic_ms++;
-    assert_at_hq(hq, 5, 15, "not-taken", "HQ lacks 5 changes of hq, some for 15 s");
-    assert_true(has_alarm(hq, "HQ lacks 5 changes"));
+    assert_at_hq(hq, 5, 15, "not-taken",
+                 "5 changes have been waiting for up to 15 s to reach HQ");
+    assert_true(has_alarm(hq, "5 changes have been waiting"));
     /* it has the first three: since when it lacks the others was not forgotten */
     hq_has(hq, first + 3);
     assert_at_hq(hq, 2, 10, "none", "");
     monotonic_ms += 5000;
-    assert_at_hq(hq, 2, 15, "behind", "it is taking them");
-    assert_false(has_alarm(hq, "HQ lacks"));
+    assert_at_hq(hq, 2, 15, "behind", "HQ is catching up");
+    assert_false(has_alarm(hq, "been waiting"));
     hq_has(hq, first + 5);
     assert_at_hq(hq, 0, 0, "none", "");
 }
@@ -112,7 +113,7 @@ static void test_why(void **state)
     hq->node->links->contacts[peer].changed_ms = monotonic_ms - 70000;
     hq->node->feeds->peers[peer]->up = false;
     memset(stored_at_hq(hq), 0, sizeof(struct replica_claim)); /* as when a link goes */
-    assert_at_hq(hq, 1, 60, "hq-away", "it is not reached");
+    assert_at_hq(hq, 1, 60, "hq-away", "HQ is offline");
     hq->node->links->contacts[peer].changed_ms = 0;
     for (size_t i = 0; i < hq->node->roster->count; i++)
         hq->node->roster->list[i]->entry.records_max = 1;

@@ -20,10 +20,10 @@ static void test_all_well(void **state)
     struct hq *hq = *state;
 
     (void)healthy(hq);
-    assert_true(tells(hq, "nothing that others wrote"));
-    assert_true(tells(hq, "for this daemon's user alone"));
-    assert_true(tells(hq, "no other program keeps"));
-    assert_true(tells(hq, "0 have the same, 1 an older one"));
+    assert_true(tells(hq, "show no problem with this clock"));
+    assert_true(tells(hq, "only the daemon's user can access"));
+    assert_true(tells(hq, "no other program is holding"));
+    assert_true(tells(hq, "0 with the same version, 1 with an older one"));
 }
 
 static void test_a_clock_that_was_never_set(void **state)
@@ -43,10 +43,10 @@ static void test_a_newer_version(void **state)
     (void)healthy(hq);
     (void)peer_of(hq, "fr", true);
     hq->node->links->contacts[feeds_find_peer(hq->node, "lu")].software = 0x7f0203;
-    assert_false(tells(hq, "newer")); /* one alone may claim anything */
+    assert_false(tells(hq, "other nodes run version")); /* one alone may claim anything */
     hq->node->links->contacts[feeds_find_peer(hq->node, "fr")].software = 0x7f0304;
-    assert_true(tells(hq, "others have 127.2.3, which is newer"));
-    assert_true(tells(hq, "install chapterd 127.2.3 here"));
+    assert_true(tells(hq, "other nodes run version 127.2.3, but this node still runs"));
+    assert_true(tells(hq, "install chapterd 127.2.3 on this machine"));
 }
 
 /* Who does not say that it knows the question is not asked. */
@@ -57,7 +57,7 @@ static void test_nobody_who_could_try(void **state)
     (void)healthy(hq);
     assert_true(tells(hq, "needs no open port"));
     memcpy(hq->node->self->listen, "127.0.0.1:7440", sizeof "127.0.0.1:7440");
-    assert_true(tells(hq, "no connected node has tried"));
+    assert_true(tells(hq, "no peer has tested"));
     assert_int_equal(hq->node->reach_probe->asked_ms, 0);
 }
 
@@ -105,7 +105,7 @@ static void test_a_reader_that_stays(void **state)
     assert_true(tells(hq, remedy));
     assert_int_equal(kill(child, SIGTERM), 0);
     assert_int_equal(waitpid(child, NULL, 0), child);
-    assert_true(tells(hq, "no other program keeps"));
+    assert_true(tells(hq, "no other program is holding"));
     close(pipes[0]);
 }
 

@@ -27,8 +27,8 @@ static void test_all_well(void **state)
     struct hq *hq = *state;
 
     (void)healthy(hq);
-    assert_cause(hq, "fr", "none", "current", "heard 1 s ago");
-    assert_cause(hq, "hq", "none", "current", "other nodes connected: 1, ");
+    assert_cause(hq, "fr", "none", "current", "heard from 1 s ago");
+    assert_cause(hq, "hq", "none", "current", " of 1 connected peer ");
 }
 
 static void test_silence(void **state)
@@ -37,11 +37,11 @@ static void test_silence(void **state)
     struct node_feed *feed = healthy(hq);
 
     monotonic_ms = feed->replica.beat_at_ms + BEAT_QUIET_MS;
-    assert_cause(hq, "fr", "none", "current", "heard 35 s ago");
+    assert_cause(hq, "fr", "none", "current", "heard from 35 s ago");
     monotonic_ms++;
     assert_cause(hq, "fr", "unreachable", "current", "stale in 54 s");
     monotonic_ms = feed->replica.beat_at_ms + BEAT_FRESH_MS;
-    assert_cause(hq, "fr", "unreachable", "stale", "as of change 5");
+    assert_cause(hq, "fr", "unreachable", "stale", "up to change 5");
 }
 
 /* A link that was there tells sooner than the missing beat. */
@@ -71,7 +71,7 @@ static void test_a_lost_link_tells_first(void **state)
     link->last_seen_ms = monotonic_ms - LINK_QUIET_MS - 1;
     feed->replica.beat_at_ms = monotonic_ms - 10;
     feed->beat_peer = feeds_find_peer(hq->node, "lu");
-    assert_cause(hq, "fr", "none", "current", "heard over lu");
+    assert_cause(hq, "fr", "none", "current", "arrives through lu");
 }
 
 static void test_not_heard_since_the_start(void **state)
@@ -83,9 +83,9 @@ static void test_not_heard_since_the_start(void **state)
     hq->node->self->started_ms = monotonic_ms - BEAT_QUIET_MS;
     assert_cause(hq, "fr", "starting", "stale", "started 35 s ago");
     monotonic_ms++;
-    assert_cause(hq, "fr", "unreachable", "stale", "no node that this one hears");
+    assert_cause(hq, "fr", "unreachable", "stale", "no connected node has heard from fr");
     memset(feed->replica.feed.tier, 0, sizeof feed->replica.feed.tier);
-    assert_cause(hq, "fr", "never-met", "stale", "has not run yet");
+    assert_cause(hq, "fr", "never-met", "stale", "has not been started yet");
 }
 
 /* A beat that echoes none of HQ's newer ones proves nothing, however lately it came. */
@@ -95,7 +95,7 @@ static void test_delay(void **state)
     struct node_feed *feed = healthy(hq);
 
     feed->replica.beat.hq_counter = 0;
-    assert_cause(hq, "fr", "delayed", "stale", "older than 90 s");
+    assert_cause(hq, "fr", "delayed", "stale", "more than 90 s old");
 }
 
 static void test_behind(void **state)
@@ -109,12 +109,12 @@ static void test_behind(void **state)
     feed->replica.tier[TIER_FEDERATION].target = (struct replica_claim){ 1, 9 };
     feed->replica.tier[TIER_FEDERATION].behind_since_ms = monotonic_ms - 7000;
     assert_cause(hq, "fr", "behind", "behind",
-                 "has 4 changes that are not here yet, for 7 s: no node that is connected");
+                 "4 changes behind fr and has been behind for 7 s. No connected node has");
     lu->claim[index][TIER_FEDERATION] = (struct replica_claim){ 1, 9 };
-    assert_cause(hq, "fr", "behind", "behind", "lu has them");
+    assert_cause(hq, "fr", "behind", "behind", "lu has the missing data");
     memset(feed->replica.tier, 0, sizeof feed->replica.tier);
     feed->replica.feed.tier[TIER_HQ].seq = 3;
-    assert_cause(hq, "fr", "behind", "current", "neither names nor e-mail addresses");
+    assert_cause(hq, "fr", "behind", "current", "cannot see names and e-mail addresses");
 }
 
 static void test_paused(void **state)
@@ -127,18 +127,18 @@ static void test_paused(void **state)
     feed->over_quota = true;
     assert_cause(hq, "fr", "over-limit", "current", "200000");
     hq->node->turn->full_since_ms = monotonic_ms;
-    assert_cause(hq, "fr", "full-disk", "current", "nothing can be written");
-    assert_cause(hq, "hq", "full-disk", "current", "nothing can be written");
+    assert_cause(hq, "fr", "full-disk", "current", "cannot save any changes");
+    assert_cause(hq, "hq", "full-disk", "current", "cannot save any changes");
     feed->replica.feed.freeze = FREEZE_DIVERGED;
     feed->replica.feed.freeze_epoch = 1;
-    assert_cause(hq, "fr", "diverged", "forked", "does not follow");
+    assert_cause(hq, "fr", "diverged", "forked", "contradicts its earlier data");
     feed->replica.feed.freeze = FREEZE_FORKED;
-    assert_cause(hq, "fr", "forked", "forked", "directory was copied");
+    assert_cause(hq, "fr", "forked", "forked", "directory is copied");
     enrol(hq, "fr", CHAPTER_SUSPENDED);
     assert_cause(hq, "fr", "quarantined", "forked", "suspended");
     feed->replica.feed.freeze = FREEZE_NONE;
     enrol(hq, "fr", CHAPTER_REVOKED);
-    assert_cause(hq, "fr", "revoked", "revoked", "nothing is taken");
+    assert_cause(hq, "fr", "revoked", "revoked", "no longer accepted");
 }
 
 /* A turn that met something damaged is dropped; that is said, and reading goes on. */
@@ -149,18 +149,18 @@ static void test_a_damaged_part(void **state)
     (void)healthy(hq);
     (void)turn_check(hq->node, STORE_DAMAGED);
     turns(hq, 1);
-    assert_cause(hq, "hq", "full-disk", "current", "a part of the store is damaged");
+    assert_cause(hq, "hq", "full-disk", "current", "part of the store is damaged");
 }
 
 static void test_alone(void **state)
 {
     struct hq *hq = *state;
 
-    assert_cause(hq, "hq", "none", "current", "other nodes connected: 0");
+    assert_cause(hq, "hq", "none", "current", "no other node is connected");
     (void)healthy(hq);
     (void)peer_of(hq, "lu", false);
-    assert_cause(hq, "fr", "alone", "current", "no chapter dials it");
-    assert_cause(hq, "hq", "alone", "current", "Edits are kept");
+    assert_cause(hq, "fr", "alone", "current", "No chapter is connecting to it");
+    assert_cause(hq, "hq", "alone", "current", "Your edits are saved here");
 }
 
 static void test_own_feed(void **state)
@@ -173,7 +173,7 @@ static void test_own_feed(void **state)
     assert_cause(hq, "hq", "clock", "current", "never set");
     own->replica.feed.freeze = FREEZE_FORKED;
     own->replica.feed.freeze_epoch = 1;
-    assert_cause(hq, "hq", "forked", "forked", "frozen everywhere");
+    assert_cause(hq, "hq", "forked", "forked", "frozen on all nodes");
     own->replica.feed.freeze = FREEZE_NONE;
     hq->node->signing->recovering = true;
     hq->node->signing->proven_seq = 99;
@@ -181,13 +181,13 @@ static void test_own_feed(void **state)
     assert_cause(hq, "hq", "recovering", "current", "change 99 of hq");
     hq->node->self->is_hq = false; /* as at a chapter */
     own->over_quota = true;
-    assert_cause(hq, "hq", "recovering", "current", "larger than the roster allows");
+    assert_cause(hq, "hq", "recovering", "current", "exceeds the size limit that HQ set");
     own->over_quota = false;
     hq->node->signing->phase = EPOCH_BEGINNING;
-    assert_cause(hq, "hq", "recovering", "current", "HQ alone, which is not reached");
+    assert_cause(hq, "hq", "recovering", "current", "HQ is offline, and it has the only copy");
     hq->node->self->is_hq = true;
     hq->node->signing->locked_out = true;
-    assert_cause(hq, "hq", "quarantined", "current", "reaches it over HQ");
+    assert_cause(hq, "hq", "quarantined", "current", "reach that daemon through HQ");
 }
 
 static void test_a_record_from_the_future(void **state)
@@ -208,7 +208,7 @@ static void test_a_record_from_the_future(void **state)
     wall_ms -= 300000;
     assert_cause(hq, "fr", "none", "current", "all is well");
     wall_ms -= 1000;
-    assert_cause(hq, "fr", "clock", "current", "5 min ahead");
+    assert_cause(hq, "fr", "clock", "current", "5 min in the future");
 }
 
 static void test_who_is_meant(void **state)

@@ -130,7 +130,7 @@ static void test_at_a_chapter(void **state)
     assert_int_equal(term.epoch, 1);
     assert_true(roster_admit(hq->node, PORT_XPUB, fr.curve_key));
     assert_true(hq->node->feeds->list[feeds_find(hq->node, "fr")]->replica.fetchable);
-    assert_true(alarm_says(hq, "last good roster"));
+    assert_true(alarm_says(hq, "last valid list of chapters"));
     assert_true(alarm_says(hq, "recovery key"));
 }
 

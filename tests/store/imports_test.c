@@ -105,7 +105,7 @@ static void test_a_removed_member_comes_back_for_30_days(void **state)
     (void)ask_ok(hq, "members.restore", "id", id, NULL, NULL);
     assert_text(only_member(hq, id), "email", "ann@example.org");
     assert_refused(answer_to(hq, ask(hq, "members.restore", "id", id, NULL, NULL)), REFUSED,
-                   "not removed");
+                   "has not been removed");
     begin(hq);
     assert_int_equal(ask_with_number(hq, "import.undo", 2).code,
                      OK); /* Ann came back already */
@@ -294,7 +294,7 @@ static void test_a_full_store_ends_it(void **state)
     id = ask_raw(hq, "import.undo", mp_writer_bytes(&writer));
     drop_turn = true;
     turns(hq, 1);
-    assert_refused(answer_to(hq, id), NO_SPACE, "what it did before stays");
+    assert_refused(answer_to(hq, id), NO_SPACE, "its earlier changes are saved");
     assert_int_equal(member_count(hq), 1);
 }
 

@@ -80,7 +80,8 @@ static void test_a_changed_row_is_found(void **state)
     assert_int_equal(uint_of(verify_deep(hq), "ok"), 0);
     difference = element_of(verify_deep(hq), "differences", 0);
     assert_text(difference, "chapter", "hq");
-    assert_text(difference, "reason", "the rows are not those of the signed head");
+    assert_text(difference, "reason",
+                "the stored records do not match what the chapter signed");
 }
 
 static void test_a_changed_sum_is_found(void **state)
@@ -97,7 +98,7 @@ static void test_a_changed_sum_is_found(void **state)
     assert_ok(store_commit_turn(&txn));
     assert_int_equal(uint_of(verify_shallow(hq), "ok"), 0);
     assert_text(element_of(verify_deep(hq), "differences", 0), "reason",
-                "the stored sums are not those of the rows");
+                "the stored checksums do not match the stored records");
 }
 
 static void test_a_changed_counter_is_found(void **state)
@@ -112,7 +113,7 @@ static void test_a_changed_counter_is_found(void **state)
     assert_ok(store_census_add(&txn, own_generation(hq), key, 1));
     assert_ok(store_commit_turn(&txn));
     assert_text(element_of(verify_deep(hq), "differences", 0), "reason",
-                "the counters are not those of the rows");
+                "the member counts do not match the stored records");
 }
 
 static void test_the_replica_is_told(void **state)
@@ -193,7 +194,7 @@ static void test_many_need_a_word(void **state)
     assert_int_equal(hq->node->lapse->asked, 20);
     status = ask_ok(hq, "status", NULL, NULL, NULL, NULL);
     assert_text(element_of(status, "alarms", 0), "remedy",
-                "chapterctl members lapse --confirm");
+                "chapterctl members lapse --confirm   (marks them as lapsed)");
     reply = answer_to(hq, ask(hq, "members.lapse", NULL, NULL, NULL, NULL));
     assert_int_equal(uint_of(reply.result, "due"), 20);
     assert_int_equal(uint_of(reply.result, "lapsed"), 0);

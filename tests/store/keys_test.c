@@ -136,7 +136,7 @@ static void test_who_may_rotate(void **state)
     put_many(hq, 1, NULL);
     memcpy(hq->node->self->genesis.recovery_key, recovery.public_key, KEY_SIZE);
     assert_status(keys_rotate(hq->node, &other, &error), REFUSED);
-    assert_non_null(strstr(error, "not the recovery key"));
+    assert_non_null(strstr(error, "not this federation's recovery key"));
     hq->node->self->is_hq = false;
     assert_status(keys_rotate(hq->node, &recovery, &error), REFUSED);
     assert_non_null(strstr(error, "only HQ"));

@@ -23,18 +23,18 @@ static void test_form(void **state)
         { "listn = 1\n", 1, "listn", "listen" },
         { "\nstore_sice = 1\n", 2, "store_sice", "did you mean store_size?" },
         { "x = 1\n", 1, "\"x\"", "core_dumps" },
-        { "listen = 1\n\nlisten = 2\n", 3, "above already", "remove" },
+        { "listen = 1\n\nlisten = 2\n", 3, "already appears on an earlier line", "remove" },
         { "\tlisten = 1\n", 1, "tab", "spaces" },
         { "listen = 1\r\n", 1, "Windows", "Unix" },
         { "# \x1b[2J\n", 1, "control", "" },
-        { "  listen = 1\n", 1, "multiple of 4", "" },
+        { "  listen = 1\n", 1, "the line is indented", "" },
         { "a\n    listen = 1\n", 1, "NAME = VALUE", "" },
-        { "listen = 1\n    advertise = 1\n", 2, "indented", "" },
+        { "listen = 1\n    advertise = 1\n", 2, "the setting is indented", "" },
         { "listen\n", 1, "NAME = VALUE", "" },
         { "listen: 1\n", 1, "NAME = VALUE", "" },
         { "= 1\n", 1, "NAME = VALUE", "" },
-        { "listen = \"1\n", 1, "does not end", "" },
-        { "listen = \"1\" 2\n", 1, "behind the closing quote", "" },
+        { "listen = \"1\n", 1, "closing quote is missing", "" },
+        { "listen = \"1\" 2\n", 1, "after the closing quote", "" },
     };
 
     (void)state;
@@ -193,35 +193,35 @@ static void test_load(void **state)
 
 /* --- the manual page ---------------------------------------------------------------------- */
 
-static void assert_has(const char *page, const char *before, const char *name)
+/* Check that the given section of the page has a subsection with this name. */
+static void assert_has(const char *page, const char *section, const char *name)
 {
-    char line[128];
-    size_t size = (size_t)snprintf(line, sizeof line, "\n%s", before);
+    char heading[128];
+    const char *start, *end, *found;
 
-    for (; *name != '\0' && size + 3 < sizeof line; name++) {
-        if (*name == '-')
-            line[size++] = '\\';
-        line[size++] = *name;
-    }
-    line[size++] = '\n';
-    line[size] = '\0';
-    if (strstr(page, line) == NULL)
-        fail_msg("chapterd.8 has no line \"%s\"", line + 1);
+    (void)snprintf(heading, sizeof heading, "\n## %s\n", section);
+    assert_non_null(start = strstr(page, heading));
+    assert_non_null(end = strstr(start + 1, "\n## "));
+    (void)snprintf(heading, sizeof heading, "\n### %s\n", name);
+    found = strstr(start, heading);
+    if (found == NULL || found > end)
+        fail_msg("chapterd.8.md has no heading \"### %s\" under \"%s\"", name, section);
 }
 
 static void test_manual(void **state)
 {
-    static char page[32 * 1024];
-    FILE *file = fopen(CHAPTERD_SOURCE_DIR "/daemon/chapterd.8", "r");
+    static char page[64 * 1024];
+    FILE *file = fopen(CHAPTERD_SOURCE_DIR "/daemon/doc/chapterd.8.md", "r");
 
     (void)state;
     assert_non_null(file);
     page[fread(page, 1, sizeof page - 1, file)] = '\0';
+    assert_true(feof(file));
     assert_int_equal(fclose(file), 0);
-#define HAS_SETTING(name, form, initial, effect, help) assert_has(page, ".B ", #name);
+#define HAS_SETTING(name, form, initial, effect, help) assert_has(page, "Configuration", #name);
     SETTING_TABLE(HAS_SETTING)
 #undef HAS_SETTING
-#define HAS_COMMAND(name, function, arguments, help) assert_has(page, ".SS ", name);
+#define HAS_COMMAND(name, function, arguments, help) assert_has(page, "Commands", name);
     COMMAND_TABLE(HAS_COMMAND)
 #undef HAS_COMMAND
 }

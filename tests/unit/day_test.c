@@ -64,7 +64,7 @@ static void refuses_what_hq_signed_wrongly(void **state)
     made.day.result.terms.rates[0] = INT32_MIN;
     assert_problem("result is malformed");
     made.day.result.count--;
-    assert_problem("not those that HQ signed");
+    assert_problem("not the ones that HQ signed");
     made.records[2].tally.date++;
     assert_problem("another federation or date");
     made.records[2].tally.federation[0]++;
@@ -72,11 +72,11 @@ static void refuses_what_hq_signed_wrongly(void **state)
     memcpy(made.records[2].tally.code, "hq", 3);
     assert_problem("twice");
     made.keys[0] = NULL;
-    assert_problem("not signed by its key");
+    assert_problem("member count has an invalid signature");
     made.keys[2] = made.keys[0];
     assert_problem("two chapters");
     made.keys[1] = &sample_get()->recovery;
-    assert_problem("HQ's own tally");
+    assert_problem("HQ's own member count");
     made.succeeded_by = &sample_get()->fr;
     assert_problem("old and the new key");
     made.succession.until_seq++;

@@ -172,14 +172,14 @@ static void test_reasons(void **state)
     assert_refused("chapterd10.AAAA", "newer version");
     assert_refused("chapterd1.", "cut short");
     assert_refused("chapterd1.AAAA", "cut short");
-    assert_refused("chapterd1.AAA*", "a character that no token has");
+    assert_refused("chapterd1.AAA*", "a character that cannot occur in a token");
     assert_refused("chapterd1.AAAAAAAAAAAA", "checksum");
     format_sample(text);
     text[strlen(text) - 10] = '=';
-    assert_refused(text, "a character that no token has");
+    assert_refused(text, "a character that cannot occur in a token");
     memcpy(long_text, "chapterd1.", 10);
     memset(long_text + 10, 'A', sizeof long_text - 11);
-    assert_refused(long_text, "longer than any token");
+    assert_refused(long_text, "it is too long");
 }
 
 /* Packs like token_format, but says what it is told: the checksum is right, the content not. */
@@ -220,7 +220,7 @@ static void assert_content_refused(const struct token *token, uint64_t version, 
     char text[TOKEN_SIZE_MAX];
 
     pack(token, version, elements, extra, text);
-    assert_refused(text, "not an invitation");
+    assert_refused(text, "does not contain an invitation");
 }
 
 static void test_content(void **state)

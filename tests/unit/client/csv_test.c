@@ -126,31 +126,34 @@ static const struct {
     { TEXT("name,n\n\" a \" , b \n"), ',', "1:name|n\n2: a |b\n" },
     { TEXT("name,n\n\"\",\"\"\"\"\n"), ',', "1:name|n\n2:|\"\n" },
     { TEXT("name,n\nA\"B,c\nD,e\n"), ',',
-      "1:name|n\n2!a quote stands where none may be\n3:D|e\n" },
+      "1:name|n\n2!the row has a misplaced quotation mark\n3:D|e\n" },
     { TEXT("name,n\n\"A\"B,c\nD,e\n"), ',',
-      "1:name|n\n2!a quote stands where none may be\n3:D|e\n" },
+      "1:name|n\n2!the row has a misplaced quotation mark\n3:D|e\n" },
     { TEXT("name,n\nA,\"b\nC,d\nE,f\n"), ',',
-      "1:name|n\n2!a quote is opened and never closed\n3:C|d\n4:E|f\n" },
-    { TEXT("name,n\nA,\"b"), ',', "1:name|n\n2!a quote is opened and never closed\n" },
+      "1:name|n\n2!the row has a quotation mark that is never closed\n3:C|d\n4:E|f\n" },
+    { TEXT("name,n\nA,\"b"), ',',
+      "1:name|n\n2!the row has a quotation mark that is never closed\n" },
     /* a quote that another row's quote closes: nothing of what lies between is lost, and what
      * may be the rest of the broken row is not taken for one */
     { TEXT("name,n\nA,\"b\nC,d\nrest\nE,\"f\"\nG\n"), ',',
-      "1:name|n\n2!a quote stands where none may be\n3:C|d\n"
+      "1:name|n\n2!the row has a misplaced quotation mark\n3:C|d\n"
       "4!seems to belong to the broken row in line 2\n5:E|f\n6:G\n" },
     { TEXT("name,n\n\"A\"B,c\nshort\n"), ',',
-      "1:name|n\n2!a quote stands where none may be\n3:short\n" },
+      "1:name|n\n2!the row has a misplaced quotation mark\n3:short\n" },
     /* a broken row within what a broken row reached */
     { TEXT("name,n\nA,\"b\nC\"D,e\nrest\nE\",f\n\nG,\"h\"\n"), ',',
-      "1:name|n\n2!a quote stands where none may be\n3!a quote stands where none may be\n"
-      "4:rest\n5!a quote stands where none may be\n7:G|h\n" },
+      "1:name|n\n2!the row has a misplaced quotation mark\n3!the row has a misplaced quotation "
+      "mark\n"
+      "4:rest\n5!the row has a misplaced quotation mark\n7:G|h\n" },
     { TEXT("name,n\n\"A,b\n\"C\"\"\n,d"), ',',
-      "1:name|n\n2!a quote stands where none may be\n3!a quote is opened and never closed\n"
+      "1:name|n\n2!the row has a misplaced quotation mark\n3!the row has a quotation mark that "
+      "is never closed\n"
       "4:|d\n" },
     /* bytes that are no text */
-    { TEXT("name,n\nA,b\0c\nD,e\n"), ',', "1:name|n\n2!column 2 holds a NUL byte\n3:D|e\n" },
-    { TEXT("name,n\nA\xff,b\nD,e\n"), ',', "1:name|n\n2!column 1 is not UTF-8\n3:D|e\n" },
+    { TEXT("name,n\nA,b\0c\nD,e\n"), ',', "1:name|n\n2!column 2 contains a NUL byte\n3:D|e\n" },
+    { TEXT("name,n\nA\xff,b\nD,e\n"), ',', "1:name|n\n2!column 1 is not valid UTF-8\n3:D|e\n" },
     { TEXT("name,n\nA,\"\xed\xa0\x80\"\n\0\n"), ',',
-      "1:name|n\n2!column 2 is not UTF-8\n3!column 1 holds a NUL byte\n" },
+      "1:name|n\n2!column 2 is not valid UTF-8\n3!column 1 contains a NUL byte\n" },
     { TEXT("name,n\n1\n1,2,3\n"), ',', "1:name|n\n2:1\n3:1|2|3\n" },
 };
 
@@ -347,7 +350,7 @@ static void check_huge(struct huge_source *huge, const char *expected)
     csv_reader_close(&reader);
 }
 
-#define TOO_LARGE_TEXT "!a field is larger than 16 KiB\n"
+#define TOO_LARGE_TEXT "!a cell is larger than 16 KiB\n"
 
 static void test_huge_fields_take_no_memory(void **state)
 {
@@ -367,7 +370,8 @@ static void test_huge_fields_take_no_memory(void **state)
         "2" TOO_LARGE_TEXT "131075:C|d\n",
         "2" TOO_LARGE_TEXT,
         "2" TOO_LARGE_TEXT,
-        "2!a quote stands where none may be\n3!a quote stands where none may be\n4:C|d\n",
+        "2!the row has a misplaced quotation mark\n3!the row has a misplaced quotation "
+        "mark\n4:C|d\n",
         "2" TOO_LARGE_TEXT "3:C|d\n",
         "2:C|d\n",
     };

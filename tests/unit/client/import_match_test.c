@@ -161,30 +161,33 @@ static void test_matching(void **state)
     /* a list that was numbered anew: whoever has the e-mail and the name, or a question */
     check_rows(members, (const char *[]){ "|c-3|Zoé Durand|zoe@example.org", NULL },
                (const char *[]){ "7" });
-    check_rows(members, (const char *[]){ "|c-3|Luc Roy|luc@example.org", NULL },
-               (const char *[]){ "review: the member with this number has another name" });
+    check_rows(
+        members, (const char *[]){ "|c-3|Luc Roy|luc@example.org", NULL },
+        (const char *[]){ "review: the member with this member number has a different name" });
     check_rows(members, (const char *[]){ "|c-3|Office|new@example.org", NULL },
                (const char *[]){ "9" });
     check_rows(members, (const char *[]){ "||ZOE\xcc\x81 durand | zoe@example.ORG", NULL },
                (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Jean Martin|", NULL }, (const char *[]){ "8" });
-    check_rows(members, (const char *[]){ "||Office|", NULL },
-               (const char *[]){ "review: a member has this name, and nothing else tells" });
+    check_rows(
+        members, (const char *[]){ "||Office|", NULL },
+        (const char *[]){ "review: a member has the same name, and no other detail shows" });
     check_rows(members, (const char *[]){ "||Jean Martin|jean@example.org", NULL },
                (const char *[]){ "new" });
     check_rows(members, (const char *[]){ "|x-9|Jean Martin|", NULL },
                (const char *[]){ "new" });
     /* keys that contradict each other */
     check_rows(members, (const char *[]){ ID_A "|c-3|X|", NULL },
-               (const char *[]){ "review: another member has this external id" });
-    check_rows(members, (const char *[]){ "01890a5d-ac96-774b-bcce-b302099a8050|c-3|X|", NULL },
-               (const char *[]){ "review: the member with this external id has another id" });
+               (const char *[]){ "review: this external id belongs to a different member" });
     check_rows(
-        members,
-        (const char *[]){ "01890a5d-ac96-774b-bcce-b302099a8050||Zoé Durand|"
-                          "zoe@example.org",
-                          NULL },
-        (const char *[]){ "review: the member with this e-mail and name has another id" });
+        members, (const char *[]){ "01890a5d-ac96-774b-bcce-b302099a8050|c-3|X|", NULL },
+        (const char *[]){ "review: the member with this external id has a different id" });
+    check_rows(members,
+               (const char *[]){ "01890a5d-ac96-774b-bcce-b302099a8050||Zoé Durand|"
+                                 "zoe@example.org",
+                                 NULL },
+               (const char *[]){
+                   "review: the member with this e-mail address and name has a different id" });
 }
 
 static void test_shared_mailboxes_are_never_merged(void **state)
@@ -196,9 +199,9 @@ static void test_shared_mailboxes_are_never_merged(void **state)
 
     (void)state;
     check_rows(members, (const char *[]){ "||Léa Durand|ZOE@example.org", NULL },
-               (const char *[]){ "review: a member of another name has this e-mail" });
+               (const char *[]){ "review: a member with a different name has this e-mail" });
     check_rows(members, (const char *[]){ "|x-1|Léa Durand|zoe@example.org", NULL },
-               (const char *[]){ "review: a member of another name has this e-mail" });
+               (const char *[]){ "review: a member with a different name has this e-mail" });
     /* a fresh id says that it is another person */
     check_rows(members, (const char *[]){ ID_B "||Léa Durand|zoe@example.org", NULL },
                (const char *[]){ "new" });
@@ -206,11 +209,13 @@ static void test_shared_mailboxes_are_never_merged(void **state)
     check_rows(
         members,
         (const char *[]){ "||A|info@example.org", "||B|Info@example.org", "||C|c@x", NULL },
-        (const char *[]){ "review: the file has this e-mail with different names",
-                          "review: the file has this e-mail with different names", "new" });
-    check_rows(members,
-               (const char *[]){ "||Zoé Durand|zoe@example.org", "||B|zoe@example.org", NULL },
-               (const char *[]){ "7", "review: a member of another name has this e-mail" });
+        (const char *[]){ "review: the file has this e-mail address under different names",
+                          "review: the file has this e-mail address under different names",
+                          "new" });
+    check_rows(
+        members,
+        (const char *[]){ "||Zoé Durand|zoe@example.org", "||B|zoe@example.org", NULL },
+        (const char *[]){ "7", "review: a member with a different name has this e-mail" });
 }
 
 /* A couple or a club: who has a number of their own is nobody else. */
@@ -229,7 +234,7 @@ static void test_one_mailbox_and_own_numbers(void **state)
     check_rows(members, (const char *[]){ "|2|A|a@x", "||B|a@x", NULL },
                (const char *[]){ "new", "review: the file has this e-mail" });
     check_rows(members, (const char *[]){ "||Léa Durand|d@x", NULL },
-               (const char *[]){ "review: a member of another name has this e-mail" });
+               (const char *[]){ "review: a member with a different name has this e-mail" });
 }
 
 /* However a name is written; but the mailbox must be the same. */
@@ -248,7 +253,7 @@ static void test_spellings_of_a_name(void **state)
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
         check_rows(members, (const char *[]){ names[i], NULL }, (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Zoé Petit|z@x", NULL },
-               (const char *[]){ "review: a member of another name has this e-mail" });
+               (const char *[]){ "review: a member with a different name has this e-mail" });
 }
 
 /* A list without e-mail addresses, or with new ones: by name and what else agrees. */
@@ -265,12 +270,14 @@ static void test_names_with_what_else_agrees(void **state)
     check_rows(members, (const char *[]){ "||Zoé Petit||||Lyon", NULL },
                (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Zoé Petit||||Nice", NULL },
-               (const char *[]){ "review: a member has this name, but another city" });
+               (const char *[]){
+                   "review: a member has the same name but a different value for city" });
     check_rows(members, (const char *[]){ "||Zoé Petit|||2015-01-01|Nice", NULL },
                (const char *[]){ "new" });
     /* a new address: a town is too little, a phone number is enough */
     check_rows(members, (const char *[]){ "||Zoé Petit|new@x|||Lyon", NULL },
-               (const char *[]){ "review: a member has this name, but another e-mail" });
+               (const char *[]){
+                   "review: a member has the same name but a different value for e-mail" });
     check_rows(members, (const char *[]){ "||Zoé Petit|new@x|06 39 98 00 12||", NULL },
                (const char *[]){ "7" });
     check_rows(members, (const char *[]){ "||Zoé Petit|new@x|||Nice", NULL },
@@ -290,7 +297,8 @@ static void test_names_with_what_else_agrees(void **state)
                (const char *[]){ "new", "new" });
     check_rows(
         members, (const char *[]){ "||A||1|2001-01-01|", "||A||1|2002-02-02|", NULL },
-        (const char *[]){ "new", "review: line 2 has the same name, but another joined" });
+        (const char *[]){
+            "new", "review: line 2 has the same name but a different value for joined" });
 }
 
 /* A rejected row stands for a member only if another row certainly took that member. */
@@ -344,17 +352,18 @@ static void test_duplicates_in_a_file(void **state)
 
     (void)state;
     check_rows(members, (const char *[]){ ID_B "||A|", ID_B "||B|", NULL },
-               (const char *[]){ "new", "duplicate: the same id as in line 2" });
-    check_rows(
-        members, (const char *[]){ "|x|A|", "|y|A|", "|x|B|", NULL },
-        (const char *[]){ "new", "new", "duplicate: the same external id as in line 2" });
+               (const char *[]){ "new", "duplicate: same id as line 2" });
+    check_rows(members, (const char *[]){ "|x|A|", "|y|A|", "|x|B|", NULL },
+               (const char *[]){ "new", "new", "duplicate: same external id as line 2" });
     check_rows(members, (const char *[]){ "||A|a@x", "||a|A@X", NULL },
-               (const char *[]){ "new", "duplicate: the same e-mail and name as in line 2" });
-    check_rows(members, (const char *[]){ "||A|", "||B|", "||A|", NULL },
-               (const char *[]){ "new", "new", "duplicate: the same name, with nothing else" });
+               (const char *[]){ "new", "duplicate: same e-mail address and name as line 2" });
+    check_rows(
+        members, (const char *[]){ "||A|", "||B|", "||A|", NULL },
+        (const char *[]){ "new", "new",
+                          "duplicate: no detail distinguishes this row from the same name" });
     /* one member by two keys */
     check_rows(members, (const char *[]){ ID_A "||X|", "|a-1|X|", NULL },
-               (const char *[]){ "7", "duplicate: the same member as in line 2" });
+               (const char *[]){ "7", "duplicate: same member as line 2" });
 }
 
 /* Two members that rows cannot tell apart; ids still can. */
@@ -370,7 +379,7 @@ static void test_ambiguous_members(void **state)
     check_rows(members, (const char *[]){ "|e|Zoé|z@x", NULL },
                (const char *[]){ "review: two members have this external id" });
     check_rows(members, (const char *[]){ "||Zoé|z@x", NULL },
-               (const char *[]){ "review: two members have this e-mail and name" });
+               (const char *[]){ "review: two members have this e-mail address and name" });
     check_rows(members, (const char *[]){ ID_A "|e|Zoé|z@x", ID_B "|e|Zoé|z@x", NULL },
                (const char *[]){ "7", "8" });
 }
@@ -400,9 +409,10 @@ static void test_a_member_that_comes_twice(void **state)
                (const char *[]){ "7", "new" });
     check_rows(members, (const char *[]){ "||Zoé|new@x", "||Zoé|old@x", NULL },
                (const char *[]){ "7", "new" });
-    check_rows(members, (const char *[]){ "||Bob|old@x", "||Bob|new@x", NULL },
-               (const char *[]){ "review: a member has this name, but another e-mail",
-                                 "review: a member of another name has this e-mail" });
+    check_rows(
+        members, (const char *[]){ "||Bob|old@x", "||Bob|new@x", NULL },
+        (const char *[]){ "review: a member has the same name but a different value for e-mail",
+                          "review: a member with a different name has this e-mail" });
     /* what it was before may be another's by now, and is not ambiguous */
     assert_int_equal(join_init(&join, SORT_MEMORY), OK);
     for (size_t i = 0; members[i].id != NULL; i++)
@@ -420,7 +430,7 @@ static void test_a_member_that_comes_twice(void **state)
     free(columns);
     check_rows((const struct known[]){ members[0], members[2], other, { 0 } },
                (const char *[]){ "|a-1|X|", "||Zoé|old@x", NULL },
-               (const char *[]){ "9", "duplicate: the same member as in line 2" });
+               (const char *[]){ "9", "duplicate: same member as line 2" });
 }
 
 static void test_values_of_members(void **state)

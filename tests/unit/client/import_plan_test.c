@@ -82,7 +82,7 @@ static void test_new_members(void **state)
           "the row has more cells than the header has columns" },
         { PLAN_UPDATE, "name|", NULL, "A|", PLAN_ADD, "name=>A" },
         { PLAN_UPDATE, "name|", NULL, "A|b", PLAN_REJECT,
-          "a cell stands in a column without a name" },
+          "the row has a value in a column that has no name" },
         /* the daemon's own columns and those of a rejects file are not read */
         { PLAN_UPDATE, "name|chapter|seq|updated", NULL, "A|fr|7|8", PLAN_ADD, "name=>A" },
         { PLAN_UPDATE, "row|reason|name", NULL, "7|bad|A", PLAN_ADD, "name=>A" },
@@ -94,23 +94,23 @@ static void test_new_members(void **state)
         { PLAN_UPDATE, "name|notes", NULL, "A|x\r\ny\r\n", PLAN_ADD, "name=>A;notes=>x\ny" },
         /* every form is checked before anything is sent */
         { PLAN_UPDATE, "name|kind", NULL, "A|person", PLAN_REJECT,
-          "kind is not individual, organization or affiliate" },
+          "kind must be individual, organization or affiliate" },
         { PLAN_UPDATE, "name|status", NULL, "A|cleaned", PLAN_REJECT,
-          "status is not active, pending, lapsed, suspended or left" },
+          "status must be active, pending, lapsed, suspended or left" },
         { PLAN_UPDATE, "name|country", NULL, "A|ZZ", PLAN_REJECT,
-          "country is not an ISO 3166 country code of two letters" },
+          "country is not a two-letter country code (ISO 3166)" },
         { PLAN_UPDATE, "name|joined", NULL, "A|2023-02-29", PLAN_REJECT,
-          "joined is not a real date written YYYY-MM-DD" },
+          "joined is not a valid date in the format YYYY-MM-DD" },
         { PLAN_UPDATE, "name|expires", NULL, "A|31/12/2099", PLAN_REJECT,
-          "expires is not a real date written YYYY-MM-DD" },
+          "expires is not a valid date in the format YYYY-MM-DD" },
         { PLAN_UPDATE, "name|x", NULL, "A|b" CSV_LOST, PLAN_REJECT,
-          "x holds U+FFFD, the mark of a lost character" },
+          "x contains an unreadable character (U+FFFD)" },
         { PLAN_UPDATE, "name|email", NULL, "A|a.example.org", PLAN_REJECT,
           "email is not an e-mail address: it has no @" },
         { PLAN_UPDATE, "name|email", NULL, "A|a@example", PLAN_REJECT,
           "email is not an e-mail address: it has no ending such as .org" },
         { PLAN_UPDATE, "name|email", NULL, "A|a@x.org; b@x.org", PLAN_REJECT,
-          "email holds several addresses: leave one" },
+          "email contains several addresses: keep only one" },
     };
 
     (void)state;
@@ -141,11 +141,11 @@ static void test_known_members(void **state)
         { PLAN_UPDATE, "name|extra", "A|'=1", "A|'=1", PLAN_CHANGE, "extra='=1>=1" },
         /* wrong is wrong in every mode */
         { PLAN_UPDATE, "name|country", "A|FR", "A|ZZ", PLAN_REJECT,
-          "country is not an ISO 3166 country code of two letters" },
+          "country is not a two-letter country code (ISO 3166)" },
         { PLAN_FILL, "name|country", "A|FR", "A|ZZ", PLAN_REJECT,
-          "country is not an ISO 3166 country code of two letters" },
+          "country is not a two-letter country code (ISO 3166)" },
         { PLAN_LEAVE, "name|country", "A|FR", "A|ZZ", PLAN_REJECT,
-          "country is not an ISO 3166 country code of two letters" },
+          "country is not a two-letter country code (ISO 3166)" },
     };
 
     (void)state;
@@ -165,14 +165,14 @@ static void test_sizes(void **state)
         { "name|x", { 4096 }, PLAN_ADD, NULL },
         { "name|x", { 4097 }, PLAN_REJECT, "x is longer than 4096 bytes" },
         { "name|city", { 128 }, PLAN_ADD, NULL },
-        { "name|city", { 129 }, PLAN_REJECT, "city is longer than its limit" },
+        { "name|city", { 129 }, PLAN_REJECT, "city is too long" },
         { "name|notes", { 8192 }, PLAN_ADD, NULL },
-        { "name|notes", { 8193 }, PLAN_REJECT, "notes is longer than its limit" },
+        { "name|notes", { 8193 }, PLAN_REJECT, "notes is too long" },
         { "name|a|b|c|d", { 4096, 4096, 4096, 4000 }, PLAN_ADD, NULL },
         { "name|a|b|c|d",
           { 4096, 4096, 4096, 4096 },
           PLAN_REJECT,
-          "the row's fields together are larger than 16 KiB" },
+          "the row's fields add up to more than 16 KiB" },
     };
     struct plan *plan = calloc(1, sizeof *plan);
 
@@ -226,11 +226,11 @@ static void test_headers(void **state)
         { "name", NULL },
         { " Name ", NULL },
         { "NAME|Membre Depuis|É", NULL },
-        { "email|city", "no column is called name; they are email, city" },
-        { "name|Name", "columns 1 and 2 are both name" },
-        { "name|a b|A_B", "columns 2 and 3 are both a_b" },
+        { "email|city", "no name column was found. The columns are email, city" },
+        { "name|Name", "columns 1 and 2 both contain the field name" },
+        { "name|a b|A_B", "columns 2 and 3 both contain the field a_b" },
         { "name||", NULL },
-        { "name|a\nb", "the name of column 2 holds a control character" },
+        { "name|a\nb", "the name of column 2 contains a control character" },
         { "name|xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", NULL },
         { "name|xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx",
           "the name of column 2 is longer than 64 bytes" },

@@ -250,9 +250,11 @@ static void test_maps(void **state)
           .notices = "" },
     };
     static const char *const wrong[][2] = {
-        { "name", "line 1 is not \"field = column\", such as \"name = Nom\"" },
-        { "#\n\nname =", "line 3 is not \"field = column\", such as \"name = Nom\"" },
-        { "nmae = Nom", "line 1: there is no field nmae" },
+        { "name",
+          "line 1 must have the format \"field = column\", for example \"name = Nom\"" },
+        { "#\n\nname =",
+          "line 3 must have the format \"field = column\", for example \"name = Nom\"" },
+        { "nmae = Nom", "line 1: there is no field named nmae" },
         { "name = \xff", "it is not UTF-8" },
     };
     struct column_map *map = calloc(1, sizeof *map);
@@ -361,12 +363,12 @@ static void test_dates(void **state)
           .canonical = "name|joined/A|2024-03-04/B|2020-12-25/",
           .notices = "dates-decided " },
         { .lines = { "name|joined", "A|03/04/2024" },
-          .canonical = "joined: does the day or the month come first in dates such as"
-                       " 03/04/2024? The file does not tell",
+          .canonical = "joined: the file does not show whether the day or the month comes "
+                       "first in dates such as 03/04/2024",
           .notices = "" },
         { .lines = { "name|joined", "A|25/12/2020", "A|12/25/2020" },
-          .canonical = "joined: does the day or the month come first in dates such as"
-                       " 25/12/2020 and 12/25/2020? The file does not tell",
+          .canonical = "joined: the file does not show whether the day or the month comes "
+                       "first in dates such as 25/12/2020 and 12/25/2020",
           .notices = "" },
         { .lines = { "name|joined", "A|03/04/2024" },
           .dates = DATES_MONTH_FIRST,

@@ -99,7 +99,7 @@ static void nobody_listens(void **state)
     } rows[] = {
         { "/nowhere/control.sock", CHAPTERD_UNREACHABLE, "there is no such socket" },
         { "/dev/null", CHAPTERD_UNREACHABLE,
-          "nobody listens on the socket, the daemon has stopped" },
+          "nothing listens on the socket, so the daemon has stopped" },
         { "/a/path/that/is/longer/than/any/socket/may/have/it/which/is/some/hundred/characters/"
           "on/the/systems/that/we/know/of",
           CHAPTERD_TOO_LARGE, "the socket's path is longer than this system allows" },
