@@ -65,7 +65,8 @@ CLOSED = [
     ("roll-check-other-day", "none", ["roll", "check", "LINE", "--certificate", "july"], 1),
 ]
 COMMANDS = BEFORE + OPEN + CLOSED
-WORDS = [(r"chapterdroll1\.[A-Za-z0-9_-]+", "LINE"), (r"fingerprint [0-9a-f]{16}\b", "fingerprint N")]
+WORDS = [(r"chapterdroll1\.[A-Za-z0-9_-]+", "LINE"),
+         (r"(fingerprint|compare it with) [0-9a-f]{16}\b", r"\1 N")]
 
 
 def play(run):

@@ -283,7 +283,6 @@ COMMANDS = [
     ("unknown-option", "fr", ["counts", "--bye", "country"], 2),
     ("late-global-option", "fr", ["counts", "-w5"], 2),
     ("unknown-global-option", "fr", ["--jsn", "counts"], 2),
-    ("later", "fr", ["top"], 2),
     ("watch-writes", "fr", ["-w", "members", "remove", IDS[0]], 2),
     ("wrong-color", "fr", ["--color=red", "status"], 2),
     ("wrong-timeout", "fr", ["-t", "soon", "status"], 2),
@@ -314,19 +313,19 @@ WORDS = [
     (r"(store_size\"?:? *)%d\b" % 2**30, r"\g<1>%d" % 2**36),  # of 32-bit addresses
     (r"(\bstore(?:=|\": ?))\d+", r"\1N"),  # of check
     (r"(chapterd_\w*(?:total|seconds|bytes)(?:\{[^}]*\})?(?:\",\"value\":| ))\d+", r"\1N"),
-    (r"\b\d+( MiB are free on the disk, the store takes )\d+", r"N\1N"),
+    (r"(the disk has )\d+( MiB free, and the store uses )\d+", r"\1N\2N"),
     (r"(?m)^(libraries\.\S+ +)\S.*$", r"\1VERSION"),
     (r"(sandbox\"?: ?\"?)(seccomp, landlock|seccomp|landlock|none)", r"\1SANDBOX"),
     (r"(?<=\"libraries\":)\{[^}]*\}",
      lambda m: re.sub(r":\"[^\"]*\"", ':"VERSION"', m.group())),
     (r"(DIR/backup\S*: )\d+ bytes", r"\1N bytes"),
-    (r"(DIR/feeds\S*: \d+ feeds, )\d+ bytes", r"\1N bytes"),
-    (r"(DIR/report\S*: )\d+ bytes", r"\1N bytes"),
-    (r"compacted: \d+ bytes before, \d+ now", "compacted: N bytes before, N now"),
+    (r"(DIR/feeds\S* \(\d+ feeds?, )\d+ bytes", r"\1N bytes"),
+    (r"(DIR/report\S* \()\d+ bytes", r"\1N bytes"),
+    (r"(compacted the database from )\d+ to \d+ bytes", r"\1N to N bytes"),
     (r"(\"(?:bytes|after|before)\": ?)\d+", r"\1N"),
     # after an import, a change of the node's own may lie between the others
     (r"(\"seq\": ?)\d{2,}", r"\1N"),
-    (r"has \d+ bytes, this system allows \d+", "has N bytes, this system allows N"),
+    (r"\d+( bytes, and this system allows )\d+", r"N\1N"),
 ]
 
 
@@ -494,7 +493,8 @@ def commands():
     """Those that chapterctl says it has."""
     out = subprocess.run([os.path.join(BIN, "chapterctl"), "help"], check=True, text=True,
                          stdout=subprocess.PIPE).stdout
-    return re.findall(r"(?m)^  ([a-z-]+(?: [a-z]+)?)  +", out.split("commands:")[1].split("\n\n")[0])
+    lines = re.findall(r"(?m)^  .*", out[:out.index("\nOptions:\n")])
+    return [re.match(r"  ([a-z-]+(?: [a-z]+)?)  +\S", line)[1] for line in lines]
 
 
 def test_help_of_each_command():
@@ -554,7 +554,7 @@ def test_what_is_replaced():
         ('"members":5', '"members":6'), ("exit 0", "exit 1"), ("a\nb", "a b"), ("a", "a\n\n"),
         ("/tmp/chapterd-e2e-abc/fr/control.sock", "/tmp/chapterd-e2e-abc/lu/control.sock"),
         ("  2 memberships", "  3 memberships"), ('"records_max":200000', '"records_max":50'),
-        ("  turns          1  turns that committed", "  turns          1  turns"),
+        ("  turns          1  iterations that committed", "  turns          1  iterations"),
         ('"counters":{"turns":1}', '"counters":{"forks":1}'),
         ('"fetched_bytes":1', '"fetched_bytes":null'), ("\x1b[31mred\x1b[0m", "red"),
         (IDS[0], IDS[1]),
