@@ -220,7 +220,7 @@ void sim_take_replies(void)
 /* --- promises ----------------------------------------------------------------------------- */
 
 /* "WORD NUMBER" in a field; 0 if it is something else. */
-static uint32_t generation_in(struct slice map, const char *field, const char *word)
+static uint32_t number_in(struct slice map, const char *field, const char *word)
 {
     struct slice found;
     char text[64];
@@ -243,20 +243,20 @@ static uint32_t stored_value(const struct node *node, struct store_txn *txn,
 
     *out_note = 0;
     if (store_get_private(txn, op->id, &private_map) == OK)
-        *out_note = generation_in(private_map, "notes", "note ");
+        *out_note = number_in(private_map, "notes", "note ");
     if (store_get_feed(txn, node->self->code, &feed) != OK || feed.tier[0].generation == 0 ||
         store_get_row(txn, feed.tier[0].generation, op->id, &row) != OK)
         return 0;
     for (int tier = 0; tier < TIERS_PUBLISHED && value == 0; tier++)
         if ((row.tiers & (1u << tier)) && !value_is_removal(row.value[tier])) {
-            value = generation_in(row.value[tier], "name", "name ");
+            value = number_in(row.value[tier], "name", "name ");
             live = true;
         }
     /* After a lost disk a field may go nowhere, until its chapter has set how far. */
-    return value == 0 && live ? generation_in(private_map, "name", "name ") : value;
+    return value == 0 && live ? number_in(private_map, "name", "name ") : value;
 }
 
-static bool retained(const struct sim_op *op, uint32_t value, size_t from)
+static bool kept(const struct sim_op *op, uint32_t value, size_t from)
 {
     for (size_t i = from; i < op->value_count; i++)
         if (op->values[i] == value)
@@ -279,8 +279,8 @@ void sim_check_reply(transport_link link, struct slice data)
             continue;
         if (store_begin_read(node->turn->store, &txn) != OK)
             return;
-        if (!retained(op, stored_value(node, &txn, op, &note),
-                      sim_place_of(op, request->value) % op->value_count))
+        if (!kept(op, stored_value(node, &txn, op, &note),
+                  sim_place_of(op, request->value) % op->value_count))
             sim_fail("%s acknowledged value %u, which its store does not hold",
                      node->self->code, request->value);
     }
@@ -328,7 +328,7 @@ void sim_check_promises(int origin)
             continue;
         value = stored_value(node, &txn, op, &note);
         uuid_format(op->id, id);
-        if (!retained(op, value, 0) && !op->unsure && !world.tainted[origin])
+        if (!kept(op, value, 0) && !op->unsure && !world.tainted[origin])
             sim_fail("%s of %s has value %u, acknowledged was %u", id, node->self->code, value,
                      op->values[0]);
         else if (note != value && !world.restored[origin] && !world.tainted[origin])
