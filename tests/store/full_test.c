@@ -2,6 +2,7 @@
 /* full_test.c - a store without room: writes are refused, reading and removing go on. */
 #include "daemon/io/store.h"
 #include "store_fixture.h"
+#include "tests/skips.h"
 
 #include <sys/mount.h>
 
@@ -238,7 +239,7 @@ static void a_full_disk_is_the_same(void **state)
 
     store_close(&place->store);
     if (mount("none", place->dir, "tmpfs", 0, "size=1m") != 0)
-        skip();
+        SKIP("mounting a small file system needs root");
     assert_ok(store_create(place->dir));
     assert_ok(store_open(place->dir, MAP_SIZE_TEST, &place->store));
     last = write_until_full(place, 1, 3);
@@ -259,5 +260,5 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_full_disk_is_the_same, make_tiny, free_disk),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return skips_exit_code(cmocka_run_group_tests(tests, NULL, NULL));
 }

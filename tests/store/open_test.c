@@ -241,8 +241,10 @@ static void a_smaller_map_is_tried(void **state)
 {
     struct place *place = *state;
 
-    if (SANITIZED)
-        skip();
+    if (SANITIZED) {
+        print_message("not applicable: AddressSanitizer needs unlimited address space\n");
+        return;
+    }
     assert_ok(store_create(place->dir));
     assert_status(in_child(open_with_little_address_space, false, place->dir), OK);
 }

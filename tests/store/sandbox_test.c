@@ -2,6 +2,7 @@
 /* sandbox_test.c - what a process in the sandbox can still do, and what it cannot.
  * Each attempt is a process of its own: there is no way out again. */
 #include "daemon/io/sandbox.h"
+#include "tests/skips.h"
 #include "tests/store/store_fixture.h"
 
 #include "daemon/io/sandbox.h"
@@ -254,7 +255,7 @@ static void test_system_calls(void **state)
     };
 
 #ifndef CHAPTERD_HAVE_SECCOMP
-    skip();
+    SKIP("built without libseccomp (package libseccomp-dev)");
 #endif
     CHECK(place->dir, "", false, attempts);
 }
@@ -274,7 +275,7 @@ static void test_files(void **state)
     };
 
     if (!landlock_is_here())
-        skip();
+        SKIP("this kernel lacks Landlock version 2");
     CHECK(place->dir, "", true, attempts);
 }
 
@@ -292,7 +293,7 @@ static void test_backups_in_one_place(void **state)
     };
 
     if (!landlock_is_here())
-        skip();
+        SKIP("this kernel lacks Landlock version 2");
     CHECK(place->dir, in(place->dir, "backups"), true, attempts);
 }
 
@@ -319,5 +320,5 @@ int main(void)
     };
 
     names_are_known = localhost_is_known();
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return skips_exit_code(cmocka_run_group_tests(tests, NULL, NULL));
 }

@@ -16,6 +16,7 @@
 #include "client/base/confine.h"
 #include "client/base/temporary.h"
 #include "client/http/http.h"
+#include "tests/skips.h"
 
 static void listens_to_this_machine(void **state)
 {
@@ -78,7 +79,7 @@ static void in_a_process(bool (*confine)(void), bool (*is_right)(void))
     assert_int_equal(waitpid(child, &ended, 0), child);
     assert_true(WIFEXITED(ended));
     if (WEXITSTATUS(ended) == 2)
-        skip(); /* no Landlock in this kernel */
+        SKIP("this kernel lacks Landlock or seccomp");
     assert_int_equal(WEXITSTATUS(ended), 0);
 }
 
@@ -116,5 +117,5 @@ int main(void)
                                         cmocka_unit_test(opens_no_file),
                                         cmocka_unit_test(opens_working_files) };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return skips_exit_code(cmocka_run_group_tests(tests, NULL, NULL));
 }
