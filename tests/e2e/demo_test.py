@@ -182,7 +182,7 @@ def test_a_daemon_is_killed():
     with Run() as run:
         run.until("== Measuring")
         for pid in run.processes():
-            with open("/proc/%s/cmdline" % pid) as command:
+            with contextlib.suppress(OSError), open("/proc/%s/cmdline" % pid) as command:
                 if command.read().split("\0")[1:4] == ["run", "--dir", "qc"]:
                     os.kill(int(pid), signal.SIGKILL)
         status = run.end(keeps_logs=True)
