@@ -107,7 +107,7 @@
       "Example:\n"                                                                             \
       "  chapterctl members erase ID --wait 60\n")                                             \
     X(MEMBERS, command_members_lapse, "members", "lapse", "[--confirm]",                       \
-      "mark members whose membership has expired as lapsed", 0,                                \
+      "mark expired memberships as lapsed", 0,                                                 \
       "Sets the status of active members whose expiry date has passed to lapsed.\n"            \
       "\n"                                                                                     \
       "  --confirm  go ahead even if this affects more than five members and more\n"           \
@@ -146,7 +146,7 @@
       "           stop listing them\n"                                                         \
       "  --all    also list the people marked with keep\n")                                    \
     X(MEMBERS, command_members_apply, "members", "apply", "- [--confirm]",                     \
-      "apply many changes from a script, as JSON lines", 0,                                    \
+      "apply changes given as JSON, one per line (for scripts)", 0,                            \
       "Reads one change per line from standard input:\n"                                       \
       "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"                                 \
       "  {\"op\":\"remove\",\"id\":ID}\n"                                                      \
@@ -180,7 +180,7 @@
       "Example:\n"                                                                             \
       "  chapterctl log --chapter fr --since 7d\n")                                            \
     X(MEMBERS, command_tiers_list, "tiers", "list", "",                                        \
-      "show which member fields this chapter shares", COMMAND_READS,                           \
+      "show each member field's visibility level (tier)", COMMAND_READS,                       \
       "Each field has a tier, which says who can see it:\n"                                    \
       "  federation  HQ and every chapter\n"                                                   \
       "  hq          HQ and this chapter\n"                                                    \
@@ -322,7 +322,7 @@
       "Example:\n"                                                                             \
       "  chapterctl counts --by country\n")                                                    \
     X(STATUS, command_explain, "explain", "", "CHAPTER",                                       \
-      "explain why a chapter's data is out of date here", COMMAND_READS,                       \
+      "explain why this node's copy of a chapter is out of date", COMMAND_READS,               \
       "Says why this node's copy of a chapter's data is out of date, and what to do\n"         \
       "about it. CHAPTER is the code of any chapter, including this one, or hq.\n"             \
       "\n"                                                                                     \
@@ -399,7 +399,7 @@
       "Example:\n"                                                                             \
       "  chapterctl days close 2027-07-01\n")                                                  \
     X(DAYS, command_days_open, "days", "open", "DATE",                                         \
-      "start a count that did not start automatically (HQ)", 0,                                \
+      "start an official count that HQ's clock check held up (HQ)", 0,                         \
       "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"         \
       "for you to confirm that the date has begun, and chapterctl status tells you\n"          \
       "so. This command opens every count date up to DATE.\n")                                 \
@@ -420,7 +420,7 @@
       "Example:\n"                                                                             \
       "  chapterctl counts certificate 2027-07-01 -o july.cert\n")                             \
     X(DAYS, command_certificate, "certificate", "", "FILE [--federation FINGERPRINT]",         \
-      "check a signed file of membership figures", 0,                                          \
+      "verify a file made by counts certificate", 0,                                           \
       "Checks a file made by counts certificate. This needs no daemon and no network.\n"       \
       "If the file is not valid, the command says why and the exit code is 1.\n"               \
       "\n"                                                                                     \
@@ -505,7 +505,7 @@
       "list.\n")                                                                               \
     X(CHAPTERS, command_chapters_edit, "chapters", "edit",                                     \
       "CHAPTER [--name N] [--country CC] [--records-max N] [--bytes-max N]",                   \
-      "change a chapter's name, country or limits (HQ)", 0,                                    \
+      "change a chapter's name, country or size limits (HQ)", 0,                               \
       "  --name N         set the chapter's full name\n"                                       \
       "  --country CC     set the chapter's country, such as FR\n"                             \
       "  --records-max N  limit the number of records that the chapter may have (0:\n"         \
@@ -587,14 +587,14 @@
     X(GOVERNANCE, command_funding_remove, "funding", "remove", "ID",                           \
       "delete an income entry (HQ)", 0, "To find the ID, run chapterctl funding list.\n")      \
     X(GOVERNANCE, command_health, "health", "", "[CHAPTER]",                                   \
-      "show which chapters meet the federation's rules", COMMAND_READS,                        \
+      "check chapters against rules such as a minimum size", COMMAND_READS,                    \
       "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"           \
       "states:\n"                                                                              \
       "  good     it meets every rule\n"                                                       \
       "  at-risk  it breaks a rule\n"                                                          \
       "  failing  it has broken a rule for grace_days or longer (see health rules)\n")         \
     X(GOVERNANCE, command_health_rules, "health", "rules", "[set RULE=VALUE...]",              \
-      "show the rules for chapters, or set them at HQ", 0,                                     \
+      "show the rules that chapters must meet, or set them at HQ", 0,                          \
       "These are the rules, with example values. To drop a rule, give it no value\n"           \
       "(RULE=).\n"                                                                             \
       "\n"                                                                                     \
@@ -608,7 +608,7 @@
       "Example:\n"                                                                             \
       "  chapterctl health rules set members_min=25 offices=chair,treasurer\n")                \
     X(RECOVERY, command_backup, "backup", "", "FILE",                                          \
-      "save this node's data and keys to a backup file", 0,                                    \
+      "save data and keys to a file, for \"chapterd restore\"", 0,                             \
       "FILE must not exist yet. The daemon writes the file and keeps working\n"                \
       "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"        \
       "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"                \
@@ -616,7 +616,7 @@
       "Example:\n"                                                                             \
       "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                         \
     X(RECOVERY, command_surplus_list, "surplus", "list", "",                                   \
-      "list changes that were left out when this node recovered", COMMAND_READS,               \
+      "list edits that were set aside after restoring this node", COMMAND_READS,               \
       "After a recovery, for example from a backup, the daemon may find earlier\n"             \
       "changes that it cannot safely apply by itself. Decide on each with surplus\n"           \
       "adopt or surplus discard.\n"                                                            \
@@ -630,10 +630,10 @@
       "  removed  the member has been removed\n"                                               \
       "  other    the member has been changed\n")                                              \
     X(RECOVERY, command_surplus_adopt, "surplus", "adopt", "ID|all",                           \
-      "re-apply a change that a recovery left out", 0,                                         \
+      "re-apply an edit that was set aside after a restore", 0,                                \
       "Give an ID from surplus list, or all.\n")                                               \
     X(RECOVERY, command_surplus_discard, "surplus", "discard", "ID|all",                       \
-      "drop a change that a recovery left out", 0,                                             \
+      "drop an edit that was set aside after a restore", 0,                                    \
       "Give an ID from surplus list, or all. The member stays as it is now. If the\n"          \
       "member is listed as gone, this node deletes what it still has about them.\n")           \
     X(RECOVERY, command_keys_show, "keys", "show", "", "show this node's public keys",         \
@@ -646,7 +646,8 @@
       "\n"                                                                                     \
       "  --recovery  replace HQ's key after it was stolen. Run this at HQ, and supply\n"       \
       "              the recovery key on standard input.\n")                                   \
-    X(RECOVERY, command_hq, "hq", "", "HOST:PORT", "tell this node HQ's new address", 0,       \
+    X(RECOVERY, command_hq, "hq", "", "HOST:PORT",                                             \
+      "set the network address at which this node reaches HQ", 0,                              \
       "Use this if HQ changed its address while this chapter was offline, and no\n"            \
       "other chapter can pass the new address on. The address is saved only if HQ\n"           \
       "answers there and proves its identity. An address that HQ announces later\n"            \
@@ -655,7 +656,7 @@
       "Example:\n"                                                                             \
       "  chapterctl hq hq.example.org:7440\n")                                                 \
     X(RECOVERY, command_feeds_export, "feeds", "export", "FILE",                               \
-      "save data to a file, to sync without a network", 0,                                     \
+      "save chapters' data to a file, to sync without a network", 0,                           \
       "Writes a file to carry on a USB stick or send by e-mail when a chapter is\n"            \
       "offline. The other node reads it with feeds import.\n"                                  \
       "\n"                                                                                     \
@@ -732,7 +733,7 @@
     X("-s SOCKET", "use the daemon at this control socket")                                    \
     X("--json", "print JSON (log and members apply print one value per line)")                 \
     X("--csv", "print tables as CSV")                                                          \
-    X("-w[SECONDS]", "repeat a read-only command every SECONDS (default: 2)")                  \
+    X("-w[SECONDS]", "repeat a read-only command every few seconds (default: 2)")              \
     X("-q", "print fewer messages")                                                            \
     X("-t SECONDS", "wait this long for the daemon to answer (default: 10)")                   \
     X("-v", "show more detail")                                                                \
