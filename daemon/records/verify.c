@@ -201,7 +201,7 @@ static void feed_unreadable(struct verify_job *job, enum status status)
 
 /* R13.11: Recount the failed tiers for the fetch planner. It then fetches them again, and they
  * are not served to peers until they arrive. */
-static void mend(struct node *node, const struct verify_job *job, unsigned wrong)
+static void repair(struct node *node, const struct verify_job *job, unsigned wrong)
 {
     const uint32_t feed = feeds_find(node, job->origin);
 
@@ -231,7 +231,7 @@ static void feed_done(struct node *node, struct verify_job *job, enum status sta
     job->result.members += verdict.members;
     if (verdict.wrong != 0) {
         note_difference(job, &verdict, verdict.reason);
-        mend(node, job, verdict.wrong);
+        repair(node, job, verdict.wrong);
     }
 }
 

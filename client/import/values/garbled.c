@@ -147,7 +147,7 @@ bool garbled_text(struct slice text, uint8_t *out, size_t *out_size)
 }
 
 /* Undo garbling until the text is plausible.  Return the cell itself if it never is. */
-static struct slice mend(struct garbled *garbled, struct slice cell, uint8_t *out)
+static struct slice repair(struct garbled *garbled, struct slice cell, uint8_t *out)
 {
     struct slice text = cell;
     size_t size;
@@ -196,7 +196,7 @@ const struct csv_row *garbled_mend(struct garbled *garbled, const struct csv_row
 
         if (cell.size == 0 || blocks_skip_ascii(cell.data, 0, cell.size) == cell.size)
             continue;
-        text = mend(garbled, cell, garbled->texts + size);
+        text = repair(garbled, cell, garbled->texts + size);
         if (text.data == cell.data) {
             garbled->whole++;
             if (telling && seems_garbled(cell))

@@ -293,10 +293,10 @@ static void look_from_outside(struct diagnosis *diagnosis)
             .peer = peer, .address = node->self->advertise, .at = "", .second = true
         };
         char text[TROUBLE_TEXT_SIZE];
-        char mend[TROUBLE_TEXT_SIZE];
+        char port_remedy[TROUBLE_TEXT_SIZE];
 
-        trouble_explain(TROUBLE_ONE_PORT, &place, text, mend);
-        tell(diagnosis, "outside", mend, "%s", text);
+        trouble_explain(TROUBLE_ONE_PORT, &place, text, port_remedy);
+        tell(diagnosis, "outside", port_remedy, "%s", text);
     } else {
         tell(diagnosis, "outside", "", "%s can reach both ports of this node at %s", peer,
              node->self->advertise);
