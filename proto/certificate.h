@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* certificate.h - Check a certificate, the file that proves the member counts of a count date.
+/* certificate.h - Check a certificate, a file that proves the member counts on one date.
  *
- * A certificate holds HQ's signed result, each chapter's signed member count (tally) and the
- * history of HQ's keys, so it can be checked without a node.  chapterctl does that when it
- * writes or verifies a certificate, and when it checks a voter's proof against one.
+ * A certificate holds each chapter's signed member count (tally) and the total that
+ * headquarters (HQ) signed (result).  It also holds the federation's founding record (genesis)
+ * and HQ's key changes (successions), so it can be checked without a node.  chapterctl does
+ * that when it writes or verifies a certificate, and when it checks a voter's proof against
+ * one.
  *
  * Format: [1, genesis, [succession, ...], result, [tally, ...]] (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_CERTIFICATE_H

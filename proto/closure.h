@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* closure.h - Sign and verify the statement that lets a restored HQ sign changes again.
  *
- * After a restore, a node must start a new signing period (epoch).  HQ approves that for a
- * chapter.  HQ has no higher authority, so its operator signs a closure with the federation's
- * recovery key.  The closure says where the old epoch ends and which copy of HQ may sign in the
- * new one.  `chapterd recover` signs it, and every node verifies it in daemon/trust/.
+ * After a restore from a backup, a node must start a new signing period (epoch).  Headquarters
+ * (HQ) approves that for a chapter.  HQ has no higher authority, so its operator signs a
+ * closure with the federation's recovery key.  The closure says where the old epoch ends and
+ * which copy of HQ may sign in the new one.  `chapterd recover` signs it, and every node
+ * verifies it in daemon/trust/.
  *
  * The envelope is the same as in head.h, with the tag "chapterd clos 1" and a NUL.  The body is
- * [federation, epoch, instance, closed_seq, closed_hash], where epoch is the new epoch. */
+ * [federation, epoch, instance, closed_seq, closed_hash], where epoch is the new epoch and
+ * instance identifies the copy of HQ. */
 #ifndef CHAPTERD_PROTO_CLOSURE_H
 #define CHAPTERD_PROTO_CLOSURE_H
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day.h - Encode HQ's declaration of a count date, and its signed result.
+/* day.h - Encode the records with which headquarters (HQ) schedules and closes a member count.
  *
- * On a count date, every chapter signs its member count (tally).  HQ can declare such a date
- * for dues, an election or a report, and later closes it by signing the totals.  daemon/days/
- * writes and reads these records, and certificate.c checks their results (PROTOCOL.md, section
- * 23). */
+ * A count date is a day on which every chapter signs its member count (tally).  HQ can declare
+ * such a date for dues, an election or a report, and later closes it by signing the totals.
+ * daemon/days/ writes and reads these records, and certificate.c checks their results
+ * (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_DAY_H
 #define CHAPTERD_DAY_H
 

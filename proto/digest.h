@@ -1,22 +1,29 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* digest.h - Compute a hash of a whole set of records that can be updated one record at a time.
+/* digest.h - Compute one hash (the digest) over all of a chapter's records.
  *
- * A chapter signs this hash (the digest) after each batch of changes, once for each published
- * visibility level (tier).  The daemon, the client library and chapterd-pg recompute it to
- * verify their copies.  The algorithm is LtHash with 1,024 lanes of 16 bits.  Each record is a
- * "leaf":
+ * A chapter signs the digest after each batch of changes.  The daemon, the client library and
+ * the PostgreSQL exporter (chapterd-pg) recompute it to verify their copies of the records.
+ * When one record changes, the digest can be updated without reading the others.
  *
- *   leaf = "chapterd leaf 1\0", tier (1 byte), origin (16 bytes, NUL-padded), type (1),
- *          id (16), seq (8, big-endian), salt (16; zeros in tier federation),
- *          length (4, big-endian), value
+ * A chapter has two digests, one for each group of fields (tier) that it shares.  Every node
+ * receives the tier "federation", and only headquarters receives the tier "hq".
+ *
+ * The algorithm is LtHash.  Each record is encoded as a "leaf", which is expanded to 1,024
+ * 16-bit numbers ("lanes").  The lanes of all records are added up, and the digest D is a hash
+ * of that sum.  Below, origin is the chapter's code, and seq is the sequence number of the
+ * record's latest change.  Sizes are in bytes.
+ *
+ *   leaf = "chapterd leaf 1\0", tier (1), origin (16, NUL-padded), type (1), id (16),
+ *          seq (8, big-endian), salt (16; random in tier hq, zeros in tier federation),
+ *          length of the value (4, big-endian), value
  *   k = BLAKE2b-256(leaf)
  *   E = ChaCha20 keystream(key k, nonce 0, 2,048 bytes) as 1,024 little-endian lanes
  *   S = lane-wise sum of every leaf's E, mod 2^16
- *   D = BLAKE2b-256("chapterd sum 1\0\0", tier (1), count (8, big-endian),
+ *   D = BLAKE2b-256("chapterd sum 1\0\0", tier (1), count of records (8, big-endian),
  *                   S as little-endian lanes)
  *
- * A tombstone is included in S but not in the count.  See Lewi, Kim, Maykov, Weis: Securing
- * Update Propagation with Homomorphic Hashing, 2019. */
+ * The marker of a removed record (a tombstone) is included in S but not in the count.  See
+ * Lewi, Kim, Maykov, Weis: Securing Update Propagation with Homomorphic Hashing, 2019. */
 #ifndef CHAPTERD_PROTO_DIGEST_H
 #define CHAPTERD_PROTO_DIGEST_H
 
@@ -37,7 +44,8 @@ void digest_add(struct digest_sum *sum, const char *origin, enum tier tier,
                 const struct change *change);
 void digest_subtract(struct digest_sum *sum, const char *origin, enum tier tier,
                      const struct change *change);
-/* Do the expensive half (lanes) or the cheap half (count) of those.  sign is 1 or -1. */
+/* Update only the lanes, which is expensive, or only count and bytes, which is cheap.  sign is
+ * 1 to add the record and -1 to subtract it. */
 void digest_add_lanes(struct digest_sum *sum, const char *origin, enum tier tier,
                       const struct change *change, int sign);
 void digest_add_count(struct digest_sum *sum, enum tier tier, const struct change *change,

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* head.h - Sign, decode and verify the two statements that a chapter makes about its records.
+/* head.h - Sign and verify the statements against which copies of a chapter's data are checked.
  *
- * A head states the sequence number and the hash (digest) of all of a chapter's published
- * records.  The chapter signs one after each batch of changes.  A heartbeat ("beat" in
- * identifiers) states that a head is still the newest.  Nodes and chapterd-pg check their
- * copies against heads.
+ * A head states the sequence number of a chapter's newest change, and a hash (digest) of all
+ * its published records.  The chapter signs one after each batch of changes.  A heartbeat
+ * ("beat" in identifiers) states that a head is still the newest.  Nodes and the PostgreSQL
+ * exporter (chapterd-pg) check their copies against heads.
  *
  * Both travel in an envelope, the MessagePack array [version, body (bin), signature (bin, 64)].
  * The signature is Ed25519 (RFC 8032) over tag (16 bytes) || version (1 byte) || body.  An

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lanes.h - Add a ChaCha20 keystream to an array of 1,024 16-bit sums (lanes).
+/* lanes.h - Speed up the most expensive step of hashing a chapter's records (digest.h).
  *
- * digest.c calls this for every record that it hashes.  It is the most expensive step there, so
- * it has an AVX-512 implementation. */
+ * That step adds a ChaCha20 keystream to an array of 1,024 16-bit sums (lanes).  digest.c calls
+ * this module for every record that it hashes, so the module has an AVX-512 implementation. */
 #ifndef CHAPTERD_PROTO_LANES_H
 #define CHAPTERD_PROTO_LANES_H
 

@@ -2,12 +2,14 @@
 /* record.h - Define records, their fields and the changes that replicate them.
  *
  * A record is a member, an office, a chapter's entry in the list of chapters (roster) or the
- * like.  Each field has a visibility level (tier): every node, HQ, or only the owning chapter.
- * The daemon and all clients share these definitions and the helpers for ids, codes and dates.
+ * like.  Each field has a visibility level (tier): every node, headquarters (HQ) and the owning
+ * chapter, or that chapter alone.  The daemon and all clients share these definitions and the
+ * helpers for ids, codes and dates.
  *
- * A record has one value in each of the two published tiers.  A value is a MessagePack map with
- * sorted field names, or nil for a removed record (a tombstone, "removal" in identifiers).
- * Unknown fields are stored and forwarded byte for byte. */
+ * A record has one value in each of the first two tiers, which are the ones sent to other
+ * nodes.  A value is a MessagePack map with sorted field names, or nil for a removed record (a
+ * tombstone, "removal" in identifiers).  Unknown fields are stored and forwarded byte for
+ * byte. */
 #ifndef CHAPTERD_PROTO_RECORD_H
 #define CHAPTERD_PROTO_RECORD_H
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.h - Build the voter roll for an election, and check members' proofs of eligibility.
+/* roll.h - Build an election's list of voters (the roll), and check that a member is on it.
  *
  * A roll is a Merkle tree (RFC 6962, 2.1) with one random token per eligible member.  The
  * chapter signs the root.  Each member gets a proof, one line of text ("line" in identifiers)
- * that shows that they are on the roll without naming them.  daemon/days/rolls.c builds rolls,
- * and chapterctl checks proofs (PROTOCOL.md, section 23). */
+ * that shows that the member is on the roll but does not reveal a name.  daemon/days/rolls.c
+ * builds rolls, and chapterctl checks proofs (PROTOCOL.md, section 23). */
 #ifndef CHAPTERD_ROLL_H
 #define CHAPTERD_ROLL_H
 

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* succession.h - Sign and verify the statement that replaces a node's signing key.
  *
- * A node signs a succession when its operator changes the key.  Other nodes and certificate.c
- * verify it before they trust the new key.  The old key is valid up to and including the head
- * (until_epoch, until_seq).
+ * A node signs this statement (a succession) when its operator changes the key.  Other nodes
+ * and certificate.c verify it before they trust the new key.  The old key is valid up to and
+ * including the change with sequence number until_seq, in the signing period until_epoch.
  *
- * The body is [federation, code, new key, until_epoch, until_seq], and the envelope is [1,
- * body, signature, proof].  The old key makes the signature, or for HQ the recovery key may.
- * The new key makes the proof.  Both cover "chapterd key 1\0\0", the version 1 (1 byte) and the
+ * The body is [federation, code, new key, until_epoch, until_seq], and it is sent as [1, body,
+ * signature, proof].  The old key makes the signature, or for HQ the recovery key may.  The new
+ * key makes the proof.  Both cover "chapterd key 1\0\0", the version 1 (1 byte) and the
  * body. */
 #ifndef CHAPTERD_PROTO_SUCCESSION_H
 #define CHAPTERD_PROTO_SUCCESSION_H

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tally.h - Encode, sign and verify a chapter's member count for a count date (a tally).
+/* tally.h - Encode, sign and verify a chapter's member count for one date (a tally).
  *
  * A tally counts the members at the start of the date.  It has its own signature, so it can be
  * checked without the chapter's other records.  daemon/days/ writes tallies.  The daemon,

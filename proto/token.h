@@ -2,7 +2,8 @@
 /* token.h - Encode invitation tokens and a federation's founding record, and parse addresses.
  *
  * `chapterd init` creates the founding record (genesis), whose hash identifies the federation.
- * HQ creates a one-line token to invite a chapter, and `chapterd join` parses it.
+ * Headquarters (HQ) creates a one-line token to invite a chapter, and `chapterd join` parses
+ * it.
  *
  *   genesis       = [1, name, HQ's first signing key, recovery key, created (s), random (16)]
  *   federation id = BLAKE2b-256("chapterd gen 1\0\0" || genesis)
@@ -10,8 +11,9 @@
  *                    roster epoch, roster seq, expires (s)]
  *   token         = "chapterd1." + base64url(body || first 4 bytes of BLAKE2b-256(body))
  *
- * The arrays are MessagePack, and the base64 has no padding.  White space around and inside a
- * token is ignored, because mail programs wrap long lines. */
+ * "roster epoch" and "roster seq" identify a version of HQ's list of chapters.  The arrays are
+ * MessagePack, and the base64 has no padding.  White space around and inside a token is
+ * ignored, because mail programs wrap long lines. */
 #ifndef CHAPTERD_PROTO_TOKEN_H
 #define CHAPTERD_PROTO_TOKEN_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* typed_records.h - Give offices, income, transfers and rules ids that group them by type.
+/* typed_records.h - Choose ids that make offices, income, transfers and rules quick to list.
  *
  * These few records are stored among many members.  The ids of one type share a prefix, so they
  * are adjacent in any table that is sorted by id.  The daemon can then list them with one range

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* answer.h - Handle two common kinds of request: listing records and changing one record.
  *
- * The commands for offices, income, count dates and others share these helpers.  They collect
- * all pages of a list, or send one change and print its result. */
+ * Commands such as those for offices and income share these helpers.  They collect all pages of
+ * a list, or send one change and print its result. */
 #ifndef CHAPTERCTL_ANSWER_H
 #define CHAPTERCTL_ANSWER_H
 

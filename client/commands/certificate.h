@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* certificate.h - Read and verify a certificate file.
  *
- * A certificate holds the signed membership figures of one count date.  The commands
- * `certificate` and `roll check --certificate` use this module, which works without a
- * daemon. */
+ * A certificate holds the member counts that the chapters and headquarters signed for one date.
+ * The commands `certificate` and `roll check --certificate` use this module, which works
+ * without a daemon. */
 #ifndef CHAPTERCTL_CERTIFICATE_H
 #define CHAPTERCTL_CERTIFICATE_H
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* diff_print.h - Print the differences between a file and the members on standard output.
  *
- * files.c passes this module to the import as its view for `export --diff`. */
+ * For `export --diff`, files.c passes these callbacks (import/view.h) to the import code, which
+ * does the comparison. */
 #ifndef CHAPTERCTL_DIFF_PRINT_H
 #define CHAPTERCTL_DIFF_PRINT_H
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_print.h - Print what an import would do or has done.
  *
- * files.c passes this module to the import as its view for `chapterctl import`. Rows and totals
- * go to standard output, and notices go to standard error. */
+ * For `chapterctl import`, files.c passes these callbacks (import/view.h) to the import code.
+ * Rows and totals go to standard output, and notices go to standard error. */
 #ifndef CHAPTERCTL_IMPORT_PRINT_H
 #define CHAPTERCTL_IMPORT_PRINT_H
 

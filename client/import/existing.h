@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* existing.h - Hold the chapter's existing members during an import.
  *
- * import.c adds the members as the daemon lists them, and the matching code reads them back by
- * number.  They are stored in a spool (a buffer that overflows to a temporary file), so memory
- * use does not depend on their number. */
+ * import.c adds the members as the daemon lists them, and the matching code reads them back.
+ * They are stored in a buffer that overflows to a temporary file (a spool), so memory use stays
+ * fixed however many members there are. */
 #ifndef CHAPTERCTL_EXISTING_H
 #define CHAPTERCTL_EXISTING_H
 

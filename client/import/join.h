@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* join.h - Find the members and rows that share an id, an e-mail address or a name.
+/* join.h - Find the members and imported rows that share an id, an e-mail address or a name.
  *
- * The import adds all members and then all rows.  join_all() runs a sort-merge join and sorts
- * the results (findings) back into row order.  decide.c then takes the findings of each row and
- * passes them to match.c.  Memory use does not depend on the number of members or rows. */
+ * The import first passes in all existing members and then all rows of the file.  join_all()
+ * pairs them with a sort-merge join, so memory use stays fixed for any number of either.
+ * decide.c then takes the matches (findings) of each row, in file order, and passes them to
+ * match.c. */
 #ifndef CHAPTERCTL_JOIN_H
 #define CHAPTERCTL_JOIN_H
 

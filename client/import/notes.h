@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* notes.h - Add the notices that concern a whole import rather than one row.
+/* notes.h - Tell the user about matters that concern a whole import, such as ignored columns.
  *
- * import.c calls the first two functions before it decides on the rows, and the third one
+ * The messages are added to the import's notices (notices.h). import.c calls note_columns() and
+ * note_followed() before it decides what to do with each row, and note_erased_unknown()
  * afterward. */
 #ifndef CHAPTERCTL_NOTES_H
 #define CHAPTERCTL_NOTES_H

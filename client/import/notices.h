@@ -2,7 +2,8 @@
 /* notices.h - Collect the notices (non-fatal messages) of an import.
  *
  * Any step of the import can add a notice about a line, a column or the whole file.  The CLI
- * and the web UI read them back to show them.  Memory use does not depend on their number. */
+ * and the web UI read them back to show them.  Memory use stays fixed however many notices
+ * there are. */
 #ifndef CHAPTERCTL_NOTICES_H
 #define CHAPTERCTL_NOTICES_H
 

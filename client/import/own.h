@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* own.h - Fetch this node's chapter and its members, including their private fields.
+/* own.h - Download the members of this node's own chapter from the daemon.
  *
- * The import and the export use this module to page through the daemon's members.list. */
+ * The import and the export use this module, which sends one members.list request for each page
+ * of members.  The result includes the private fields, which other nodes never see. */
 #ifndef CHAPTERCTL_OWN_H
 #define CHAPTERCTL_OWN_H
 
@@ -10,8 +11,8 @@
 
 struct own_chapter {
     char code[CODE_SIZE];
-    uint64_t members; /* the number of members at the time of the request */
-    uint64_t seq;
+    uint64_t members;    /* the number of members at the time of the request */
+    uint64_t seq;        /* the sequence number of the chapter's newest change at that time */
     bool erased_unknown; /* after a restore, this node may not know about every erasure */
 };
 enum exit_code own_chapter(struct session *session, struct own_chapter *out_own) MUST_CHECK;
@@ -21,17 +22,19 @@ enum exit_code own_chapter(struct session *session, struct own_chapter *out_own)
 typedef enum exit_code own_visit(void *context, struct slice member);
 /* Visit all members in order of their sequence numbers.  A member that changes during the
  * listing may be visited twice.  Report any failure except an interruption.  After an
- * interruption, the result is EXIT_FAILED and interrupted() is true. */
+ * interruption, the result is EXIT_FAILED and interrupted() is true.  label is the text next to
+ * the progress bar. */
 enum exit_code own_members(struct session *session, const struct own_chapter *own,
                            const char *label, own_visit *visit, void *context) MUST_CHECK;
 
+/* A summary of the members that own_members_like() skipped. */
 struct own_others {
-    /* false: list all members, because the daemon cannot filter or members changed */
+    /* False if the daemon cannot filter, or if members changed during the listing.  The caller
+     * must then start again with own_members(). */
     bool counted;
-    uint64_t active;
+    uint64_t active; /* the number of skipped members who are active; valid if counted */
 };
-/* Like own_members(), but visit only the members that the "like" argument of members.list
- * selects. */
+/* Like own_members(), but visit only the members that the filter `like` selects (wanted.h). */
 enum exit_code own_members_like(struct session *session, const struct own_chapter *own,
                                 const char *label, struct slice like, own_visit *visit,
                                 void *context, struct own_others *out_others) MUST_CHECK;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* remember.h - Reuse --map and --dates for later files that have the same column names.
+/* remember.h - Remember the user's choice of columns and date format for later imports.
  *
- * The daemon stores the settings, so they apply to every user of this node.  open.c looks them
- * up when it opens a file, and import.c saves them after the import is applied. */
+ * The choices (--map and --dates) are reused for files that have the same column names.  The
+ * daemon stores them, so they apply to every user of this node.  open.c looks them up when it
+ * opens a file, and import.c saves them after the import is applied. */
 #ifndef CHAPTERCTL_REMEMBER_H
 #define CHAPTERCTL_REMEMBER_H
 

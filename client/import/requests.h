@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* requests.h - Queue the changes of an import until every row has been checked.
  *
- * decide.c adds the changes.  send.c and ask.c later take them and send them to the daemon.
- * Memory use does not depend on their number. */
+ * decide.c adds one request for each change.  send.c and ask.c later take the requests and send
+ * them to the daemon.  A long queue overflows to a temporary file, so memory use stays
+ * fixed. */
 #ifndef CHAPTERCTL_REQUESTS_H
 #define CHAPTERCTL_REQUESTS_H
 
@@ -26,16 +27,18 @@ struct import_requests {
     uint64_t taken;       /* bytes of the spool already taken */
 };
 
-/* Queue the fields of a plan that adds or changes a member.  If id is NULL, the daemon chooses
- * one.  This and the next function may return TOO_LARGE, NO_MEMORY, or NO_SPACE or IO with
- * errno. */
+/* Queue a request that adds or changes a member.  plan holds the field values to write
+ * (plan.h).  If id is NULL, the daemon chooses one.  May return TOO_LARGE, NO_MEMORY, or
+ * NO_SPACE or IO with errno. */
 enum status requests_add(struct import_requests *requests, uint64_t line,
                          enum request_sort sort, const uint8_t *id,
                          const struct import_columns *columns,
                          const struct plan *plan) MUST_CHECK;
+/* Queue a request that marks a member as lapsed.  Fails in the same ways as requests_add(). */
 enum status requests_add_lapse(struct import_requests *requests,
                                const uint8_t id[ID_SIZE]) MUST_CHECK;
-/* Queue a row for review.  member is the id of the member that the row may be, or NULL. */
+/* Queue a row for the user to review.  member is the id of the member that the row may
+ * describe, or NULL. */
 enum status requests_add_review(struct import_requests *requests, uint64_t line,
                                 const uint8_t *member, struct slice reason,
                                 const struct import_columns *columns,
@@ -51,9 +54,10 @@ struct import_request {
  * page per id, on every node that receives them.  So if more than REQUESTS_UNSORTED_MAX
  * additions and changes have unordered ids, they are taken first, by ascending id.  Requests
  * with the same id, and all other requests, keep their order.  Nothing may be added afterward.
- * This and the next function may return NO_MEMORY, or NO_SPACE or IO with errno. */
+ * May return NO_MEMORY, or NO_SPACE or IO with errno. */
 enum status requests_order(struct import_requests *requests) MUST_CHECK;
-/* Take the next request.  Return NOT_FOUND after the last. */
+/* Take the next request.  Return NOT_FOUND after the last.  May also fail in the same ways as
+ * requests_order(). */
 enum status requests_next(struct import_requests *requests,
                           struct import_request *out_request) MUST_CHECK;
 void requests_done(struct import_requests *requests);

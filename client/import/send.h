@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* send.h - Send the changes of an import to the daemon.
  *
- * import.c calls this module with --apply, after every row has been checked. */
+ * import.c calls this module after every row has been checked, if the user gave --apply. */
 #ifndef CHAPTERCTL_SEND_H
 #define CHAPTERCTL_SEND_H
 

@@ -2,7 +2,8 @@
 /* state.h - Define the state that all steps of an import share.
  *
  * struct import holds the options, the open file, the existing members and the results for the
- * rows.  import_run() creates it and passes it to each step and to the view. */
+ * rows.  import_run() creates it and passes it to each step and to the callbacks that show the
+ * results (view.h). */
 #ifndef CHAPTERCTL_STATE_H
 #define CHAPTERCTL_STATE_H
 

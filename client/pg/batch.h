@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* batch.h - Write a few thousand changes of one chapter to PostgreSQL at once.
  *
- * feed.c calls this repeatedly within one transaction.  Each call updates the raw records, the
- * tables derived from them, and the running hash that is later compared with the signed one. */
+ * feed.c calls this repeatedly within one transaction.  Each call updates the table of encoded
+ * records and the tables that users query.  It also updates a running hash of the records,
+ * which is later compared with the hash that the chapter signed. */
 #ifndef CHAPTERD_PG_BATCH_H
 #define CHAPTERD_PG_BATCH_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* derived.h - Fill the tables that users query, such as `member`, from the raw records.
+/* derived.h - Fill the tables that users query, such as `member`, from the encoded records.
  *
  * Rows are buffered and then sent to PostgreSQL with COPY.  batch.c does this for new changes.
  * schema.c rebuilds the tables after a migration, and verify.c builds copies to compare. */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feed.h - Bring one chapter's records (its feed) up to date in the database.
+/* feed.h - Bring PostgreSQL's copy of one chapter's records up to date.
  *
- * The rows and the database's position in the feed change in one transaction.  No state is kept
- * outside the database, so each change is applied exactly once.  `chapterd-pg run` and `verify
- * --repair` call this for each chapter that differs from the node. */
+ * The module reads the chapter's numbered changes (its feed) from the daemon.  It writes the
+ * rows and the number of the last change in one transaction, so each change is applied exactly
+ * once.  No state is kept outside the database.  `chapterd-pg run` and `verify --repair` call
+ * this for each chapter whose data differs between PostgreSQL and the daemon. */
 #ifndef CHAPTERD_PG_FEED_H
 #define CHAPTERD_PG_FEED_H
 

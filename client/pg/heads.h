@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* heads.h - Compare how far the node and the database have come in each chapter's changes.
+/* heads.h - Find the chapters whose data differs between PostgreSQL and the daemon.
  *
- * Each position is a head, the chapter's signed statement of its records at a sequence number.
- * The commands run, status and verify load the heads from both sides to find what differs. */
+ * After each batch of changes, a chapter signs a summary of its records (a head).  The commands
+ * run, status and verify load each chapter's newest head from both sides and compare them. */
 #ifndef CHAPTERD_PG_HEADS_H
 #define CHAPTERD_PG_HEADS_H
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* pg.h - Define the shared state of chapterd-pg, and report its errors.
  *
- * struct pg holds the connections to the daemon and to PostgreSQL, and the last error.  Unless
- * its comment says otherwise, a function in this folder calls pg_fail() before it returns false
- * or NULL for a failure. */
+ * chapterd-pg is the program that copies a node's data to PostgreSQL.  struct pg holds the
+ * connections to the daemon and to PostgreSQL, and the last error.  Unless its comment says
+ * otherwise, a function in this folder calls pg_fail() before it returns false or NULL for a
+ * failure. */
 #ifndef CHAPTERD_PG_PG_H
 #define CHAPTERD_PG_PG_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sql.h - Connect to PostgreSQL and run statements.
  *
- * All of chapterd-pg's database access goes through these wrappers around libpq.  Data is
- * passed as parameters or with COPY, never in the text of a statement.  Results are in binary
- * format. */
+ * chapterd-pg, the program that copies a node's data to PostgreSQL, does all its database
+ * access through these wrappers around libpq.  Data is passed as parameters or with COPY, never
+ * in the text of a statement.  Results are in binary format. */
 #ifndef CHAPTERD_PG_SQL_H
 #define CHAPTERD_PG_SQL_H
 
@@ -30,12 +30,13 @@ bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
 /* Insert rows, encoded as in row.h, and empty the buffer.  target is a table with its
  * columns. */
 bool sql_copy(struct pg *pg, const char *target, struct mp_writer *rows);
-/* Do the same in several pieces. */
+/* Insert rows like sql_copy(), but from several buffers.  Call sql_copy_begin(), then
+ * sql_copy_put() for each buffer, then sql_copy_end(). */
 bool sql_copy_begin(struct pg *pg, const char *target);
 bool sql_copy_put(struct pg *pg, struct mp_writer *rows);
 bool sql_copy_end(struct pg *pg);
-/* Commit if ok is true.  Otherwise roll back and keep the recorded error.  Returns true if the
- * transaction was committed. */
+/* Commit if ok is true.  Otherwise roll back, without overwriting the error that pg_fail()
+ * stored in pg.  Returns true if the transaction was committed. */
 bool sql_end(struct pg *pg, bool ok);
 
 void sql_clear(PGresult **result);

@@ -2,8 +2,8 @@
 /* import_preview.h - Build the JSON object with which the web UI shows an import.
  *
  * The object describes the columns, each change field by field, and any question for the user.
- * upload.c passes this module to the import as its view, both for a preview and for a real
- * import. */
+ * upload.c passes these callbacks (import/view.h) to the import code, both for a preview and
+ * for a real import. */
 #ifndef CHAPTERCTL_IMPORT_PREVIEW_H
 #define CHAPTERCTL_IMPORT_PREVIEW_H
 

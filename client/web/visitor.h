@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* visitor.h - Identify the user of a web UI request from its cookie.
  *
- * The user either started the server or has a personal link, which the daemon knows.  web.c
- * calls this module at sign-in and before it serves any data. */
+ * The user is either the person who started the server, or someone who signed in with a
+ * personal URL that is registered with the daemon.  web.c calls this module at sign-in and
+ * before it serves any data. */
 #ifndef CHAPTERCTL_VISITOR_H
 #define CHAPTERCTL_VISITOR_H
 

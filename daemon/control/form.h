@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* form.h - Validate the "fields" argument of a request, and report errors of a write.
+/* form.h - Validate the field values in a request that writes a record, and report errors.
  *
- * The handlers for offices, income, health rules and transfers share these helpers.  A function
- * that rejects a request also sets the request's error message. */
+ * The values are in the request's "fields" argument.  The handlers for offices, income, health
+ * rules and transfers share these helpers.  A function that rejects a request also sets the
+ * request's error message. */
 #ifndef CHAPTERD_CONTROL_FORM_H
 #define CHAPTERD_CONTROL_FORM_H
 

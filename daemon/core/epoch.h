@@ -16,7 +16,7 @@
  *              HQ (epoch_answer) closes the old epoch at the head that HQ holds.
  *   FETCHING   The roster names the new instance.  The node fetches up to the closed head.
  *   REPLACING  Like FETCHING, but the local rows are ahead of the closed head or conflict with
- *              it.  The node takes the whole closed state and retains its own as surplus.
+ *              it.  The node takes the whole closed state and sets its own rows aside.
  *   BEGINNING  The feed is at the closed head.  The node signs the first head of the new epoch
  *              and adopts the instance.  ──► SIGNING
  *

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feed.h - Track the accepted state of one chapter's changes, and classify new states against
- * it.
+/* feed.h - Decide whether a chapter's incoming changes continue those already accepted.
  *
  * A feed is the sequence of changes that one chapter, its origin, has made. A head is the
  * origin's signed summary of the feed at one sequence number. sync/ calls feed_judge() for each

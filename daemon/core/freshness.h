@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* freshness.h - Decide whether this node's copy of another chapter's data is up to date.
  *
- * Each chapter signs regular heartbeats that name its newest change and echo the latest
- * heartbeat of headquarters (HQ). The echo proves that a heartbeat is recent without comparing
+ * Each chapter signs regular heartbeats that name its newest change. A heartbeat also refers to
+ * the latest heartbeat of headquarters (HQ), which proves that it is recent without comparing
  * wall clocks. sync/beats.c records HQ's heartbeats here, and status reports, member counts and
  * transfers ask for the result. The functions are pure. */
 #ifndef CHAPTERD_FRESHNESS_H

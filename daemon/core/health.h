@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* health.h - Check whether a chapter complies with the federation's rules.
  *
- * The rules set a minimum number of members, a limit on missed count dates, and offices that
- * must be filled. control/federation/health.c gathers the facts and calls health_judge(). The
- * check is pure and uses only data that every node holds, so a chapter and headquarters get the
- * same result. Dates are days since 1970. */
+ * The rules set a minimum number of members, a limit on how many member counts a chapter may
+ * miss, and offices that must be filled. control/federation/health.c gathers the facts and
+ * calls health_judge(). The check is pure and uses only data that every node holds, so a
+ * chapter and headquarters get the same result. Dates are days since 1970. */
 #ifndef CHAPTERD_CORE_HEALTH_H
 #define CHAPTERD_CORE_HEALTH_H
 

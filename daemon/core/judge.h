@@ -2,10 +2,11 @@
 /* judge.h - Validate a list of changes against the checksum that their author signed.
  *
  * records/apply.c, sync/staging.c and recovery/offers.c call this before they accept changes
- * from a peer. The caller supplies its current sum S for each tier (group of fields with the
- * same visibility) and the stored version of each changed record. This module computes S' = S -
- * old + new and compares S' with the digest in the signed head (R13.8). The functions are pure
- * and write nothing.
+ * from a peer. The checksum of a chapter's records is a sum of one hash per record
+ * (proto/digest.h). The caller supplies the current sum for each group of fields with the same
+ * visibility (tier), and the stored version of each changed record. This module subtracts the
+ * old versions, adds the new ones and compares the result with the signed checksum (R13.8). The
+ * functions are pure and write nothing.
  *
  * A match proves that the changes are authentic, regardless of which peer delivered them (Lewi
  * et al. 2019). */

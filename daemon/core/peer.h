@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* peer.h - Choose the peers that a node connects to.
  *
- * A chapter connects to headquarters (HQ) and to the next listening chapter in order of chapter
- * code. That ring keeps the network connected when HQ is offline. Two more peers are chosen by
- * rendezvous hashing (Thaler and Ravishankar 1998). sync/dial.c calls this pure function, so
- * the same list of chapters always gives the same choice. */
+ * A chapter connects to headquarters (HQ) and to the next chapter, in order of chapter code,
+ * that accepts connections. The chapters thus form a ring, which keeps the network connected
+ * when HQ is offline. Two more peers are chosen by rendezvous hashing (Thaler and Ravishankar
+ * 1998). sync/dial.c calls this pure function, so the same list of chapters always gives the
+ * same choice. */
 #ifndef CHAPTERD_PEER_H
 #define CHAPTERD_PEER_H
 

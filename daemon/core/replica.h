@@ -2,9 +2,10 @@
 /* replica.h - Decide which missing changes to fetch, from which peer, and when (anti-entropy).
  *
  * New changes are broadcast over PUB/SUB, which may lose any message. Peers also report how far
- * they have got in each chapter's sequence of changes (its feed). When such a claim is ahead of
- * the local state, this module plans one fetch request (`want` on the wire) per feed and set of
- * tiers. It asks one peer at a time, with backoff, until the signed digests match.
+ * they have got in each chapter's sequence of changes (its feed). When a peer is ahead of this
+ * node, this module plans a fetch request (`want` on the wire). There is one request per feed
+ * and set of field groups (tiers). The module asks one peer at a time, with backoff, until the
+ * local copy matches the checksums that the chapter signed.
  *
  * The module is a pure state machine. turn/feeds.c passes each input and the time to
  * replica_step(), which updates the caller's structs and returns effects for the node to carry

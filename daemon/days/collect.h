@@ -2,8 +2,9 @@
 /* collect.h - Validate the chapters' signed member counts (tallies) and record them.
  *
  * When a tally arrives, this module checks its signature, compares it with this node's copy of
- * the chapter's members and saves it in the ledger (ledger.h).  days.c calls it in every turn,
- * and result.c calls it after HQ has declared or closed a count date. */
+ * the chapter's members and saves it permanently (ledger.h).  days.c calls it in every
+ * iteration of the event loop.  result.c calls it after headquarters has scheduled a count or
+ * signed the result of one. */
 #ifndef CHAPTERD_DAYS_COLLECT_H
 #define CHAPTERD_DAYS_COLLECT_H
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.h - Count and sign this chapter's members on each count date.
+/* days.h - Count this chapter's members on each count date, and sign the count.
  *
  * A count date is a day on which all chapters count their members, for example for dues or an
- * election.  This module lapses expired members, counts the rest, signs the count (the tally)
- * and collects the tallies of other chapters.  node_turn() calls it in every turn. */
+ * election.  This module marks expired members as lapsed, counts the rest, signs the count (the
+ * tally) and collects the tallies of other chapters.  node_turn() calls it in every iteration
+ * of the event loop. */
 #ifndef CHAPTERD_DAYS_DAYS_H
 #define CHAPTERD_DAYS_DAYS_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* draft.h - Keep this chapter's member count for a count date until it can be signed.
+/* draft.h - Keep this chapter's member count (a draft) until it can be signed.
  *
- * days.c calls this module to count the members as soon as a count date begins, and to sign and
- * publish the count (the tally) later.  A draft that was made too early, for example because of
- * a wrong clock, is discarded. */
+ * All chapters count their members on agreed days (count dates).  days.c calls this module to
+ * count as soon as such a day begins, and later to sign and publish the count.  A draft that
+ * was made too early, for example because of a wrong clock, is discarded. */
 #ifndef CHAPTERD_DAYS_DRAFT_H
 #define CHAPTERD_DAYS_DRAFT_H
 

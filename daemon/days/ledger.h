@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* ledger.h - Keep a permanent copy of each signed member count (tally) and each final result.
+/* ledger.h - Keep a permanent copy of each chapter's signed member counts and of their totals.
  *
- * A node can replace any record that it has published, but the figures of a count date must
- * never change (R23.12).  So collect.c saves the first version of each here, and the commands
- * that show counts read from here.  Returned slices point into the store and stay valid until
- * the next write. */
+ * A node can replace any record that it has published, but a signed count (tally) or total
+ * (result) must never change (R23.12).  So collect.c saves the first version of each here, and
+ * the commands that show counts read from here.  Returned slices point into the store and stay
+ * valid until the next write. */
 #ifndef CHAPTERD_DAYS_LEDGER_H
 #define CHAPTERD_DAYS_LEDGER_H
 

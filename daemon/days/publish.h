@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* publish.h - Publish signed member counts (tallies) and count dates to the other nodes.
+/* publish.h - Publish signed member counts, and the dates of counts, to the other nodes.
  *
  * draft.c and result.c call this module to add such a record to this node's replicated changes
  * (its feed), after checking that it fits within the size limits. */

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* result.h - Declare and close count dates at headquarters, and write their certificates.
+/* result.h - Let headquarters schedule a count of all chapters' members and sign its result.
  *
- * Closing a count date signs the sum of the chapters' signed member counts (tallies).  Any node
- * can then write a certificate that lets an outsider verify the sum.  The control commands
- * behind `chapterctl days` call this module. */
+ * Headquarters declares a date on which every chapter counts its members (a count date).  It
+ * later closes the date by signing the sum of the chapters' counts.  Any node can then write a
+ * certificate that lets an outsider verify the sum.  The control commands behind `chapterctl
+ * days` call this module. */
 #ifndef CHAPTERD_DAYS_RESULT_H
 #define CHAPTERD_DAYS_RESULT_H
 

@@ -2,8 +2,9 @@
 /* erase.h - Erase a member permanently from all nodes, and report how far the erasure has got.
  *
  * The control command behind `chapterctl members erase` calls this module.  It removes the
- * member's record at once, and node_turn() then has it purge the member from the history in the
- * background.  purge.h removes the remaining bytes from the database file. */
+ * member's record at once, and then removes the member from the local edit history in the
+ * background, driven by node_turn().  purge.h removes the remaining bytes from the database
+ * file. */
 #ifndef CHAPTERD_ERASURE_ERASE_H
 #define CHAPTERD_ERASURE_ERASE_H
 

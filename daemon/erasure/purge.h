@@ -2,8 +2,9 @@
 /* purge.h - Remove erased people from the store's free pages.
  *
  * Deleting a row leaves its bytes in LMDB's free pages.  After an erasure, this module compacts
- * the store and then confirms the purge to the peers.  node_turn() calls it once per turn.  On
- * the wire, a confirmation is the message called "cleared". */
+ * the store and then confirms to the peers that the data is gone.  node_turn() calls it in
+ * every iteration of the event loop.  On the wire, a confirmation is the message called
+ * "cleared". */
 #ifndef CHAPTERD_ERASURE_PURGE_H
 #define CHAPTERD_ERASURE_PURGE_H
 

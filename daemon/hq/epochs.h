@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* epochs.h - Let a restored chapter write again by giving it a new signing period (epoch).
  *
- * This is headquarters' side of a chapter's recovery.  HQ fixes the point at which the
- * chapter's old changes end and records the new epoch in its list of chapters.  messages.c
- * passes the chapters' requests to this module.  chapters.c and enrol.c also use it to close an
- * epoch. */
+ * A chapter that was restored from a backup must not sign changes, because they could conflict
+ * with changes that it has forgotten.  Headquarters (HQ) decides where the chapter's old
+ * changes end, and records the new epoch in its list of chapters.  messages.c passes the
+ * chapters' requests to this module.  chapters.c and enrol.c also use it to close an epoch. */
 #ifndef CHAPTERD_HQ_EPOCHS_H
 #define CHAPTERD_HQ_EPOCHS_H
 

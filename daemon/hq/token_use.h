@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* token_use.h - Record invitation tokens that were presented again with different keys.
+/* token_use.h - Record attempts to use an invitation token a second time, with different keys.
  *
  * Such a token has probably leaked.  enrol.c records each case at headquarters, and the status
  * alarms show it to the operator for a week (R16.6). */

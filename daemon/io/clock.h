@@ -2,7 +2,7 @@
 /* clock.h - Read the system's clocks.
  *
  * The simulator links its own versions of these functions to control time. The protocol uses
- * wall-clock time only to decide when a count date begins. */
+ * wall-clock time only to decide when the day of a member count begins. */
 #ifndef CHAPTERD_CLOCK_H
 #define CHAPTERD_CLOCK_H
 

@@ -12,7 +12,8 @@
 struct sandbox_places {
     const char *dir;    /* the data directory, which stays fully writable */
     const char *config; /* the configuration file, for reloading; it need not exist */
-    /* where backups may be written; "": anywhere outside the system's directories */
+    /* The directory in which backups may be written. If it is an empty string, they may be
+     * written anywhere except in system directories such as /etc and /usr. */
     const char *backup_dir;
 };
 struct sandbox {

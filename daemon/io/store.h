@@ -10,10 +10,10 @@
  * once, and to others only after the commit. Returned slices point into LMDB's memory map. They
  * are valid until the transaction ends or writes again.
  *
- * A *generation* is a local number under which one chapter's rows, index, tombstones, sums and
- * member counters are stored. A generation is live only while the chapter's feed record points
- * to it. A snapshot from a peer is therefore staged in a new generation, and one update of the
- * feed record then switches to it.
+ * A *generation* is a local number under which one chapter's rows and their indexes, sums and
+ * member counters are stored. Each chapter has one entry (its feed record) that names its
+ * current generation. A full copy (snapshot) from a peer can therefore be collected in a new
+ * generation, and one update of that entry then switches to it.
  *
  * LMDB's commits are always flushed to disk. The small transaction of a typical event loop
  * iteration (a turn) goes to a write-ahead log instead, the redo log (store/redo.h). */

@@ -2,7 +2,7 @@
 /* authors.h - Record in whose name each change on this node was made.
  *
  * The control server adds a note when a request names its author, and `chapterctl log` shows
- * the names.  The notes never leave this node, and are kept as long as the history. */
+ * the names.  The notes never leave this node, and are kept as long as the history of edits. */
 #ifndef CHAPTERD_MEMBERS_AUTHORS_H
 #define CHAPTERD_MEMBERS_AUTHORS_H
 

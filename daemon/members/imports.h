@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* imports.h - Keep track of which import made which change, so that an import can be undone.
  *
- * Each import gets a number, and its changes are marked with that number in the history.  The
- * control commands that write members call this module during an import.  undo.c reads the
- * marks. */
+ * Each import gets a number, and its changes are marked with that number in the local history
+ * of edits.  The control commands that write members call this module during an import.  undo.c
+ * reads the marks. */
 #ifndef CHAPTERD_MEMBERS_IMPORTS_H
 #define CHAPTERD_MEMBERS_IMPORTS_H
 

@@ -2,7 +2,8 @@
 /* undo.h - Undo an import, field by field, or bring back a removed member.
  *
  * The control commands call this module when the user asks for an undo.  It takes the previous
- * values from the history, and leaves alone anything that has been changed since. */
+ * values from the local history of edits, and leaves alone anything that has been changed
+ * since. */
 #ifndef CHAPTERD_MEMBERS_UNDO_H
 #define CHAPTERD_MEMBERS_UNDO_H
 

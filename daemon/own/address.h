@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* address.h - Choose the address at which other nodes connect to this one, and announce it.
  *
- * node.c has the address chosen at startup.  node_turn() then calls this module to update the
- * roster (HQ's list of chapters) if that shows a different address. */
+ * node.c calls this module at startup to choose the address.  If headquarters' list of chapters
+ * (the roster) shows a different one, node_turn() then calls the module to have the list
+ * updated. */
 #ifndef CHAPTERD_OWN_ADDRESS_H
 #define CHAPTERD_OWN_ADDRESS_H
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* horizon.h - Expire the tombstones of records that this node has removed.
+/* horizon.h - Decide when all nodes may forget the records that this node has removed.
  *
- * The horizon is a position in this node's list of changes (its feed).  All nodes drop the
- * feed's tombstones up to that position.  node_turn() calls this module to advance the horizon
- * when tombstones are old enough, or at once after an erasure. */
+ * A removed record leaves a marker (a tombstone), so that other nodes learn of the removal.
+ * This node publishes a sequence number (the horizon), and all nodes drop its tombstones up to
+ * that number.  node_turn() calls this module to advance the horizon when tombstones are old
+ * enough, or at once after a member is erased. */
 #ifndef CHAPTERD_OWN_HORIZON_H
 #define CHAPTERD_OWN_HORIZON_H
 

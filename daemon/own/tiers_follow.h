@@ -2,9 +2,10 @@
 /* tiers_follow.h - Keep a recovery from sharing member fields more widely than the chapter
  * chose.
  *
- * After a restore, the records and the visibility settings (tiers) may date from different
- * times.  reissue.c calls this module to restrict old records to the current settings.
- * rejoin.c calls it to restrict old settings to what the newer records show. */
+ * After a restore from a backup, the records and the settings for who may see each field
+ * (tiers) may date from different times.  reissue.c calls this module to apply the current
+ * settings to old records.  rejoin.c calls it to tighten old settings if newer records share a
+ * field less widely. */
 #ifndef CHAPTERD_OWN_TIERS_FOLLOW_H
 #define CHAPTERD_OWN_TIERS_FOLLOW_H
 

@@ -2,7 +2,7 @@
 /* apply.h - Validate changes from other nodes, then store them as rows.
  *
  * sync/events.c and sync/staging.c call this for each list of changes that arrives. Nothing is
- * stored unless the result matches the digest in the author's signed summary (the head).
+ * stored unless the result matches the checksum that the author of the changes signed.
  * own/batch.c calls apply_advance() for this node's own changes. Rows are also written outside
  * this module, by own/write.c, sync/staging.c, recovery/offers.c and recovery/rejoin.c. */
 #ifndef CHAPTERD_RECORDS_APPLY_H

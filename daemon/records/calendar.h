@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* calendar.h - Cache the list of count dates, on which every chapter counts its members.
  *
- * The first of each month is a count date, and headquarters (HQ) can declare others. HQ opens a
- * count date by publishing its own signed count (tally) for it. The cache is read from HQ's
- * records at startup and again after they change. days/ and the commands about count dates
- * query it. */
+ * The first of each month is a count date, and headquarters (HQ) can declare others. HQ
+ * announces that a count date has begun by publishing its own signed count (tally) for it. The
+ * cache is read from HQ's records at startup and again after they change. days/ and the
+ * commands about count dates query it. */
 #ifndef CHAPTERD_RECORDS_CALENDAR_H
 #define CHAPTERD_RECORDS_CALENDAR_H
 

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_start.h - Detect that a count date has begun, and hold back edits until it is counted.
+/* day_start.h - Hold back edits on the day of a member count until the members are counted.
  *
- * A chapter must count its members as they were at the start of each count date. It learns that
- * the date has begun from headquarters (HQ) or from its own clock (R23.5 to R23.9). Code that
- * changes members calls day_start_holds() first, and days/ does the counting. At HQ, this
- * module also decides whether the clock is reliable enough to open a count date. */
+ * A chapter must count its members as they were at the start of such a day (a count date). It
+ * learns that the date has begun from headquarters (HQ) or from its own clock (R23.5 to R23.9).
+ * Code that changes members calls day_start_holds() first, and days/ does the counting. At HQ,
+ * this module also decides whether the clock is reliable enough to announce that a count date
+ * has begun. */
 #ifndef CHAPTERD_RECORDS_DAY_START_H
 #define CHAPTERD_RECORDS_DAY_START_H
 

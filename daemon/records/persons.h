@@ -3,7 +3,7 @@
  *
  * Active individual members with the same e-mail address count as one person, even across
  * chapters. At HQ, the code that stores or deletes a member calls persons_state(). Large
- * updates are deferred, and node_turn() works through them with persons_slice(). */
+ * updates are deferred, and node_turn() works through them in batches with persons_slice(). */
 #ifndef CHAPTERD_RECORDS_PERSONS_H
 #define CHAPTERD_RECORDS_PERSONS_H
 

@@ -2,9 +2,9 @@
 /* recount.h - Check the stored records of one chapter for damage.
  *
  * A recount reads a snapshot of the store and recomputes the checksums of the chapter's rows.
- * It compares them with the stored sums and with the digests that the chapter signed. It can
- * also check the id index and the member counters. records/verify.c runs recounts in slices,
- * and sync/staging.c runs one before it blames a chapter for a mismatch. */
+ * It compares them with the stored checksums and with those that the chapter signed. It can
+ * also check the id index and the member counters. records/verify.c runs recounts in the
+ * background, and sync/staging.c runs one before it blames a chapter for a mismatch. */
 #ifndef CHAPTERD_RECORDS_RECOUNT_H
 #define CHAPTERD_RECORDS_RECOUNT_H
 

@@ -2,8 +2,8 @@
 /* rows.h - Iterate over stored rows while writing to the same transaction.
  *
  * A write invalidates a store cursor and the values that it returned. This iterator copies the
- * rows in batches instead. Staging, recovery and changes of field visibility use it to read one
- * set of rows (a generation) while they write. */
+ * rows in batches instead. The code for long fetches, recovery and changes of field visibility
+ * uses it to read a chapter's rows while it writes. */
 #ifndef CHAPTERD_RECORDS_ROWS_H
 #define CHAPTERD_RECORDS_ROWS_H
 

@@ -3,8 +3,8 @@
  *
  * A restored or copied directory must not sign changes, because they could conflict with
  * changes that peers already have.  This module asks headquarters for a new signing period
- * (epoch), has the missing changes fetched back, and then lets the node write again.
- * node_turn() calls it in every turn. */
+ * (epoch), waits until the missing changes have been fetched from peers, and then lets the node
+ * write again.  node_turn() calls it in every iteration of the event loop. */
 #ifndef CHAPTERD_RECOVERY_EPOCH_H
 #define CHAPTERD_RECOVERY_EPOCH_H
 

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* offers.h - Fetch changes that a recovery left out, when a peer offers them.
+/* offers.h - Get back changes that a chapter lost in a recovery, from a peer that has them.
  *
- * When a node recovers, headquarters cuts off its list of changes (its feed) at a certain
- * point.  A peer that holds changes beyond that point offers its copy.  This module fetches and
- * verifies the copy, then passes it to reissue.h or, at headquarters, keeps it for the chapter.
- * messages.c passes it the offers and data, and node_turn() calls it in every turn. */
+ * When a chapter recovers, for example from a backup, it continues from the last change that
+ * headquarters holds.  A peer that holds later changes offers its copy of the chapter's data.
+ * This module fetches and verifies the copy.  At the chapter, it then passes the copy to
+ * reissue.h, and at headquarters it keeps the copy for the chapter.  messages.c passes in the
+ * offers and the data, and node_turn() calls the module in every iteration of the event
+ * loop. */
 #ifndef CHAPTERD_RECOVERY_OFFERS_H
 #define CHAPTERD_RECOVERY_OFFERS_H
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* reissue.h - Re-apply changes that exist only in a retained state from before a recovery.
+/* reissue.h - Write again the changes that this chapter lost in a recovery.
  *
- * A recovery can leave out changes that survive in an older copy of the data, here or at a
- * peer.  offers.c calls this module to write those changes again.  Unclear cases (the surplus)
- * wait for the operator, who decides them with `chapterctl surplus`. */
+ * A recovery, for example from a backup, can leave out changes that survive in an older copy of
+ * the data, here or at a peer.  offers.c calls this module to re-apply them from that copy.
+ * Unclear cases wait for the operator, who decides them with `chapterctl surplus`. */
 #ifndef CHAPTERD_RECOVERY_REISSUE_H
 #define CHAPTERD_RECOVERY_REISSUE_H
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* answer.h - Validate the end of an answer to a fetch request, and report the outcome.
+/* answer.h - Check the outcome when this node has asked a peer for missing changes.
  *
- * The last chunk of an answer carries the author's signed summary of its data (the head).
- * sync/pull.c and sync/staging.c check that head here. They then report success, failure or a
- * mismatch to the fetch planner (core/replica.h), which decides what to request next. */
+ * The peer answers in chunks. The last chunk carries a summary of the data (the head), signed
+ * by the chapter that made the changes. sync/pull.c and sync/staging.c check that head here.
+ * They then report success, failure or a mismatch to the fetch planner (core/replica.h), which
+ * decides what to request next. */
 #ifndef CHAPTERD_SYNC_ANSWER_H
 #define CHAPTERD_SYNC_ANSWER_H
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* broadcast_tree.h - Prune subscriptions, so that a chapter receives each broadcast only once.
  *
+ * Nodes forward each other's broadcasts, so the same message could arrive on every connection.
  * While headquarters (HQ) forwards another chapter's heartbeats, this node takes that chapter's
- * changes and heartbeats from HQ alone. HQ is then that chapter's parent in the tree. If HQ
+ * changes and heartbeats from HQ alone. HQ is then known as that chapter's "parent". If HQ
  * stops delivering, the node subscribes on every connection again (R11.2). node_turn() calls
  * broadcast_tree_turn() to update the subscriptions.
  *

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* evidence.h - Detect forks in a chapter's history, and exchange the proof with peers.
+/* evidence.h - Detect that a chapter signed two conflicting histories, and share the proof.
  *
- * A head is a chapter's signed summary of its data. Two conflicting heads prove a fork, for
- * example because two daemons ran with the same keys. A single head can also prove to a node
- * that it has lost changes that it signed. messages.c passes in `evidence` messages, and the
- * rest of sync/ calls this module when it finds a conflict. */
+ * A head is a chapter's signed summary of its data. Two conflicting heads prove that its
+ * history has split (a fork), for example because two daemons ran with the same keys. A single
+ * head can also prove to a node that it has lost changes that it signed. messages.c passes in
+ * `evidence` messages, and the rest of sync/ calls this module when it finds a conflict. */
 #ifndef CHAPTERD_SYNC_EVIDENCE_H
 #define CHAPTERD_SYNC_EVIDENCE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* staging.h - Collect a long answer to a fetch request on disk, then validate and apply it.
+/* staging.h - Collect a large download of a chapter's data on disk, then validate and apply it.
  *
  * sync/pull.c and sync/file.c pass in the chunks. They are stored in a new set of rows (a
  * generation) that readers do not see, so a fetch can resume after a crash. After the last

@@ -3,7 +3,7 @@
  *
  * The old and the new chapter each publish a record of a transfer.  This module combines both
  * into a view, for transfers.c and for the control commands that show transfers.  The member's
- * encrypted fields in a view (the sealed box) stay valid until the turn writes. */
+ * encrypted fields in a view (the sealed box) stay valid until the next write to the store. */
 #ifndef CHAPTERD_TRANSFERS_TRANSFER_VIEW_H
 #define CHAPTERD_TRANSFERS_TRANSFER_VIEW_H
 

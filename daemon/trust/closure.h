@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* closure.h - Store and spread the proof that headquarters (HQ) was recovered.
+/* closure.h - Store and forward the statement that lets a restored headquarters sign again.
  *
- * After HQ is restored, its operator uses the recovery key to sign a closure. The closure ends
- * the old period (epoch) of HQ's changes and names the copy of HQ that may sign the next one.
- * load.c loads the newest closure, sync/hello.c sends it with every greeting, and messages.c
- * passes in the closures that arrive. */
+ * After headquarters (HQ) is restored from a backup, its operator signs this statement (a
+ * closure) with the federation's recovery key. The closure ends the old period (epoch) of HQ's
+ * changes and names the copy of HQ that may sign the next one. load.c loads the newest closure,
+ * sync/hello.c sends it with every hello message, and messages.c passes in the closures that
+ * arrive. */
 #ifndef CHAPTERD_TRUST_CLOSURE_H
 #define CHAPTERD_TRUST_CLOSURE_H
 

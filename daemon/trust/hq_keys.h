@@ -2,9 +2,9 @@
 /* hq_keys.h - Keep the history of the signing keys of headquarters (HQ).
  *
  * The first key is in the federation's founding document (the genesis). Each later key is
- * introduced by a succession, which is signed by the previous key or by the recovery key.
- * trust/roster.c uses this chain to verify HQ's signatures, own/keys.c extends it, and
- * sync/hello.c sends it to peers. */
+ * introduced by a statement (a succession) that is signed with the previous key or with the
+ * federation's recovery key. trust/roster.c uses this chain to verify HQ's signatures,
+ * own/keys.c extends it, and sync/hello.c sends it to peers. */
 #ifndef CHAPTERD_TRUST_HQ_KEYS_H
 #define CHAPTERD_TRUST_HQ_KEYS_H
 

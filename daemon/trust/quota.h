@@ -2,7 +2,7 @@
 /* quota.h - Enforce the limits on the number and size of a chapter's records.
  *
  * Headquarters sets the limits for each chapter. sync/ and records/apply.c check them before
- * they store that chapter's changes. A violation sets the feed's over_quota flag, which
+ * they store that chapter's changes. A violation sets that chapter's over_quota flag, which
  * `status` reports. */
 #ifndef CHAPTERD_TRUST_QUOTA_H
 #define CHAPTERD_TRUST_QUOTA_H

@@ -2,9 +2,9 @@
 /* signing.h - Decide whether this node may sign changes, and explain why not.
  *
  * Every module that writes this chapter's data calls signing_ready() first. A node may not sign
- * while it recovers from a restore or a fork (core/epoch.h), while its key is outdated or being
- * changed, or while its chapter is suspended or revoked. Besides signing.c, own/keys.c,
- * recovery/epoch.c and sync/hello.c also write struct signing. */
+ * while it recovers from a restore or from conflicting histories (core/epoch.h), while its key
+ * is outdated or being changed, or while its chapter is suspended or revoked. struct signing is
+ * written by signing.c, own/keys.c, recovery/epoch.c and sync/hello.c. */
 #ifndef CHAPTERD_TRUST_SIGNING_H
 #define CHAPTERD_TRUST_SIGNING_H
 

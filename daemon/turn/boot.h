@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* boot.h - Count the starts of the daemon.
+/* boot.h - Count how many times the daemon has started.
  *
- * Heartbeats carry this count, so that peers can order them across restarts. node.c calls
- * boot_count() at startup, and again from the event loop if the disk was full. */
+ * Heartbeats carry this count, so that peers can tell which of two heartbeats is newer, even
+ * across a restart. node.c calls boot_count() at startup, and again from the event loop if the
+ * disk was full. */
 #ifndef CHAPTERD_TURN_BOOT_H
 #define CHAPTERD_TURN_BOOT_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* feeds.h - Keep the in-memory tables of feeds and peers.
+/* feeds.h - Track in memory the state of each chapter's data and of each peer.
  *
  * A feed is the sequence of signed changes that one chapter, its origin, has made. The node has
  * one entry for each origin and one for each peer, and the rest of the daemon refers to them by

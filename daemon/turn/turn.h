@@ -3,8 +3,8 @@
  *
  * One iteration is called a turn, and all its writes form one transaction. Code that runs in a
  * turn gets the transaction from turn_read() or turn_write(), and queues messages with
- * turn_send(). node.c sends the messages after the commit. If a write fails, it rolls the turn
- * back and drops them. */
+ * turn_send(). node.c sends the messages after the commit. If a write fails, node.c rolls the
+ * transaction back and drops the messages. */
 #ifndef CHAPTERD_TURN_TURN_H
 #define CHAPTERD_TURN_TURN_H
 

@@ -2,8 +2,7 @@
 /* layout.h - Map the columns of an imported file to the standard (canonical) columns.
  *
  * For example, first and last name are combined into `name`, and two columns with the same name
- * become two fields.  values.c calls this module before and after the first pass over the
- * rows. */
+ * become two fields.  values.c calls this module before and after it first reads the rows. */
 #ifndef CHAPTERCTL_LAYOUT_H
 #define CHAPTERCTL_LAYOUT_H
 

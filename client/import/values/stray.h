@@ -2,7 +2,8 @@
 /* stray.h - Detect the rows of an imported list that are not members.
  *
  * Such stray rows are totals, headings, comments, and the header row repeated on each page.
- * values.c samples the rows in the first pass and classifies each row in later passes. */
+ * values.c samples the rows when the file is first read, and classifies each row when the file
+ * is read again. */
 #ifndef CHAPTERCTL_STRAY_H
 #define CHAPTERCTL_STRAY_H
 

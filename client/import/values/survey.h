@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* survey.h - Gather statistics about each column of an imported file.
  *
- * values.c passes every row to this module in the first pass.  The statistics then decide what
- * a column really contains, and whether its dates have the day or the month first. */
+ * values.c passes every row to this module when the file is first read.  The statistics then
+ * decide what a column really contains, and whether its dates have the day or the month
+ * first. */
 #ifndef CHAPTERCTL_SURVEY_H
 #define CHAPTERCTL_SURVEY_H
 

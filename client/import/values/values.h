@@ -2,9 +2,9 @@
 /* values.h - Convert the rows of any member list to the standard (canonical) format.
  *
  * A canonical row has the columns that columns.h names, with values as the daemon stores them.
- * This is the entry point of values/. rows.c first shows it all rows, because only the whole
- * file reveals what a date such as 03/04/2024 means.  Later passes then convert one row at a
- * time. */
+ * This is the entry point of values/. rows.c first passes every row to this module for
+ * inspection, because only the whole file reveals what a date such as 03/04/2024 means.  It
+ * then reads the file again and has the rows converted one at a time. */
 #ifndef CHAPTERCTL_VALUES_H
 #define CHAPTERCTL_VALUES_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* past.h - Count the members of a past date.
+/* past.h - Report how many members there were on a past date.
  *
  * The figures come from the counts that the chapters signed on that date (tallies).  For a date
  * before the first signed count, they are estimated from the months in which today's members

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* in_sync.h - Tell whether this node's copy of a chapter's data is up to date.
  *
- * The functions also report how far behind the copy of that data (the chapter's feed) is.  The
- * "status", "explain", "wait" and "verify" commands share them. */
+ * A chapter's data arrives as a numbered sequence of changes, called its feed.  These functions
+ * compare the local copy with the newest change that peers have announced, and report how far
+ * behind it is.  The "status", "explain", "wait" and "verify" commands share them. */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_IN_SYNC_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_IN_SYNC_H
 
@@ -14,12 +15,14 @@ struct node_feed;
 #define EXPLAIN_COMMAND_SIZE (sizeof "chapterctl explain " + CODE_SIZE)
 
 enum feed_state in_sync_state(const struct node *node, const struct node_feed *feed);
-/* Write the keys behind_changes and behind_seconds.  behind_changes is nil if the newer head
- * belongs to another epoch, because the missing changes cannot be counted then. */
+/* Add the fields behind_changes and behind_seconds to a reply.  behind_changes is nil if the
+ * chapter has been through a recovery (a new epoch) since the newest change in the local copy,
+ * because the missing changes cannot be counted then. */
 void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
                           const struct node_feed *feed);
-/* Write the time at which a heartbeat last confirmed the feed's head, or nil if there was no
- * heartbeat.  Heads carry no timestamp of their own. */
+/* Add to a reply the time of the chapter's last heartbeat, or nil if there was none.  A
+ * heartbeat confirms the chapter's newest signed state (its head), which carries no timestamp
+ * of its own. */
 void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
                              const struct node_feed *feed);
 /* Format the remedy "chapterctl explain CODE".  The web UI turns exactly this text into a
@@ -30,8 +33,9 @@ bool in_sync_met_anybody(const struct node *node);
 /* Return when another chapter's last signed heartbeat arrived, or the startup time if that is
  * later. */
 int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed);
-/* Return whether the feed is at most `lag` changes behind.  Frozen feeds and feeds that cannot
- * be fetched count as in sync. */
+/* Return whether the feed is at most `lag` changes behind.  A feed also counts as in sync if
+ * this node may not fetch it, or has stopped accepting its changes because of conflicting
+ * histories (the feed is frozen). */
 bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t lag);
 
 #endif

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* import_candidates.h - Select the existing members that the rows of a small import may refer
- * to.
+/* import_candidates.h - Select the members that the rows of a small import file might describe.
  *
  * The importer sends the e-mail addresses, ids and names of its rows in the "like" argument of
  * "members.list", so that it need not fetch every member.  members.c applies this filter.  The

@@ -4,7 +4,8 @@
  * The index is never written to disk, so no file holds a second copy of a name.  find.c updates
  * it when someone searches, so ordinary writes are not slowed down.  The event loop calls
  * search_index_turn() to continue a large update in batches.  That call also drops the entries
- * of erased members once their tombstones are deleted, even if no one searches. */
+ * of erased members once the store has deleted their removal markers (tombstones), even if no
+ * one searches. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_INDEX_H
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_INDEX_H
 

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* marker.h - Give a compacted copy of the store a valid run marker.
+/* marker.h - Keep a compacted store from being mistaken for a restored backup.
  *
- * The run marker lets the daemon detect that its directory was copied or restored (marker.c).
- * compact.c calls this, so that the new data file is not mistaken for such a copy. */
+ * The daemon writes a marker into the store on each run, to detect later that its directory was
+ * copied or restored (marker.c). Compaction also copies the data file, so compact.c calls this
+ * module to give the new file a valid marker. */
 #ifndef CHAPTERD_STORE_MARKER_H
 #define CHAPTERD_STORE_MARKER_H
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* redo_file.h - Read and write the file of the redo log, the store's write-ahead log.
  *
- * Records have checksums, so a partly written record counts as absent. Each checkpoint starts a
- * new round, which overwrites the file from the start. redo.c decides what the records contain.
- * Functions that return int return 0 or an errno. */
+ * Records have checksums, so a partly written record counts as absent. After the records have
+ * been committed to LMDB (a checkpoint), a new round of records overwrites the file from the
+ * start. redo.c decides what the records contain. Functions that return int return 0 or an
+ * errno. */
 #ifndef CHAPTERD_STORE_REDO_FILE_H
 #define CHAPTERD_STORE_REDO_FILE_H
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* redo_open.h - Find and check the redo log that a store's data file names.
+/* redo_open.h - Find and check the write-ahead log (redo log) that belongs to a store.
  *
  * open.c calls this once while it opens the store.  It is separate from redo.c because it reads
  * through transactions and tables, which in turn call redo.c to log their writes. */

@@ -1,39 +1,69 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* state.h - Define the state of an open store, and list its tables.
+/* state.h - Define the state of an open store (the node's LMDB database), and list its tables.
  *
- * Only files in io/store/ use this header. Sizes below are in bytes, and integers are
- * big-endian. "gen" is a generation (see io/store.h), and "origin" is a chapter's code, padded
- * with NULs. Each format has a hex example in the file that writes it, which format_test.c
- * checks.
+ * Only files in io/store/ use this header. The tables have these purposes:
  *
- *  table     key                       value                                      file
- *  meta      name                      set by the caller; integers take 8         meta.c
- *  feeds     origin 16                 per tier: gen, horizon, head; then hold    feed.c
- *                                      and heartbeat
- *  records   gen 4, seq 8              one row: the tiers at this seq             row.c
- *  by_id     gen 4, id 16              the tiers held, and the seq of each        index.c
- *  removals  gen 4, seq 8              tombstone: the nil tiers 1, id 16          row.c
- *  sums      gen 4, tier 1             lanes 2048, count 8, bytes 8               sum.c
- *  census    gen 4, counter 6          count 8                                    census.c
- *  persons   hash 16, or one NUL       memberships 8                              person.c
- *  person_of origin 16, id 16          form 1, hash 16 if there is one            person.c
- *  heads     origin 16, epoch 8, seq 8 envelope                                   head.c
- *  evidence  origin 16, index 1        size 2, envelope, size 2, envelope         head.c
- *  private   id 16                     a MessagePack map                          origin.c
- *  history   number 8                  time 8, then the caller's value            origin.c
- *  invites   hash 32                   set by the caller                          origin.c
- *  builds    origin 16, tiers 1        progress of a staged fetch                 staging.c
- *  discards  gen 4                     tiers 1, origin 16, reached 8              discard.c
- *  kept      origin 16, epoch 8, hash  gen 4, tiers 1, size 2, envelope           retained.c
- *  offered   id 16                     epoch 8, seq 8, reissued seq 8, hq 1       retained.c
- *  erased    kind 1, hash 16           set by the caller                          erased.c
- *  cleared   node 16, origin 16        epoch 8, seq 8                             erased.c
+ *   meta       small named values
+ *   feeds      for each chapter: which rows are current, and its newest signed state (head)
+ *   records    the records, as rows in the order in which they were last changed
+ *   by_id      an index from a record's id to its rows
+ *   removals   an index of the rows that mark removed records (tombstones)
+ *   sums       the running checksum of each set of rows (proto/digest.h)
+ *   census     the member counters
+ *   persons    at headquarters (HQ): the number of memberships for each e-mail address
+ *   person_of  at HQ: the hash of each membership's e-mail address
+ *   heads      each chapter's recent heads, kept to detect conflicting histories
+ *   evidence   pairs of heads that prove such a conflict
+ *   private    the member fields that never leave this node
+ *   history    the audit trail of this node's edits
+ *   invites    at HQ: the invitations to chapters
+ *   builds     the progress of long fetches from peers
+ *   discards   the sets of rows that await garbage collection
+ *   kept       old copies of a chapter's data, which may hold changes that a recovery left out
+ *   offered    the records that peers offered back to this node after its recovery
+ *   erased     hashes by which erased members are recognized
+ *   cleared    each node's confirmation that it has purged erased data from its files
  *
  * The names "builds", "kept" and "cleared" are part of the stored format. The code calls these
  * tables staging, retained and purged.
  *
- * A feed's newest row has the highest key in its generation. Rows are therefore appended, and
- * changes to any records touch the same few last pages. */
+ * In the formats below, the number after a field is its size in bytes. For example, "gen 4, seq
+ * 8" is a 4-byte gen followed by an 8-byte seq. Integers are big-endian.
+ *
+ *   gen     generation: the local number of one set of a chapter's rows (io/store.h)
+ *   seq     the sequence number of a change
+ *   origin  the code of the chapter that wrote the data, padded with NULs
+ *   tier    a group of fields with the same audience; "tiers" is a bit set of them
+ *   epoch   the number of a chapter's signing period; each recovery starts a new one
+ *
+ * The file in the last column explains the other fields. It has a hex example of the format,
+ * which format_test.c checks.
+ *
+ *   table      key                        value                                    file
+ *   meta       name                       set by the caller; an integer is 8       meta.c
+ *   feeds      origin 16                  per tier: gen, horizon, head; then hold  feed.c
+ *                                         and heartbeat
+ *   records    gen 4, seq 8               the record's tiers at this seq           row.c
+ *   by_id      gen 4, id 16               the tiers held, and the seq of each      index.c
+ *   removals   gen 4, seq 8               the removed tiers 1, id 16               row.c
+ *   sums       gen 4, tier 1              lanes 2048, count 8, bytes 8             sum.c
+ *   census     gen 4, counter 6           count 8                                  census.c
+ *   persons    hash 16, or one NUL        memberships 8                            person.c
+ *   person_of  origin 16, id 16           form 1, hash 16 if there is one          person.c
+ *   heads      origin 16, epoch 8, seq 8  head                                     head.c
+ *   evidence   origin 16, index 1         size 2, head, size 2, head               head.c
+ *   private    id 16                      a MessagePack map                        origin.c
+ *   history    number 8                   time 8, then the caller's value          origin.c
+ *   invites    hash 32                    set by the caller                        origin.c
+ *   builds     origin 16, tiers 1         gen 4, peer 32, then the progress        staging.c
+ *   discards   gen 4                      tiers 1, origin 16, last seq done 8      discard.c
+ *   kept       origin 16, epoch 8, hash   gen 4, tiers 1, size 2, head             retained.c
+ *   offered    id 16                      epoch 8, seq 8, reissued seq 8, hq 1     retained.c
+ *   erased     kind 1, hash 16            set by the caller                        erased.c
+ *   cleared    node 16, origin 16         epoch 8, seq 8                           erased.c
+ *
+ * A chapter's newest row has the highest key in its generation. Rows are therefore appended,
+ * and changes to any records touch the same few last pages. */
 #ifndef CHAPTERD_STORE_STATE_H
 #define CHAPTERD_STORE_STATE_H
 

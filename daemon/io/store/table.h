@@ -2,7 +2,7 @@
 /* table.h - Get, put, delete and scan the entries of one LMDB table within a transaction.
  *
  * The other files in io/store/ use these wrappers instead of calling LMDB directly. The
- * wrappers convert errors and add each write to the redo log. */
+ * wrappers convert errors and add each write to the write-ahead log (redo.h). */
 #ifndef CHAPTERD_STORE_TABLE_H
 #define CHAPTERD_STORE_TABLE_H
 

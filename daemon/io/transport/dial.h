@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dial.h - Manage one outgoing ZeroMQ socket: connect, monitor it and back off after failures.
+/* dial.h - Keep one outgoing ZeroMQ socket connected, and back off after failures.
  *
  * dialled.c uses two of these for each peer, a DEALER and a SUB. A libzmq monitor reports the
  * progress of the connection, from which this module works out why an attempt failed. */

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dialled.h - Maintain this node's outgoing (dialled) links.
+/* dialled.h - Maintain the connections that this node opens to its peers (dialled links).
  *
  * Each link has a DEALER socket for direct messages and a SUB socket for broadcasts, both
  * connected to the same host. sources.c runs the timers that reconnect them. receive.c reports

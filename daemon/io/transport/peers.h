@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* peers.h - Map the routing ids of a ROUTER socket to link handles and authenticated keys.
+/* peers.h - Track which peer or client is behind each incoming connection.
  *
- * The transport has one table for incoming peers and one for clients of the control socket.
- * receive.c adds an entry when a new routing id appears, and send.c looks it up to reply. */
+ * A table maps each routing id of a ZeroMQ ROUTER socket to a connection handle (link.h) and an
+ * authenticated key. The transport has one table for incoming peers and one for clients of the
+ * control socket. receive.c adds an entry when a new routing id appears, and send.c looks it up
+ * to reply. */
 #ifndef CHAPTERD_TRANSPORT_PEERS_H
 #define CHAPTERD_TRANSPORT_PEERS_H
 
