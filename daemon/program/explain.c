@@ -223,7 +223,7 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
            "check the disk (dmesg) and set the directory aside with mv %s %s.before. If you "
            "have a backup, run chapterd restore FILE --dir %s. If you have none and this node "
            "is a chapter, ask HQ to run chapterctl chapters rekey, and join again with the new "
-           "token. See the recovery guide, /usr/share/doc/chapterd/recovery.md.",
+           "token. See the recovery guide, /usr/share/doc/chapterd/daemon/doc/recovery.md.",
            quoted, quoted, quoted);
 }
 
