@@ -59,7 +59,7 @@ def test_members():
         f.hq_has_all()
         with browser_of(fr) as browser:
             browser.sees(".state h1", "2 members")
-            browser.sees(".well", "Headquarters has all of them.")
+            browser.sees(".well", "Headquarters is up to date.")
             browser.sees(".soon h2", "One membership ends within 60 days")
             browser.fits("home")
             browser.type("#search", "SCRIPT alert")
@@ -80,7 +80,7 @@ def test_members():
                        "new@example.org", 30, "headquarters has the change")
             browser.press("Remove")
             browser.sees("#message", "was removed")
-            browser.sees(".count", "1 in all")
+            browser.sees(".count", "1 in total")
             browser.press("Put back")
             browser.sees("h1", NAME)
             browser.press("Members")
@@ -107,7 +107,7 @@ def test_lists():
             browser.press("Import")
             browser.drop("list.csv", LIST.encode("cp1252"))
             browser.sees("h2", "Does the day or the month come first")
-            browser.press("The day first")
+            browser.press("Day first")
             browser.sees(".sums", "1 new member")
             browser.sees(".changes li", "Dublin")
             browser.fits("import")
@@ -120,13 +120,13 @@ def test_lists():
             check(f.hq.ask("counts")["memberships"] == 2, "nothing changes before it is wanted")
             browser.press("Import 2 changes")
             browser.sees("h2", "list.csv was imported")
-            browser.sees(".reviews h3", "Is Rob Known this member?")
+            browser.sees(".reviews h3", "Is Rob Known the same person as this member?")
             browser.fits("question")
             browser.press("Yes, the same")
             wait_until(lambda: not browser.all(".reviews"), 30, "the question is answered")
             check(f.hq.ask("members.get", id=known)["member"]["city"] == "Dublin", "it is imported")
             browser.press("Undo")
-            browser.sees(".pasts", "Taken back")
+            browser.sees(".pasts", "Undone")
             check(f.hq.ask("members.get", id=known)["member"]["city"] == "Cork", "it is as before")
 
 
@@ -141,11 +141,11 @@ def test_lists_of_other_programs():
             check((member["name"], member["email"], member["country"]) ==
                   ("Nora Petit", "nora@example.org", "FR"), member)
             browser.press("Undo")
-            browser.sees(".pasts li:first-child", "Taken back")
+            browser.sees(".pasts li:first-child", "Undone")
             check(not f.hq.json("members", "list"), "it is taken back")
             browser.press("Another file")
         browser.drop("typed.csv", "Name,Country\nAnn,Congo\nRob,Hexagone\nZoé,Suisse\n".encode())
-        browser.sees(".sums", "to mend")
+        browser.sees(".sums", "to fix")
         for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
             choice = "select[aria-label=%s]" % spelling
             browser.sees(choice).send_keys("")
@@ -170,7 +170,7 @@ def test_federation():
         counts = f.hq.json("counts", "--by", "country")
         with browser_of(f.hq) as browser:
             browser.sees("h1", "%d members" % counts["memberships"])
-            for label, key in (("Persons", "persons"), ("Organisations", "organizations"),
+            for label, key in (("Persons", "persons"), ("Organizations", "organizations"),
                                ("Countries", "countries"), ("Chapters", "chapters_total")):
                 browser.sees(".figures div", "%s\n%d" % (label, counts[key]))
             for row in counts["rows"]:
@@ -204,7 +204,7 @@ def test_invitation():
         browser.press("Invite a chapter")
         browser.type("#field-name", "Belgique")
         browser.type("#field-chapter", "be")
-        browser.press("Ask me before", "label")
+        browser.press("Require my approval", "label")
         browser.press("Invite a chapter")
         token = browser.sees("#letter").get_property("value").split("chapterd join ")[1].split()[0]
         f.daemon("join", token, "--dir", os.path.join(f.dir, "be"), "--dial-only", check=False)
@@ -229,18 +229,18 @@ def test_seats_health_and_moves():
         f.agree()
         fr.ctl("members", "transfer", moving, "--to", "lu")
         with browser_of(lu) as browser:
-            browser.sees(".health", "Nobody holds: treasurer")
-            browser.sees(".moves", "Nora Petit would like to move here from Chapter fr")
+            browser.sees(".health", "Vacant seats: treasurer")
+            browser.sees(".moves", "Chapter fr asks to transfer Nora Petit to this chapter")
             browser.fits("moves")
             browser.press("Accept")
             browser.sees(".state h1", "1 member")
             browser.press("Nora Petit", ".people a")
-            browser.press("Move to another chapter")
+            browser.press("Transfer to another chapter")
             browser.choose("#field-to", "fr")
             browser.press("Ask that chapter")
-            browser.sees(".moves", "Nora Petit waits for an answer from Chapter fr")
+            browser.sees(".moves", "Chapter fr has not yet answered the request to transfer Nora Petit")
             browser.press("Seats")
-            browser.sees(".next", NAME + "; the successor is appointed by IETF")
+            browser.sees(".next", NAME + " (successor appointed by IETF)")
             check(not browser.all(".next", "Later"), "who leaves later is named")
             browser.press("Enter a seat")
             browser.type("#field-seat", "treasurer")
@@ -249,7 +249,7 @@ def test_seats_health_and_moves():
             browser.fits("seats")
             browser.press("End now")
             browser.driver.switch_to.alert.accept()
-            browser.sees(".health", "Nobody holds")
+            browser.sees(".health", "Vacant seats")
             browser.press("Federation")
             browser.sees("tr", "At risk")
 
@@ -261,12 +261,12 @@ def test_a_day():
         for node in (fr, fr, fr, lu):
             node.add(name="N")
         with browser_of(f.hq) as browser:
-            browser.press("Days")
-            browser.press("Declare a day")
+            browser.press("Count dates")
+            browser.press("Declare a count date")
             browser.choose("#field-date", "2031-07-01")
             browser.type("#field-currency", "iqd")  # three decimals, of which browsers know none
             browser.type("#field-individual", "1.2345\n")
-            browser.sees("[role=alert]", "is no amount")
+            browser.sees("[role=alert]", "is not a valid amount")
             browser.fits("days")
             browser.type("#field-individual", "12,35\n")
             browser.sees(".dues", "12.350")
@@ -276,7 +276,7 @@ def test_a_day():
             f.signed("2031-07-01", missing=["lu"])
             browser.sees(".mark", "Missing: 1")
             browser.sees("tr", "Chapter fr\tSigned and compared\t3")
-            browser.press("Close this day")
+            browser.press("Close this count date")
             browser.driver.switch_to.alert.accept()
             browser.sees(".dues tr", "37.050")
             browser.sees(".dues", "49.400")
@@ -290,7 +290,7 @@ def test_a_day():
             wait_until(lambda: fr.ctl(command, os.path.join(f.dir, name), *options, check=False)[0] == 0,
                        30, "the saved certificate is valid")
         with browser_of(fr) as browser:
-            browser.press("Days")
+            browser.press("Count dates")
             browser.press("Jul 1, 2031")
             browser.sees(".dues .apart", "37.050")
 

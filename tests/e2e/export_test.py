@@ -131,7 +131,7 @@ def test_a_workbook_without_room():
         before = read(out)
         for room in (size // 2, size - 10):  # half of it, all but the end
             run = export_with_room(f.hq, out, room)
-            check(run.returncode == FAILED and "cannot be written" in run.stderr, run)
+            check(run.returncode == FAILED and "cannot write" in run.stderr, run)
             check(read(out) == before, "the file that was there")
         check([n for n in os.listdir(f.dir) if "xlsx" in n] == ["out.xlsx"], "something is left")
 
@@ -148,7 +148,7 @@ def test_who_may_be_written_to():
         _, out, err = f.hq.ctl("export", "--for", "mailchimp")
         rows = list(csv.DictReader(io.StringIO(out)))
         check([r["First Name"] for r in rows] == ["Ann", "Eve", "Fay"], out)
-        check("3 left out" in err, err)
+        check("skipped 3 members" in err, err)
         _, out, _ = f.hq.ctl("export", "--for", "civicrm")
         rows = {r["First Name"]: r for r in csv.DictReader(io.StringIO(out))}
         check(len(rows) == 6 and "mail" not in rows["Ann"], out)
@@ -202,7 +202,7 @@ def test_people_see_the_first_differences():
     with Federation() as f:
         code, out, err = f.hq.ctl("export", "--diff", write_people(f, "m.csv", 250), check=False)
         check(code == DIFFERENCES and out.count("only-in-file") == 100, out[-500:])
-        check("250 only in the file" in out and "the first 100 of 250" in err, out[-500:] + err)
+        check("only in the file: 250," in out and "the first 100 of 250" in err, out[-500:] + err)
 
 
 if __name__ == "__main__":

@@ -113,16 +113,16 @@ def test_memory_does_not_grow():
         _, out = measured(f.hq, "import", paths[known], "--apply", ceiling=ceiling)
         check("%d added" % known in out, out[-500:])
         _, out = measured(f.hq, "import", paths[known], "--apply", ceiling=ceiling)
-        check("%d the same" % known in out and "0 changed" in out, out[-500:])
+        check("%d unchanged" % known in out and "0 changed" in out, out[-500:])
         known_peak, out = measured(f.hq, "import", paths[many], ceiling=ceiling)
-        check("%d to add, 0 to change, %d the same" % (many - known, known) in out, out[-500:])
+        check("%d to add, 0 to change, %d unchanged" % (many - known, known) in out, out[-500:])
         check(SLOW != 1 or known_peak < ceiling, "%d MiB" % (known_peak // MIB))
         out = os.path.join(f.dir, "out.csv")
         measured(f.hq, "export", "-o", out, ceiling=ceiling)
         check(read(out).count(b"\n") == known + 1, "members in an export")
         measured(f.hq, "export", "--for", "excel", "-o", out, ceiling=ceiling)
         _, out = measured(f.hq, "export", "--diff", paths[known], ceiling=ceiling)
-        check("%d rows; nothing differs" % known in out, out[-500:])
+        check("%d rows, no differences" % known in out, out[-500:])
 
 
 # --- interrupted ----------------------------------------------------------------------------
@@ -145,7 +145,7 @@ def test_ctrl_c_while_it_writes():
             run.send_signal(signal.SIGINT)
         out, err = run.communicate(timeout=60 * SLOW)
         check(run.returncode == FAILED, "exit %d: %s%s" % (run.returncode, out, err))
-        said = re.search(r"interrupted: (\d+) of (\d+) changes were made\n  try: the same import",
+        said = re.search(r"interrupted after (\d+) of (\d+) changes\n  try: run the same import",
                          err)
         check(said, err)
         there = fr.json("counts")["memberships"]
@@ -183,7 +183,7 @@ def test_ctrl_c_before_it_writes():
             return run, *run.communicate(timeout=60 * SLOW)
 
         def check_nothing(run, out, err):
-            check(run.returncode == FAILED and "nothing was changed" in err,
+            check(run.returncode == FAILED and "Nothing was changed" in err,
                   "exit %d: %s%s" % (run.returncode, out[-500:], err))
             check(set(os.listdir(f.dir)) == before, "left behind: %s" % os.listdir(f.dir))
 
@@ -201,7 +201,7 @@ def test_ctrl_c_before_it_writes():
             signal.SIGTERM, lambda run: run.poll() is not None or (
                 catches(run, signal.SIGTERM) and bytes_read(run) > size // 3))
         there = f.hq.json("counts")["memberships"]
-        if said := re.search(r"interrupted: (\d+) of", err):  # a fast machine: it had come further
+        if said := re.search(r"interrupted after (\d+) of", err):  # a fast machine: it had come further
             check(run.returncode == FAILED and int(said[1]) == there, "%d: %s" % (there, err))
         elif run.returncode not in (OK, REJECTS):
             check_nothing(run, out, err)
@@ -244,7 +244,7 @@ def test_progress():
         bars = re.findall(r"\r([a-z ]+ \[[#.]+\] [^\r\n]*?)\x1b\[K", shown)
         labels = {re.match(r"[a-z ]+", bar)[0].strip() for bar in bars}
         # those that are over in half a second are not shown
-        check(labels <= {"looking at the columns", "reading members", "reading rows", "matching",
+        check(labels <= {"analyzing columns", "reading members", "reading rows", "matching",
                          "checking", "importing"}, labels)
         check("importing" in labels, labels)
         for bar in bars:
@@ -465,7 +465,7 @@ def test_a_duplicate_that_is_not_mended():
                 check(sums(f.hq, path, "--apply") == (0, 0, 0, 1), "not mended")
                 check(f.hq.json("members", "list") == ann, "the first person was changed")
                 text = read(path).decode()
-                check("empty this cell" in text or "duplicate: the same" in text or
+                check("clear this cell" in text or "duplicate: same" in text or
                       "the same person?" in text, text)
             rows = list(csv.reader(io.StringIO(text)))
             place = rows[0].index(key)
@@ -512,7 +512,7 @@ def test_rows_that_the_daemon_refuses():
         code, out, err = f.hq.ctl("import", path, "--apply", check=False)
         check(code == REJECTS, "exit %d: %s%s" % (code, out, err))
         check("%d added" % (count // 2) in out and "%d rejected" % (count // 2) in out, out[-500:])
-        check(out.count("refused ") == 20 and "-v shows all" in out, out[:3000])
+        check(out.count("refused ") == 20 and "Add -v to show all" in out, out[:3000])
         check(len(out) < 4000, "%d bytes of output" % len(out))
         rows = list(csv.DictReader(io.StringIO(read(rejects(path)).decode())))
         check([int(r["row"]) for r in rows] == list(range(2, count + 2, 2)), "which rows")
@@ -555,7 +555,7 @@ def test_working_files_without_room():
         os.environ["TMPDIR"] = os.path.join(f.dir, "none")
         try:
             code, out, err = f.hq.ctl("import", path, "--apply", check=False)
-            check(code == FAILED and "working files" in err and "TMPDIR" in err, out[-500:] + err)
+            check(code == FAILED and "temporary files" in err and "TMPDIR" in err, out[-500:] + err)
             check(f.hq.json("counts")["memberships"] == 0, "nothing was sent")
             # a list of usual size needs none
             path = write_people(f, "n.csv", 500)

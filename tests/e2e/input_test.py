@@ -88,24 +88,24 @@ def test_rows_that_cannot_be_taken():
     with Federation() as f:
         files = Files(f)
         files.rejects("open.csv", b'name,email\n"Ann,a@x.example\nBob,b@x.example\n', 1,
-                      "a quote is opened and never closed")
+                      "a quotation mark that is never closed")
         files.rejects("stray.csv", b'name,email\n"A"n,a@x.example\nBob,b@x.example\n', 1,
-                      "a quote stands where none may be")
+                      "the row has a misplaced quotation mark")
         files.rejects("country.csv", b"name,country\nCarl,Q9\nDan,FR\nEd,Atlantis\nFay,france\n",
-                      2, "country is not an ISO 3166 country code")
+                      2, "country is not a two-letter country code (ISO 3166)")
         files.rejects("date.csv", b"name,joined,expires\nGus,2021-02-30,\nHal,2021-13-01,\n"
                       b"Ian,1900-02-29,\nJon,2020-02-29,2024-02-29\nKai,yesterday,\n", 4,
-                      "joined is not a real date", "YYYY-MM-DD")
+                      "joined is not a valid date", "YYYY-MM-DD")
         files.rejects("ids.csv", ("id,name\n%s,Lea\n%s,Other\nno-uuid,Mia\n" % (ID_1, ID_1))
-                      .encode(), 2, "the same id as in line 2", "id is not a UUID")
+                      .encode(), 2, "same id as line 2", "id is not a UUID")
         files.rejects("twice.csv", b"name,email\nNoa,n@x.example\nNoa,N@X.example\n", 1,
-                      "the same e-mail and name as in line 2")
+                      "same e-mail address and name as line 2")
         files.rejects("shared.csv", b"name,email\nOda,o@x.example\nPia,O@x.example\n", 2,
-                      "give each row a number of its own")
+                      "give each row its own member number")
         files.rejects("nul.csv", b"name,city\nQu\0i,Paris\nRob,Lyon\n", 1, "NUL byte")
         files.rejects("utf8.csv", b"name,city\nS\xff\xfem,Paris\nTom,Ly\xc3\xb6n\n", 1,
-                      "not UTF-8")
-        files.rejects("surrogate.csv", b"name,city\nU\xed\xa0\x80,L\xc3\xb6n\n", 1, "not UTF-8")
+                      "not valid UTF-8")
+        files.rejects("surrogate.csv", b"name,city\nU\xed\xa0\x80,L\xc3\xb6n\n", 1, "not valid UTF-8")
         files.rejects("escape.csv", b"name,city\nV\x1b[2Jo,Paris\n", 1, "control character")
         names = {m["name"] for m in f.hq.json("members", "list")}
         check(names == {"Bob", "Dan", "Fay", "Jon", "Lea", "Noa", "Rob", "Tom"}, names)
@@ -127,9 +127,10 @@ def test_files_that_cannot_be_taken():
             refused(give("empty.csv", b"", *apply), FAILED, "is empty")
             refused(give("bom.csv", b"\xef\xbb\xbf", *apply), FAILED, "is empty")
             refused(give("nameless.csv", b"email\na@x.example\n", *apply), FAILED,
-                    "no column is called name")
+                    "no name column was found")
             refused(give("twice.csv", b"name,Name\na,b\n", *apply), FAILED, "header")
-            refused(give("quote.csv", b'name,"city\na,b\n', *apply), FAILED, "header", "quote")
+            refused(give("quote.csv", b'name,"city\na,b\n', *apply), FAILED, "header",
+                    "quotation mark")
             refused(give("nul.csv", b"na\0me,city\na,b\n", *apply), FAILED, "header")
             refused(give("close.csv", b"name,city\nZo\xe9,Gy\xf5r\n", *apply), FAILED,
                     "encoding", '"Győr" in Windows-1250', '"Gyõr" in Windows-1252',
@@ -137,19 +138,19 @@ def test_files_that_cannot_be_taken():
             refused(give("odd.csv", b"name,city\na,b\n", "--encoding", "Klingon", *apply),
                     FAILED, "Klingon", "Windows-1250")
             refused(import_path(os.path.join(f.dir, "none.csv"), *apply), FAILED,
-                    "there is no such file")
+                    "the file does not exist")
             refused(import_path(f.dir, *apply), FAILED, "is a directory")
-            refused(import_path("/dev/null", *apply), FAILED, "no regular file")
+            refused(import_path("/dev/null", *apply), FAILED, "not a regular file")
             refused(import_path(os.path.join(f.dir, "\x1b[2J\u202e.csv"), *apply), FAILED,
-                    "there is no such file")
+                    "the file does not exist")
         pipe = os.path.join(f.dir, "pipe.csv")
         os.mkfifo(pipe)
-        refused(import_path(pipe), FAILED, "no regular file", "save")
+        refused(import_path(pipe), FAILED, "not a regular file", "save")
         # a header alone says so, and is no reason to end anybody's membership
         code, out, err, _ = files.give("header.csv", b"name,city\n", "--apply")
         check(code == OK and "0 rows" in out, out + err)
         refused(give("header.csv", b"name,city\n", "--apply", "--absent", "lapse"), FAILED,
-                "nothing was changed", "--force")
+                "Nothing was changed", "--force")
         if os.geteuid() == 0:
             path = files.write("secret.csv", b"name\nBob\n")
             os.chmod(path, 0)
@@ -197,7 +198,7 @@ def a_gibibyte(begin, end, code, taken, *texts):
 
 def test_a_field_of_one_gibibyte():
     a_gibibyte(b"name,notes\nAnn,", b"\nBob,x\n", REJECTS, ["Bob"], "line 2",
-               "a field is larger than 16 KiB")
+               "a cell is larger than 16 KiB")
 
 
 def test_a_quoted_field_of_one_gibibyte():
@@ -218,11 +219,11 @@ def test_values_and_words():
 
         refused(ctl("members", "add", "country=FR"), FAILED, "nothing was changed", "name")
         refused(ctl("members", "add", "name=A", "country=Atlantis"), FAILED,
-                "country", "is not an ISO 3166 country code")
+                "country", "is not a two-letter country code (ISO 3166)")
         refused(ctl("members", "add", "name=A", "country=zz"), FAILED, "ISO 3166")
-        refused(ctl("members", "add", "name=A", "joined=2023-02-29"), FAILED, "real date")
-        refused(ctl("members", "add", "name=A", "joined=2023-2-9"), FAILED, "real date")
-        refused(ctl("members", "add", "name=A", "expires=20230209T000000"), FAILED, "real date")
+        refused(ctl("members", "add", "name=A", "joined=2023-02-29"), FAILED, "valid date")
+        refused(ctl("members", "add", "name=A", "joined=2023-2-9"), FAILED, "valid date")
+        refused(ctl("members", "add", "name=A", "expires=20230209T000000"), FAILED, "valid date")
         refused(ctl("members", "add", "name=A", "email=none"), FAILED, "e-mail")
         refused(ctl("members", "add", "name=A", "status=gone"), FAILED, "active")
         refused(ctl("members", "add", "name=A", "notes=" + "x" * 20000), FAILED, "longer")
@@ -231,7 +232,7 @@ def test_values_and_words():
         refused(ctl("members", "edit", ID_1, "name=A"), FAILED)
         refused(ctl("members", "remove", ID_1), FAILED)
         refused(ctl("members", "show", ID_1), FAILED)
-        refused(ctl("members", "show", "me"), USAGE, "not an id")
+        refused(ctl("members", "show", "me"), USAGE, "not a valid id")
         refused(ctl("members", "lst"), USAGE, "did you mean members list?")
         refused(ctl("imprt", "x.csv"), USAGE, "did you mean import?")
         refused(ctl("import", "x.csv", "--aply"), USAGE, "did you mean --apply?")
@@ -244,7 +245,7 @@ def test_values_and_words():
         refused(ctl("--color=maybe", "status"), USAGE, "--color")
         refused(ctl("invite", "Fr"), USAGE, "code")
         refused(ctl("invite", "fr", "--ttl", "soon"), USAGE, "--ttl")
-        refused(ctl("invite", "fr", "--country", "Atlantis"), USAGE, "country", "two letters")
+        refused(ctl("invite", "fr", "--country", "Atlantis"), USAGE, "country", "two-letter")
         refused(ctl("invite", "fr", "--country", "ZZ"), FAILED, "country")
         refused(ctl("status", "xx"), FAILED, "xx")
         refused(ctl(), USAGE, "command")
@@ -318,8 +319,8 @@ def test_tokens():
                          (token[:middle] + "!" + token[middle + 1:], "character"),
                          (token[:middle] + "é" + token[middle + 1:], "character"),
                          (token.replace("chapterd1.", "chapterd2."), "newer"),
-                         (token + token, ""), ("x" * 5000, "longer"), ("\x1b[2J", "chapterd1."),
-                         ("", "no token")):
+                         (token + token, ""), ("x" * 5000, "too long"), ("\x1b[2J", "chapterd1."),
+                         ("", "needs an invitation token")):
             refused(join(bad, "bad"), USAGE, "token", why)
         check(not os.path.exists(os.path.join(f.dir, "bad")), "a refused token made a directory")
         folded = "  " + token[:middle] + "\r\n   " + token[middle:] + "\n"
@@ -329,7 +330,7 @@ def test_tokens():
         # used by another; while no invitation is open HQ does not even talk
         refused(join(token, "thief"), FAILED, "invitation", "chapterctl invite fr")
         f.invite("xx")
-        refused(join(token, "thief"), FAILED, "used already", "tell HQ")
+        refused(join(token, "thief"), FAILED, "already been used", "tell HQ")
         # expired, with and without the clock of the joining machine
         short = f.invite("lu", "--ttl", "1s")
         time.sleep(2.1)
@@ -351,7 +352,7 @@ def test_a_token_of_another_federation():
         token = other.invite("fr")
         other.hq.stop()
         refused(f.daemon("join", token, "--dir", os.path.join(f.dir, "fr"), check=False), FAILED,
-                "cannot be reached")
+                "cannot reach HQ")
         # now another federation's HQ has the port
         path = os.path.join(f.hq.dir, "chapterd.conf")
         with open(path, "w") as file:
@@ -359,7 +360,7 @@ def test_a_token_of_another_federation():
         f.hq.stop()
         f.hq.start()
         refused(f.daemon("join", token, "--dir", os.path.join(f.dir, "fr"), check=False), FAILED,
-                "does not prove to be the HQ")
+                "did not prove that it is the HQ")
 
 
 # --- ports, directories, sockets ------------------------------------------------------------
@@ -434,8 +435,10 @@ def test_a_directory_without_permission():
 
         new = os.path.join(f.dir, "new")
         token = f.invite("fr")
-        refused(nobody("chapterd", "init", "--hq", "--dir", new), FAILED, "may not", "65534")
-        refused(nobody("chapterd", "join", token, "--dir", new), FAILED, "may not", "65534")
+        refused(nobody("chapterd", "init", "--hq", "--dir", new), FAILED,
+                "does not have permission", "65534")
+        refused(nobody("chapterd", "join", token, "--dir", new), FAILED,
+                "does not have permission", "65534")
         check(not os.path.exists(new), "made all the same")
         fr = f.join("fr", token=token, start=False)
         os.chmod(fr.dir, 0o755)
@@ -495,7 +498,7 @@ def test_a_damaged_database():
         wide = content.index(b"\xde\xc0\xef\xbe") == 16
         with open(path, "wb") as file:
             file.write(content[4:] if wide else bytes(4) + content)
-        run_refused(f, "of a chapterd with %d-bit addresses" % (32 if wide else 64), "backup",
+        run_refused(f, "written by a %d-bit chapterd" % (32 if wide else 64), "backup",
                     directory=f.hq.dir)
         with open(path, "wb") as file:
             file.write(content)

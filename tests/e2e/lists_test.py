@@ -127,11 +127,11 @@ def test_what_is_asked_for():
         check(members(f.hq)["Ana"]["joined"] == "2024-04-03", members(f.hq))
         code, _, err = f.hq.ctl("import", path, "--dates", "ymd", check=False)
         check(code == USAGE and "dmy, mdy" in err, err)
-        for content, text in (("nmae = Wer", "no field nmae"), ("Wer", "field = column")):
+        for content, text in (("nmae = Wer", "no field named nmae"), ("Wer", "field = column")):
             code, _, err = f.hq.ctl("import", path, "--map", write(f, "x", content), check=False)
             check(code == FAILED and text in err, err)
         code, _, err = f.hq.ctl("import", path, "--map", f.dir + "/none", check=False)
-        check(code == FAILED and "cannot be read" in err, err)
+        check(code == FAILED and "cannot read" in err, err)
 
 
 def test_what_was_said_is_remembered():
@@ -172,9 +172,9 @@ def test_what_programs_are_told():
         # each row may have its notice: a terminal shows some, -v all
         path = write(f, "b.csv", "name,phone", *("N%d,####" % n for n in range(500)))
         _, _, err = f.hq.ctl("import", path)
-        check(err.count("destroyed") == 5 and "495 notices more" in err, err[-500:])
+        check(err.count("has damaged") == 5 and "495 more notices" in err, err[-500:])
         _, _, err = f.hq.ctl("import", path, "-v")
-        check(err.count("destroyed") == 500, err[-500:])
+        check(err.count("has damaged") == 500, err[-500:])
         check(len(f.hq.json("import", path)["notices"]) == 500, "all of them")
 
 
@@ -211,13 +211,13 @@ def test_without_a_terminal():
 
         path = write(f, "a.csv", "Nom,Prénom,Depuis,joined", "Diop,Awa,x,03/04/2024")
         code, said = page(path)
-        check(code == FAILED and said.startswith("error: joined: does the day") and
-              "--dates" in said, said)
+        check(code == FAILED and said.startswith(
+            "error: joined: the file does not show whether the day") and "--dates" in said, said)
         code, said = page(path, "dmy")
         check(code == OK and said == "notice: names-joined\nnotice: column-kept\nrow: 0 Awa Diop\n"
               "finished: 1 added\n", said)
         code, said = page(path + ".none")
-        check(code == FAILED and "there is no such file" in said, said)
+        check(code == FAILED and "the file does not exist" in said, said)
         f.hq.stop()
         code, said = page(path, "dmy")
         check(code == UNREACHABLE and said.count("error: ") == 1, said)
@@ -236,16 +236,17 @@ def test_in_other_languages():
             return run.stdout + run.stderr
 
         for language, texts in {
-                "fr_SN.UTF-8": ("ligne 2", "ont été réunis", "rejetés", "n'est pas un code de pays",
-                                "c'était un essai"),
-                "es_BO.UTF-8": ("línea 2", "se unieron", "rechazados", "no es un código de país",
-                                "era una prueba"),
-                "C": ("line 2", "were joined", "rejected", "is not an ISO 3166", "a dry run")}.items():
+                "fr_SN.UTF-8": ("ligne 2", "ont été réunies", "rejetés", "n'est pas un code de pays",
+                                "ceci était une simulation"),
+                "es_BO.UTF-8": ("línea 2", "se han combinado", "rechazados",
+                                "no es un código de país", "ha sido una simulación"),
+                "C": ("line 2", "were combined", "rejected", "is not a two-letter country code",
+                      "a dry run")}.items():
             said = ctl(language, "import", path)
             check(all(text in said for text in texts), said)
             check("this was a dry run" in ctl(language, "import", path) or language != "C", said)
             check(json.loads(ctl(language, "--json", "import", path))["notices"][0]["text"] ==
-                  "this file has Prénom and Nom; they were joined", "English for programs")
+                  "the columns Prénom and Nom were combined into one name", "English for programs")
         # a file of rejects is understood in the language in which it was written
         said = ctl("fr_SN.UTF-8", "import", path, "--apply")
         rejects = path.replace(".csv", ".rejects.csv")

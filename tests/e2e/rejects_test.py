@@ -38,7 +38,7 @@ def test_a_mended_file_is_kept():
         mended = read(first).replace("Atlantis", "GR")
         write(first, mended)
         code, _, err = f.hq.ctl("import", path, check=False)
-        check("m.rejects.csv was changed since" in err and "is kept" in err, err)
+        check("m.rejects.csv has been edited" in err and "was not overwritten" in err, err)
         check(reject(f.hq, path, "--apply") == second, "another name")
         check(read(first) == mended and "Atlantis" in read(second), read(first))
         write(second, mended)

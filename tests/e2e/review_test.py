@@ -45,8 +45,8 @@ def test_same_new_and_skip():
               rows["Nora Petit"]["fields"]["email"] == "nora@work.example" and
               rows["Léa Roy"]["member"]["name"] == "Luc Roy", rows)
         _, out, err = fr.ctl("import", "review")
-        check("nora@work.example" in out and "nora@x.example" in out and "another e-mail" in out and
-              "same|new|skip" in err, out + err)
+        check("nora@work.example" in out and "nora@x.example" in out and
+              "a different value for e-mail" in out and "same|new|skip" in err, out + err)
         fr.ctl("import", "review", rows["Nora Petit"]["id"], "same")
         answer = fr.json("import", "review", rows["Léa Roy"]["id"], "new")
         check(waiting(fr) == {}, waiting(fr))
@@ -90,7 +90,7 @@ def test_a_row_that_was_mended_waits_no_longer():
              "luc@x.example,Paris\n")
         check(set(waiting(f.hq)) == {"Nora Petit"}, waiting(f.hq))
         code, _, err = f.hq.ctl("import", "review", row["id"], "new", check=False)
-        check(code == FAILED and "waits" in err, err)
+        check(code == FAILED and "is waiting for review" in err, err)
 
 
 def test_two_new_people_with_one_mailbox():
@@ -99,7 +99,7 @@ def test_two_new_people_with_one_mailbox():
         rows = waiting(f.hq)
         check(set(rows) == {"Ann", "Bob"} and rows["Ann"]["member"] is None, rows)
         code, _, err = f.hq.ctl("import", "review", rows["Ann"]["id"], "same", check=False)
-        check(code == FAILED and "no member whom that row could mean" in err, err)
+        check(code == FAILED and "that row matches no existing member" in err, err)
         f.hq.ctl("import", "review", "all", "new")
         check(len(people(f.hq)) == 2, people(f.hq))
 

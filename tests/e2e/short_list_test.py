@@ -132,7 +132,7 @@ def test_a_wrong_like_is_refused():
             try:
                 check(False, control.ask("members.list", like=like))
             except Refused as refused:
-                check("up to 1000 of each" in str(refused), refused)
+                check("each with up to 1000 strings" in str(refused), refused)
 
 
 if __name__ == "__main__":

@@ -94,7 +94,7 @@ def test_cells_of_a_workbook():
             expires="2100-01-01", external_id="33639980012", Paid="TRUE", Fee="0.3")
         check("sheet-chosen" in [n["code"] for n in result["notices"]], result)
         _, out, _ = f.hq.ctl("import", path)
-        check("1 rows of sheet Members" in out, out)
+        check("1 row in sheet Members" in out, out)
         # text is text, and a line is the row's number in the sheet
         write_xlsx(path, ("A", '<row r="1">%s</row><row r="9">%s</row>' % (
             cell("A1", "name") + cell("B1", "notes") + cell("C1", "country"),
@@ -149,12 +149,12 @@ def test_which_sheet():
         sheets = [("Read me", rows([["Please ask Ann before you change this"], ["Thank you"]]), ""),
                   ("List", rows([["Nom", "Pays"], ["Awa", "Mali"]]), "")]
         write_xlsx(path, *sheets)
-        check("1 rows of sheet List" in f.hq.ctl("import", path)[1], "the list")
+        check("1 row in sheet List" in f.hq.ctl("import", path)[1], "the list")
         write_ods(path[:-4] + "ods", "".join('<table:table table:name="%s">%s</table:table>' % (
             name, "".join("<table:table-row><table:table-cell><text:p>%s</text:p></table:table-cell>"
                           "</table:table-row>" % text for text in texts))
             for name, texts in (("A", ["Hello", "all"]), ("B", ["Nom", "Awa Diop"]))))
-        check("1 rows of sheet B" in f.hq.ctl("import", path[:-4] + "ods")[1], "the list")
+        check("1 row in sheet B" in f.hq.ctl("import", path[:-4] + "ods")[1], "the list")
 
 
 def test_saved_by_libreoffice():
@@ -190,7 +190,7 @@ def test_files_of_other_kinds():
                     file.writestr(inside.replace("__", "/").replace("_", "."), content)
 
         archive("a.zip", members_csv="name\nAnn\n")
-        refused("a.zip", "members.csv", "unpack it")
+        refused("a.zip", "members.csv", "unpack the archive")
         archive("a.numbers", Index__Document_iwa="")
         refused("a.numbers", "Numbers", ".xlsx")
         archive("a.xlsb", xl__workbook_bin="")
@@ -202,7 +202,7 @@ def test_files_of_other_kinds():
         write(f, "a.pdf", b"%PDF-1.4\n")
         refused("a.pdf", "PDF")
         write_xlsx(os.path.join(f.dir, "empty.xlsx"), ("A", "", ""))
-        refused("empty.xlsx", "no sheet with anything in it")
+        refused("empty.xlsx", "all sheets of", "are empty")
         path = write_xlsx(os.path.join(f.dir, "cut.xlsx"), ("A", rows([["name"], ["Ann"]] * 50), ""))
         with open(path, "r+b") as file:
             file.truncate(os.path.getsize(path) - 100)

@@ -160,7 +160,7 @@ def test_tables_align_and_fit():
             check(not HIDDEN.search(COLOR.sub("", text)), "a control came through: %r" % text)
             check(("EMAIL" in text.split("\n")[0]) == (columns >= 100), "EMAIL at %d:\n%s" % (
                 columns, text))
-            check(("too narrow for" in text) == (columns < 160), "the notice at %d" % columns)
+            check(("too narrow to show" in text) == (columns < 160), "the notice at %d" % columns)
             check(("…" in text) == (columns < 200), "names are cut at %d:\n%s" % (columns, text))
             for words in (["members", "list"], ["status"], ["-v", "status"], ["counts", "--by", "chapter"],
                           ["chapters", "list"], ["explain", "hq"], ["-v", "explain", "lu"],
@@ -208,7 +208,7 @@ def test_a_small_screen_shows_what_matters():
         check("9 feeds: 9 current (-v lists them)" in text and "\nfr " not in text, text)
         check("8 peers: 8 up (-v lists them)" in text, text)
         text = on_terminal(f.hq, "explain", "hq", env={"NO_COLOR": "1"}, lines=14)
-        check("8 that are up are not listed: -v" in text and "\nfr " not in text, text)
+        check("8 working connections (-v lists them)" in text and "\nfr " not in text, text)
         check("\nfr " in f.hq.ctl("explain", "hq")[1], "a pipe has all")
         for whole in (on_terminal(f.hq, "status", lines=40, env={"NO_COLOR": "1"}),
                       on_terminal(f.hq, "status", "-v", lines=14, env={"NO_COLOR": "1"}),
@@ -223,7 +223,7 @@ def test_a_small_screen_shows_what_matters():
         wait_until(lambda: sorted(p["state"] for p in qc.status()["peers"])
                    == 2 * ["connecting"] + 2 * ["up"], 30, "two of qc's links are gone")
         text = on_terminal(qc, "status", env={"NO_COLOR": "1"}, lines=14)
-        check("4 peers: 2 connecting, 2 up (2 that are well are not listed: -v)" in text, text)
+        check("4 peers: 2 connecting, 2 up (-v lists 2 more without problems)" in text, text)
         check("\n%s   connecting" % gone[0] in text and "\nhq " not in text, text)
         rows = qc.ctl("status")[1].split("PEER", 1)[1].splitlines()[1:3]
         check([r.split()[:2] for r in rows] == [[code, "connecting"] for code in gone],
@@ -339,7 +339,7 @@ def test_progress():
         finally:
             f.hq.process.send_signal(signal.SIGCONT)
         check_bar(text, 80, "catching up")
-        check("in step after" in text, text)
+        check("in sync after" in text, text)
 
 
 def test_remedies_name_the_socket():
@@ -363,7 +363,7 @@ def test_mistyped_fields_are_told():
         for words, text in ((("members", "add", "name=Ann", "emial=a@example.org"),
                              'did you mean email?'),
                             (("members", "add", "name=Bob", "shoe_size=44"),
-                             '"shoe_size" is not a field that other nodes know')):
+                             '"shoe_size" is not a standard field')):
             code, out, err = f.hq.ctl(*words)
             check(code == 0 and "warning" in err and text in err, err)
             check("did you mean" in err or "shoe" in err, err)

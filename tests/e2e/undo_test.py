@@ -104,8 +104,8 @@ def test_what_was_changed_since_stays():
         check(set(now) == {"Ann", "Cid", "Dan"}, now)
         check(now["Ann"] == dict(before["Ann"], city="Arles"), now)
         code, out, _ = f.hq.ctl("import", "undo", str(second), check=False)
-        check(code == DIFFERENCES and "city was changed since" in out and "now: Arles" in out and
-              "before the import: Lyon" in out, out)
+        check(code == DIFFERENCES and "city was changed after the import" in out and
+              "now: Arles" in out and "before the import: Lyon" in out, out)
 
 
 def test_killed_between_and_in_the_midst():
@@ -182,7 +182,7 @@ def test_a_removed_member_comes_back():
         before = people(fr)
         member = before["Ann"]["id"]
         code, _, err = fr.ctl("members", "restore", member, check=False)
-        check(code == FAILED and "not removed" in err, err)
+        check(code == FAILED and "has not been removed" in err, err)
         fr.ctl("members", "remove", member)
         check("Ann" not in people(fr), "removed")
         fr.ctl("members", "restore", member)
