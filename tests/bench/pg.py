@@ -24,7 +24,7 @@ def load_seconds(db: Database) -> float:
     db.psql("CHECKPOINT")
     begun = time.monotonic()
     db.start()
-    wait_until(lambda: "in step" in db.log(), LONG, "it is loaded")
+    wait_until(lambda: "in sync" in db.log(), LONG, "it is loaded")
     return time.monotonic() - begun
 
 

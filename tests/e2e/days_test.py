@@ -64,14 +64,14 @@ def test_the_warning_of_lapses_follows_the_members():
         f.hq.ctl("days", "declare", "2031-06-27")
         f.hq.ctl("members", "lapse")  # the day's own job is over
         ids = fill(f.hq, 8, expires="2031-06-26")
-        warned(f.hq, "8 members expire before 2031-06-27")
+        warned(f.hq, "8 memberships expire before the count date 2031-06-27")
         f.hq.stop()
-        warned(f.hq.start(), "8 members expire")
+        warned(f.hq.start(), "8 memberships expire")
         f.hq.ctl("members", "edit", ids[0], "expires=2032-06-26")
-        warned(f.hq, "7 members expire")
+        warned(f.hq, "7 memberships expire")
         for member in ids[1:3]:
             f.hq.ctl("members", "edit", member, "status=lapsed")
-        wait_until(lambda: "members expire" not in alarms(f.hq), HEARD, "five need no word", 0.1)
+        wait_until(lambda: "memberships expire" not in alarms(f.hq), HEARD, "five need no word", 0.1)
 
 
 def test_declared_again():
@@ -84,7 +84,7 @@ def test_declared_again():
         equal(terms("--currency", "EUR", "--rate", "individual=11"), ["election", "EUR", 1100, 300])
         equal(terms("--for", "dues"), ["dues", "EUR", 1100, 300])
         equal(terms("--currency", "JPY", "--rate", "individual=900"), ["dues", "JPY", 900, 0])
-        refused(f.hq, ["days", "declare", "2301-07-01"], "years ahead")
+        refused(f.hq, ["days", "declare", "2301-07-01"], "years in the future")
 
 
 def test_a_day_with_dues():
@@ -102,7 +102,7 @@ def test_a_day_with_dues():
         fill(hq, 2, kind="organization")
         f.agree()
         f.pass_to("2031-06-25")
-        warned(lu, "7 members expire before " + JULY)
+        warned(lu, "7 memberships expire before the count date " + JULY)
         qc.stop()
         f.pass_to(JULY)
         day = f.signed(JULY, missing=["qc"])
@@ -118,7 +118,7 @@ def test_a_day_with_dues():
         hq.ctl("keys", "rotate")
         wait_until(lambda: hq.ctl("days", "close", JULY, "--without", "qc", check=False)[0] == 0,
                    HEARD, "closed")
-        refused(hq, ["days", "close", JULY, "--without", "qc"], "final")
+        refused(hq, ["days", "close", JULY, "--without", "qc"], "closed and cannot be changed")
         path = certificate(hq, JULY)
         hq.ctl("keys", "rotate")
         fr.ctl("keys", "rotate")
@@ -140,7 +140,7 @@ def test_a_day_with_dues():
         said = nobody.json("certificate", path, "--federation", hq.status()["node"]["federation"])
         equal([said[key] for key in ("valid", "memberships", "signed_by", "counted_by_hq")],
               [True, 45, ["fr", "lu"], ["qc"]])
-        refused(nobody, ["certificate", path, "--federation", "0" * 16], "another federation")
+        refused(nobody, ["certificate", path, "--federation", "0" * 16], "a federation with a different fingerprint")
         check(b"\x94\xa2TV" not in bytes_of(path), "it names a country")
         check("45 members" in subprocess.check_output([sys.executable, CHECKER, path], text=True),
               "the second program")
@@ -204,7 +204,7 @@ def test_wrong_clocks():
         day = f.signed(JULY)
         equal(column(day, "memberships"), {"fr": 6, "hq": 1, "lu": 2})
         equal(column(day, "at"), {"fr": day["opened"], "hq": day["opened"], "lu": None})
-        check("was HQ's clock ahead" in f.hq.ctl("days", "close", JULY)[2], "no warning")
+        check("If HQ's clock was ahead" in f.hq.ctl("days", "close", JULY)[2], "no warning")
         f.check_logs()
 
 
@@ -303,7 +303,7 @@ def test_a_roll():
         path = certificate(f.hq, date)
         f.agree()
         for member in (pending, after):
-            refused(fr, ["roll", "prove", date, member], "not on the roll")
+            refused(fr, ["roll", "prove", date, member], "not on the voter roll")
         equal(lu.json("roll", "quorum", date, "10%")["quorum"], 61)
         equal(lu.ctl("roll", "export", date, "--for", "belenios")[1], "one@example.lu\n")
         listed = [place["id"] for place in fr.json("roll", "export", date)]

@@ -161,14 +161,14 @@ def test_restored_copy():
         for city in (b"Gonecity", b"Leftcity"):
             check(not files_hold(fr, city), "what a removed one had here alone is left")
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("2 members of the restored copy were erased" in text for text in told), told)
-        check(any("an import would enter them as new" in text for text in told), told)
+        check(any("2 members were erased or removed after the restored backup" in text for text in told), told)
+        check(any("an import could add erased people again" in text for text in told), told)
         path = os.path.join(f.dir, "old.csv")
         for name, unsure in (("Stays", False), ("Unheard of", True)):
             with open(path, "w") as file:
                 file.write("name,email\n%s,%s@example.org\n" % (name, name.split()[0].lower()))
             code, _, text = fr.ctl("import", path, check=False)
-            check(code == 0 and ("was erased since is not known here" in text) == unsure, text)
+            check(code == 0 and ("cannot recognize people who joined after" in text) == unsure, text)
         check(fr.json("members", "show", stays)["city"] == "Staytown", "others lost fields")
         wait_until(lambda: report(fr, record)["done"], CLEARED, "all confirm again", 0.2)
         is_refused(fr, record)
@@ -188,9 +188,9 @@ def test_who_has_not_confirmed():
         qc.stop()
         f.hq.stop()
         code, out, _ = fr.ctl("members", "erase", record, check=False)
-        check(code == 4 and "HQ has not said" in out, out)
+        check(code == 4 and "HQ has not confirmed" in out, out)
         time.sleep(2)
-        check("HQ has not said" in report(fr, record)["waits_for"], report(fr, record))
+        check("HQ has not confirmed" in report(fr, record)["waits_for"], report(fr, record))
         check(files_hold(fr, uuid.UUID(record).bytes), "nothing is forgotten before HQ has it")
         f.hq.start()
         wait_until(lambda: sorted(report(fr, record)["confirmed"]) == ["fr", "hq", "lu"],

@@ -140,9 +140,9 @@ def test_a_file_that_is_none():
         middle = len(good) // 2
         flipped = good[:middle] + bytes([good[middle] ^ 1]) + good[middle + 1:]
         for name, data, message in (
-                ("short", good[:-40], "cut short"), ("shorter", good[:30], "cut short"),
-                ("damaged", flipped, "damaged"), ("empty", b"", "no file with feeds"),
-                ("text", b"name;country\n" * 9, "no file with feeds"),
+                ("short", good[:-40], "is incomplete"), ("shorter", good[:30], "is incomplete"),
+                ("damaged", flipped, "damaged"), ("empty", b"", "not written by feeds export"),
+                ("text", b"name;country\n" * 9, "not written by feeds export"),
                 ("newer", good.replace(b"feeds 1\n", b"feeds 2\n", 1), "newer"),
                 ("other", other, "another federation")):
             path = os.path.join(f.dir, name + ".wrong")

@@ -167,7 +167,7 @@ def positions(f):
         except Refused as refused:
             check(refused.code == USAGE, "wrong usage: %r" % refused)
     copy = Copy(f.nodes["fr"], "hq", "hq")
-    check(copy.start().ended() == ["only HQ and the chapter itself have that tier"],
+    check(copy.start().ended() == ["only HQ and the chapter itself have the fields of tier hq"],
           "a chapter has tier hq of its own feed alone: %s" % copy.answers)
 
 

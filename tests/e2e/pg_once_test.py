@@ -68,7 +68,7 @@ def restore_old_dump(server, db, dump):
     db.psql("BEGIN; LOCK about, heard, position; DROP SCHEMA chapterd CASCADE; COMMIT")
     server.tool("pg_restore", "-ed", db.name, "--section=pre-data", dump)
     server.tool("pg_restore", "-ed", db.name, "--section=data", dump)
-    db.logs("is being restored")
+    db.logs("A restore may be in progress")
     server.tool("pg_restore", "-ed", db.name, "--section=post-data", dump)
     equal_to_node(db)
     other = server.database("other", db.node, init=False)
@@ -101,7 +101,7 @@ def test_kills_and_dumps():
         same(db.column("SELECT id FROM member ORDER BY id"), sorted(sum(ids.values(), [])))
         print("        killed %d times during %d changes" % (KILLS, sum(x[1] for x in f.hq.feeds().values())))
         restore_old_dump(server, db, dump)
-        for sign in ("anew", "Sanitizer", "runtime error"):  # mending would hide a mistake
+        for sign in ("reloading", "Sanitizer", "runtime error"):  # mending would hide a mistake
             check(sign not in db.log(), db.log())
 
 
@@ -133,7 +133,7 @@ def test_feeds_are_replaced():
         f.agree(HEARD)
         equal_to_node(db)
         same(db.column("SELECT state FROM member JOIN chapter USING (chapter)"), ["revoked"] * 5)
-        check("anew" not in db.log(), db.log())
+        check("reloading" not in db.log(), db.log())
 
 
 if __name__ == "__main__":

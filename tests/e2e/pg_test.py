@@ -104,16 +104,16 @@ def changes_are_found(db, fr):
              ("No such chapter at all", "member", ann, "added")),
             ("UPDATE chapter SET state = 'x' WHERE chapter = 'lu'", ("hq", "chapter", ".*", "changed: state")),
             ("UPDATE record SET packed = overlay(packed PLACING 'Eve' FROM length(packed) - 2) %s AND tier = 'hq';"
-             "UPDATE member SET name = 'Eve' %s" % (hers, hers), ("fr", "record", "None", "tier hq: not the signed")),
-            ("UPDATE record SET seq = 77" + hers, ("fr", "record", "None", "rows that contradict")),
+             "UPDATE member SET name = 'Eve' %s" % (hers, hers), ("fr", "record", "None", "tier hq does not match the signed")),
+            ("UPDATE record SET seq = 77" + hers, ("fr", "record", "None", "rows whose columns do not match")),
             ("UPDATE position SET head = overlay(head PLACING 'forged' FROM length(head) - 9) WHERE chapter = 'lu'",
              ("lu", "position", "None", "the head is not signed")),
-            ("UPDATE position SET seq = 99 WHERE chapter = 'lu'", ("lu", "position", "None", "not where"))):
+            ("UPDATE position SET seq = 99 WHERE chapter = 'lu'", ("lu", "position", "None", "changes behind the node"))):
         db.psql(statement)
         first = db.json("verify", code=4)["differences"][0]
         check(all(re.match(w, str(first[k])) for w, k in zip(wanted, ("chapter", "table", "id", "problem"))),
               "%s: %s" % (statement, first))
-        says(db.pg("verify", "--repair"), "were loaded anew")
+        says(db.pg("verify", "--repair"), "were reloaded")
     db.pg("verify")
     same(db.node.feeds(), before)
     # Damage that it meets on its way it mends unasked.
@@ -121,9 +121,9 @@ def changes_are_found(db, fr):
     same(db.column("SELECT DISTINCT chapter FROM proof WHERE NOT in_step"), ["fr"])
     fr.apply([{"op": "remove", "id": ann}])
     settle(fr.federation)
-    says(db.pg("status"), "behind hq by 1 change\nnothing keeps it up")
+    says(db.pg("status"), "behind hq by 1 change.\nThe database is not being updated")
     equal_to_node(db.start())
-    db.logs("fr is loaded anew")
+    db.logs("reloading fr")
 
 
 def test_tables_and_proof():
@@ -173,16 +173,16 @@ def test_erasure():
         db.start()
         done(fr, ids[1])
         same(db.column("SELECT name FROM member"), ["Erased 2"])
-        check("anew" not in db.log(), db.log())
+        check("reloading" not in db.log(), db.log())
         # A chapter's database, which is lost; HQ's own, which is given up.
-        says(db.pg("leave", code=1), "still at work")
+        says(db.pg("leave", code=1), "still running")
         lost = server.database("lost", fr).start().in_step()
         lost.stop()
         server.tool("dropdb", "--force", "lost")
         report(f.hq, ids[2])
         held_back(f.hq, ids[2], lost)
         says(lost.pg("leave", code=1), "leave NAME")
-        says(lost.pg("status", code=1), "erasures wait for the database " + lost.known_as)
+        says(lost.pg("status", code=1), "Erasures are waiting for the database " + lost.known_as)
         lost.pg("leave", lost.known_as)
         done(f.hq, ids[2])
         last = f.hq.add(name="Last")["id"]
@@ -192,7 +192,7 @@ def test_erasure():
         db.pg("leave")
         done(f.hq, last)
         same(db.rows("SELECT FROM record UNION ALL SELECT FROM member"), [])
-        says(db.pg("run", code=1), "was signed off")
+        says(db.pg("run", code=1), "was unregistered")
         db.init()
         equal_to_node(db.start())
         f.check_logs()
@@ -213,15 +213,15 @@ def test_a_restored_node_brings_nobody_back():
         backup = os.path.join(f.dir, "hq.backup")
         f.hq.ctl("backup", backup)
         fr.ask("members.erase", id=gone)
-        check("only mail=no" in fr.ctl("members", "edit", quiet, "mail=non")[2], "a warning")
+        check("only for unsubscribing (mail=no)" in fr.ctl("members", "edit", quiet, "mail=non")[2], "a warning")
         check(fr.ctl("members", "edit", quiet, "mail=no")[2] == "", "no warning")
         wait_until(lambda: fr.ask("members.erase", id=gone)["done"], CLEARED, "the erasure is done")
         settle(f)
         db.in_step()
         fr.stop()
         restore_hq()
-        db.logs("has changes of fr that the node lacks")
-        says(db.pg("status"), "waits for the node")
+        db.logs("has changes from fr that the node lacks")
+        says(db.pg("status"), "waiting for the node")
         same(db.column("TABLE mailman"), ["stays@example.org"])
         fr.start()
         same(db.in_step().column("TABLE mailman"), ["stays@example.org"])
@@ -271,16 +271,16 @@ def test_operator():
         says(db.pg("init", PGUSER="postgres"), "is ready")
         says(db.pg("run", code=1, PGUSER="sympa"), "chapterd_writer")
         says(db.pg("status", code=1, PGPASSFILE=server.dir + "/none"), "pgpass")
-        says(db.pg("verfy", code=2), "did you mean verify")
+        says(db.pg("verfy", code=2), "Did you mean verify")
         says(db.pg("leave", "nobody", code=1), "no database")
         for args in (["run", "password=secret"], ["--password=secret", "run"], ["-h", "secret", "run"], []):
             check("secret" not in db.pg(*args, code=2).stderr, args)
         server.tool("createdb", "-E", "LATIN1", "-T", "template0", "latin")
         says(db.pg("init", code=1, PGDATABASE="latin"), "UTF8")
         db.start().logs("is behind by")
-        says(db.in_step().pg("-s", other.hq.socket, "verify", code=1), "follows hq of the federation")
+        says(db.in_step().pg("-s", other.hq.socket, "verify", code=1), "mirrors the node hq of federation")
         for command in ("run", "leave"):
-            says(db.pg("-s", other.hq.socket, command, code=1), "with the socket of that node")
+            says(db.pg("-s", other.hq.socket, command, code=1), "give that node's socket")
         second = postgres.Database(server, "view", f.hq).start()
         second.logs("another chapterd-pg")
         db.stop()

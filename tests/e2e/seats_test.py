@@ -47,13 +47,13 @@ def test_offices():
               "of one body, of one chapter")
         check(not any(x["members"] for x in hq.status()["feeds"]), "offices count as members")
 
-        refused(hq, 1, "no office of hq", "offices end " + chair)
-        refused(fr, 1, "not a member's", "members remove " + chair)
+        refused(hq, 1, "hq has no term of office", "offices end " + chair)
+        refused(fr, 1, "does not belong to a member", "members remove " + chair)
         refused(fr, 2, "did you mean holder", "offices add seat=a holdr=b")
         refused(fr, 2, "required", "offices add seat=a")
-        refused(fr, 2, "real date", "offices add seat=a holder=b ends=2091-02-29")
+        refused(fr, 2, "valid date", "offices add seat=a holder=b ends=2091-02-29")
         refused(fr, 2, "before", "offices add seat=a holder=b ends=2001-01-01")
-        refused(fr, 2, "longer", "offices add holder=b seat=" + "x" * 129)
+        refused(fr, 2, "too long", "offices add holder=b seat=" + "x" * 129)
 
         fr.ctl("offices", "end", chair)
         fr.kill()
@@ -117,11 +117,11 @@ def test_funding():
         for wrong in ("1,000 currency=EUR", "1.5 currency=JPY", "1",
                       "9" * 15 + " currency=EUR", "9" * 30 + " currency=EUR"):
             refused(hq, 2, "amount", "funding add source=a year=2026 amount=" + wrong)
-        refused(hq, 2, "code of a currency", "funding add source=a year=2026 amount=1 currency=euro")
+        refused(hq, 2, "currency code", "funding add source=a year=2026 amount=1 currency=euro")
         refused(hq, 2, "funding list", "funding remove meetings")
         refused(hq, 2, "year", "funding add source=a year=26 amount=1 currency=EUR")
         refused(hq, 2, "source or year", "funding --by month")
-        refused(hq, 1, "no income", "funding remove " + yen)
+        refused(hq, 1, "no income record", "funding remove " + yen)
 
 
 def test_health():
@@ -206,7 +206,7 @@ def test_dupes():
         f.hq.add(name="Zoé", email="zoe@example.org")
         check(dupes() == [["fr", "hq", "lu"]], "a third membership is news")
         refused(fr, 1, "only HQ", "members dupes")
-        refused(f.hq, 1, "nobody", "members dupes keep " + NO_ID)
+        refused(f.hq, 1, "no member who belongs to several chapters", "members dupes keep " + NO_ID)
 
 
 if __name__ == "__main__":

@@ -76,7 +76,7 @@ def test_there_and_back_through_former_nodes():
         answer(lu, "accept", transfer)
         moved = ends_at(lu, fr)
         check(moved["phone"] == "123" and "external_id" not in moved, moved)
-        refused(fr, 1, "has moved", "members restore " + member)
+        refused(fr, 1, "was transferred", "members restore " + member)
         offer(lu, fr, moved["id"])
         answer(fr, "accept", moved["id"])
         member = ends_at(fr, lu)["id"]
@@ -156,17 +156,17 @@ def test_refused_withdrawn_erased():
         member = fr.add(**FIELDS)["id"]
         f.agree()
         refused(fr, 1, "no chapter", "members transfer %s --to zz" % member)
-        refused(fr, 1, "this chapter", "members transfer %s --to fr" % member)
+        refused(fr, 1, "already belongs to fr", "members transfer %s --to fr" % member)
         refused(lu, 1, "no member", "members transfer %s --to hq" % member)
         refused(fr, 2, "new chapter", "members transfer " + member)
         refused(lu, 1, "no transfer", "members transfers accept " + NO_ID)
         transfer = offer(fr, lu, member)
-        refused(fr, 1, "not over", "members transfer %s --to hq" % member)
-        refused(fr, 1, "for lu to answer", "members transfers accept " + transfer)
+        refused(fr, 1, "not finished", "members transfer %s --to hq" % member)
+        refused(fr, 1, "only lu can accept or refuse", "members transfers accept " + transfer)
         answer(lu, "refuse", transfer)
         sees(lu)
         check(answer(fr)[0]["why"] == "declined" and "refused" in notices(fr)[0], answer(fr))
-        refused(lu, 1, "no answer any more", "members transfers accept " + transfer)
+        refused(lu, 1, "no longer waiting for an answer", "members transfers accept " + transfer)
         answer(fr, "withdraw", offer(fr, lu, member))
         ends_at(fr, lu)
 
@@ -230,7 +230,7 @@ def test_known_email_taken_id_and_last_place():
         while (added := lu.add(name="Filler"))["ok"]:
             last = added["id"]
         transfer = offer(fr, lu, fr.add(**FIELDS)["id"])
-        refused(lu, 1, "as large as", "members transfers accept --again " + transfer)
+        refused(lu, 1, "reached the size limit", "members transfers accept --again " + transfer)
         lu.ctl("members", "remove", last)
         refused(lu, 1, twin, "members transfers accept " + transfer)
         member = answer(lu)[0]["member"]

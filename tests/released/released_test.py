@@ -141,7 +141,7 @@ def test_on_a_smaller_machine():
         with Released(store_format) as f:
             fr = f.nodes["fr"]
             code, _, err = f.daemon("run", "--dir", fr.dir, check=False)
-            check(code == 1 and "take a backup there" in err, err)
+            check(code == 1 and "backup FILE with the original chapterd" in err, err)
             os.rename(fr.dir, fr.dir + "-before")
             f.daemon("restore", os.path.join(f.dir, "fr.backup"), "--dir", fr.dir)
             fr.start()
