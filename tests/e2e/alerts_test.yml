@@ -24,5 +24,5 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: fr, chapter: lu}
             exp_annotations:
-              summary: "fr lacks changes of lu"
+              summary: "fr is missing changes from lu"
               remedy: "chapterctl explain lu"

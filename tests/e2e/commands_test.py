@@ -30,13 +30,14 @@ def test_usage():
         refused(run("init", "--hq", "--dir", new, "--nam", "X"), 2, "did you mean --name?")
         refused(run("init", "--hq", "--dir", new, "--listen", "7440"), 2, "HOST:PORT")
         refused(run("init", "--hq", "--dir", f.hq.dir, "--listen", "127.0.0.1:1"), 1, "another")
-        refused(run("join", "--dir", new, stdin=""), 2, "no token")
+        refused(run("join", "--dir", new, stdin=""), 2, "needs an invitation token")
         refused(run("join", "hello", "--dir", new), 2, "chapterd1.")
         token = f.invite("fr")
-        refused(run("join", token[:-7], "--dir", new), 2, "no token that can be used")
-        refused(run("join", token, "--dir", new, "--dial-only", "--listen", "*:1"), 2, "exclude")
+        refused(run("join", token[:-7], "--dir", new), 2, "the token is not valid")
+        refused(run("join", token, "--dir", new, "--dial-only", "--listen", "*:1"), 2,
+                "cannot be used together")
         refused(run("join", token, "--dir", new + "x" * 120), 2, "control socket")
-        refused(run("restore", "x", "--dir", new), 1, "there is no file x")
+        refused(run("restore", "x", "--dir", new), 1, "x does not exist")
         check(not os.path.exists(new), "a refused command made the directory")
         check(run("version")[1].startswith("chapterd "), "version")
 
@@ -48,7 +49,7 @@ def test_join_can_be_repeated():
         node = os.path.join(f.dir, "fr")
         where = ("--dir", node, "--listen", "127.0.0.1:%d" % port)
         f.hq.stop()
-        refused(f.daemon("join", token, *where, check=False), 1, "cannot be reached",
+        refused(f.daemon("join", token, *where, check=False), 1, "cannot reach HQ",
                 "same command again")
         check(not os.path.exists(node), "an unreachable HQ made the directory")
         f.hq.start()
@@ -65,7 +66,7 @@ def test_join_can_be_repeated():
         check(sorted(os.listdir(os.path.join(node, "keys"))) == ["curve", "sign"], "leftovers")
         f.invite("lu")  # keeps HQ open for unknown keys
         refused(f.daemon("join", token, "--dir", os.path.join(f.dir, "thief"), check=False), 1,
-                "used already")
+                "already been used")
 
         def told():
             with open(f.hq.log) as log:
@@ -85,7 +86,7 @@ def test_an_address_that_join_cannot_bind():
         node = os.path.join(f.dir, "it")
         for listen in ("127.0.0.1:%d" % f.hq.port, "192.0.2.99:7460"):
             refused(f.daemon("join", token, "--dir", node, "--listen", listen, check=False), 1,
-                    "--listen", "not used up")
+                    "--listen", "has not been used yet")
             check(not os.path.exists(node), "a refused address made the directory")
         f.daemon("join", token, "--dir", node, "--listen", "127.0.0.1:%d" % free_port_pair())
 
@@ -115,7 +116,7 @@ def test_starting_and_stopping():
         config = os.path.join(fr.dir, "chapterd.conf")
         with open(config, "w") as file:
             file.write("listen = 127.0.0.1:%d\n" % f.hq.port)
-        check("is in use" in start("--dir", fr.dir), "port")
+        check("is already in use" in start("--dir", fr.dir), "port")
         with open(config, "w") as file:
             file.write("\nlog_levle = debug\n")
         check("line=2" in start("--dir", fr.dir), "config")
@@ -167,7 +168,7 @@ def test_a_feed_has_the_limits_of_its_invitation():
             fr.add(name=name, country="FR")
         f.agree()
         refused = fr.add(name="Three", country="FR")
-        check(not refused["ok"] and "as large as HQ allows" in refused["error"], refused)
+        check(not refused["ok"] and "size limit that HQ set" in refused["error"], refused)
         f.agree()
         check(f.hq.json("counts")["memberships"] == 2, "what is beyond the limit is not counted")
         f.hq.ctl("chapters", "edit", "fr", "--records-max", "3")

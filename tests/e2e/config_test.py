@@ -34,14 +34,15 @@ def test_every_wrong_line():
               (5, "from 16M to"), (6, "remove one"), (7, "text or json"))
         # what is wrong with all lines is said once, and the others are still looked at
         wrong(f.hq, "log_level = debug\r\nlog_format = xml\r\nsandbox = no\r\n",
-              (1, "Unix line ends"), (2, "text or json"))
+              (1, "Unix line endings"), (2, "text or json"))
         path = os.path.join(f.dir, "draft.conf")
         write(path, b"# caf\xe9\n")
         code, _, error = f.hq.ctl("config", "check", path, check=False)
-        check(code == 1 and "draft.conf:1: not UTF-8" in error, error)
+        check(code == 1 and "draft.conf:1: the line is not valid UTF-8" in error, error)
         write(path, b"# M\xfcnchen\nst\xf6re = 5\nlisten = caf\xe9\nlog_format = xml\n")
         code, out, error = f.daemon("check-config", path, check=False)
-        check(code == 1 and all(x in error for x in ("draft.conf:1: not UTF-8", "draft.conf:4: ")),
+        check(code == 1 and all(x in error for x in (
+            "draft.conf:1: the line is not valid UTF-8", "draft.conf:4: ")),
               out + error)
         write(path, "# long\n" * 10000)
         code, out, _ = f.hq.ctl("config", "check", path, check=False)

@@ -94,7 +94,7 @@ def test_from_outside():
         f.all_linked()
         check("needs no open port" in outside(lu)["text"], outside(lu))
         found = outside(fr)
-        check(found["ok"] and "hq reaches both ports" in found["text"] and
+        check(found["ok"] and "hq can reach both ports" in found["text"] and
               "127.0.0.1:%d" % fr.port in found["text"], found)
         wait_until(lambda: not any(p["dialled"] for p in f.hq.status()["peers"]), 30,
                    "HQ hangs up again")
@@ -129,7 +129,7 @@ def test_from_outside_where_it_does_not_come_from():
         fr, _ = elsewhere(f, "127.0.0.2")
         begun = time.monotonic()
         found = outside(fr)
-        check(not found["ok"] and "nobody there proves this node's key" in found["text"], found)
+        check(not found["ok"] and "does not have this node's key" in found["text"], found)
         check(time.monotonic() - begun > 5, "a quick answer tells that the port is closed")
 
 
@@ -137,7 +137,7 @@ def test_from_outside_a_closed_port():
     with Federation() as f:
         fr, closed = elsewhere(f, "127.0.0.1")
         found = outside(fr)
-        check(not found["ok"] and "nothing listens" in found["text"] and
+        check(not found["ok"] and "nothing is listening" in found["text"] and
               "127.0.0.1:%d" % closed in found["text"], found)
         check(found["remedy"].startswith("ss -ltn 'sport = :%d'" % fr.port), found["remedy"])
 

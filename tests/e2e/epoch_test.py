@@ -90,7 +90,7 @@ def test_an_old_copy_is_healed():
         fr.start()
         check(fr.status()["node"]["state"] in ("recovering", "ok"), "state while it recovers")
         code, _, error = fr.ctl("members", "add", "name=Too early", check=False)
-        check(code == 0 or "epoch" in error, "no reason was given: %s" % error)
+        check(code == 0 or "until HQ lets it resume" in error, "no reason was given: %s" % error)
         wait_until(lambda: all(epoch_of(n, "fr") == 2 for n in f.running()), 60, "healed")
         print("        healed in %.1f s" % (time.monotonic() - begun))
         after = put(fr, people(9000, 5))
@@ -108,7 +108,7 @@ def test_an_old_copy_is_healed():
         check_all_there(f, "fr", acknowledged, set(gone))
         check_seqs(f, "fr", acknowledged)
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("after the restored copy was made" in text for text in told),
+        check(any("changes after the restored backup are lost" in text for text in told),
               "the edits of tier chapter that are gone are not named: %s" % told)
         # An ordinary restart needs nobody.
         for node in (f.hq, f.nodes["lu"], f.nodes["qc"]):
@@ -154,7 +154,8 @@ def test_an_old_copy_with_hq_away():
         wait_until(lambda: {i for i, m in members(f.hq, "fr").items() if not m.get("name")}
                    == only_there, MENDED, "tier hq of all others is at HQ")
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("lost their fields of tier hq" in text for text in told), "not told: %s" % told)
+        check(any("could not find the latest name, e-mail and language" in text for text in told),
+              "not told: %s" % told)
         check_seqs(f, "fr", acknowledged)
 
 
@@ -171,7 +172,7 @@ def test_a_moved_directory():
         fr.start()
         time.sleep(3.5)  # without a marker it would write by now
         code, _, error = fr.ctl("members", "add", "name=Nobody", check=False)
-        check(code == 1 and "copy" in error, "a copied directory wrote: %s" % error)
+        check(code == 1 and "copied" in error, "a copied directory wrote: %s" % error)
         check(set(members(fr, "fr")) == set(acknowledged), "reads are not served")
         f.hq.start()
         wait_until(lambda: epoch_of(f.hq, "fr") == 2, 60, "a new epoch")
@@ -229,12 +230,13 @@ def test_says_what_it_waits_for():
             file.write(data.replace(b"m105@example.org", b"n105@example.org"))
         f.hq.start()
         fr.start()
-        told = wait_until(lambda: says_why(fr, "larger than the roster allows"), 30, "too large",
+        told = wait_until(lambda: says_why(fr, "exceeds the size limit"), 30, "too large",
                           0.1)
         check("--records-max" in told["remedy"], told)
         check(any("--records-max" in a["remedy"] for a in fr.status()["alarms"]), "an alarm")
         f.hq.ctl("chapters", "edit", "fr", "--records-max", "0")
-        told = wait_until(lambda: says_why(fr, "does not add up"), 60, "damaged", 0.1)
+        told = wait_until(lambda: says_why(fr, "fields in tier hq is damaged"), 60, "damaged",
+                          0.1)
         check("verify --deep" in told["remedy"], told)
         check(f.hq.ctl("verify", "--deep", check=False, timeout=90)[0] == 4, "HQ finds it")
         wait_until(lambda: epoch_of(fr, "fr") == 2, 60, "it goes on")
@@ -245,7 +247,8 @@ def test_says_what_it_waits_for():
         f.verify_all()
         check(set(acknowledged) < set(members(f.hq, "fr")), "acknowledged members are lost")
         told = [a["text"] for a in fr.status()["alarms"]]
-        check(any("lost their fields of tier hq" in text for text in told), "not told: %s" % told)
+        check(any("could not find the latest name, e-mail and language" in text for text in told),
+              "not told: %s" % told)
 
 
 def make_twin(f, node):
@@ -449,8 +452,9 @@ def test_a_fork_names_whose_fields_are_lost():
                    "what both histories wrote is there")
         check(fr.json("members", "show", other["id"])["city"] == "Nice", "it is lost")
         told = [a["text"] for a in fr.status()["alarms"]
-                if "after the restored copy was made" in a["text"] and "city" in a["text"]]
-        check(len(told) == 1 and "there was none: 2;" in told[0], told)
+                if "changes after the restored backup are lost" in a["text"] and
+                "city" in a["text"]]
+        check(len(told) == 1 and told[0].startswith("2 members may have"), told)
         for one in (seen, gone):
             check("city" not in fr.json("members", "show", one["id"]), "the copy has it")
             check(one["id"] in told[0], "not named: %s" % told)
@@ -492,7 +496,7 @@ def test_backup_and_restore():
         f.agree()
         last = fr.feeds()["fr"][1]
         code, _, error = f.daemon("restore", backup, "--dir", fr.dir, check=False)
-        check(code == 1 and "runs" in error, "restored below a running daemon: %s" % error)
+        check(code == 1 and "is running" in error, "restored below a running daemon: %s" % error)
         fr.stop()
         code, _, error = f.daemon("restore", backup, "--dir", fr.dir, check=False)
         check(code == 1 and "mv " in error, "it overwrites: %s" % error)
@@ -501,7 +505,8 @@ def test_backup_and_restore():
         with open(backup, "rb") as whole, open(cut, "wb") as part:
             part.write(whole.read()[:-1000])
         code, _, error = f.daemon("restore", cut, "--dir", fr.dir, check=False)
-        check(code == 1 and "no backup" in error, "half a backup was restored: %s" % error)
+        check(code == 1 and "not a chapterd backup" in error,
+              "half a backup was restored: %s" % error)
         f.daemon("restore", backup, "--dir", fr.dir)
         fr.start()
         wait_until(lambda: all(epoch_of(n, "fr") == 2 for n in f.running()), 60, "healed")
@@ -600,7 +605,8 @@ def test_hq_is_restored():
         check(code == 1, "a chapter was recovered with HQ's key")
         wrong = f.recovery_key[:-1] + ("0" if f.recovery_key[-1] != "0" else "1")
         code, _, error = f.daemon("recover", "--dir", hq.dir, stdin=wrong, check=False)
-        check(code == 1 and "no recovery key" in error, "a wrong key was taken: %s" % error)
+        check(code == 1 and "not a valid recovery key" in error,
+              "a wrong key was taken: %s" % error)
         f.daemon("recover", "--dir", hq.dir, stdin=f.recovery_key.lower() + "\n")
         hq.start()
         begun = time.monotonic()

@@ -80,8 +80,8 @@ def test_all_well_everywhere():
               direct)
         check({p["chapter"] for p in explain(lu, "qc")["path"]} <= {"hq", "fr"}, "relays")
         text = lu.ctl("explain", "fr")[1]
-        check("fr, Chapter fr: current" in text and "all is well" in text and "direct, dialled" in text,
-              text)
+        check("fr, Chapter fr: current" in text and "all is well" in text and
+              "direct, outgoing" in text, text)
         check("next:" not in text, text)
         csv = lu.ctl("--csv", "explain", "fr")[1].splitlines()
         check(len(csv) == 2 and csv[0].startswith("chapter,state,cause,") and
@@ -102,7 +102,7 @@ def test_unknown_and_not_yet_here():
         f.invite("be")
         code, _, err = f.hq.ctl("explain", "be", check=False)
         check(code == 1 and "has not joined yet" in err and "chapterd join" in err, err)
-        becomes(f.hq, "lu", "never-met", 10, "has not run")
+        becomes(f.hq, "lu", "never-met", 10, "has not been started")
         check(explain(f.hq, "hq")["cause"] == "alone", "HQ without its chapter")
 
 
@@ -123,13 +123,13 @@ def test_killed_chapter():
         check(path_of(result, "fr")[0]["since_seconds"] <= time.monotonic() - killed + 1, result)
         check("chapterd run" in result["remedy"] and "at fr:" in result["remedy"], result)
         # HQ was dialled by fr: it looks every 10 s whether that connection is still there
-        result = becomes(f.hq, "fr", "unreachable", 45, "connected to this one", "silent")
+        result = becomes(f.hq, "fr", "unreachable", 45, "connected to this node", "silent")
         check(path_of(result, "fr")[0]["state"] == "down", result)
         check(path_of(result, "fr")[0]["since_seconds"] <= time.monotonic() - killed + 1, result)
         wait_until(lambda: {p["chapter"]: p["state"] for p in f.hq.status()["peers"]}
                    == {"fr": "down", "qc": "down", "lu": "up"}, 20, "who is gone is down at HQ")
         # nobody dials qc, and lu never had a link with it
-        result = becomes(lu, "qc", "unreachable", 45, "no node that this one hears")
+        result = becomes(lu, "qc", "unreachable", 45, "no connected node has heard from")
         check(not path_of(result, "qc") and path_of(result, "hq")[0]["state"] == "up", result)
         becomes(lu, "hq", "none", HEARD)
         if LONG:
@@ -150,20 +150,21 @@ def test_hq_away():
         settled(f)
         f.hq.kill()
         killed = time.monotonic()
-        result = becomes(lu, "hq", "unreachable", 45, "127.0.0.1:%d" % f.hq.port, "go on without")
+        result = becomes(lu, "hq", "unreachable", 45, "127.0.0.1:%d" % f.hq.port,
+                         "keep working without")
         check(result["state"] == "current", result)
-        becomes(lu, "lu", "hq-away", 10, "still reach the chapters")
+        becomes(lu, "lu", "hq-away", 10, "still reach the other chapters")
         wait_until(lambda: explain(lu, "lu")["remedy"].startswith("at hq: chapterctl status"), HEARD,
                    "why HQ does not answer")
         becomes(lu, "fr", "none", HEARD)  # proven by HQ's last beat
         if LONG:
             time.sleep(max(0, killed + 100 * SLOW - time.monotonic()))
             check(explain(lu, "hq")["state"] == "stale", "hq")
-            result = becomes(lu, "fr", "hq-away", 10, "withholds")
+            result = becomes(lu, "fr", "hq-away", 10, "is withholding")
             check(result["state"] == "current", result)
         fr.kill()
         for chapter in ("fr", "lu"):
-            becomes(lu, chapter, "alone", 20, "none of the 2 that it dials")
+            becomes(lu, chapter, "alone", 20, "tried 2 addresses without an answer")
         f.hq.start()
         fr.start()
         for chapter in ("hq", "fr", "lu"):
@@ -223,9 +224,9 @@ def test_forked_clone():
             check(node.add(name="from " + node.code)["ok"], node.code + " writes")
         fr.start()
         for node in (fr, lu):
-            result = becomes(node, "qc", "forked", 40, "directory was copied")
+            result = becomes(node, "qc", "forked", 40, "directory is copied")
             check(result["state"] == "forked" and "stop one" in result["remedy"], result)
-        becomes(qc, "qc", "forked", 30, "frozen everywhere", "a new epoch")
+        becomes(qc, "qc", "forked", 30, "frozen on all nodes", "a new epoch")
         f.hq.start()
         for node in (f.hq, fr, lu):
             becomes(node, "qc", "none", 60)
@@ -247,7 +248,7 @@ def test_old_directory():
         os.rename(fr.dir + "-old", fr.dir)
         f.hq.stop()
         fr.start()
-        becomes(fr, "fr", "recovering", 10, "is a copy or was restored", "a new epoch")
+        becomes(fr, "fr", "recovering", 10, "was copied or restored", "until HQ lets it resume")
         f.hq.start()
         becomes(fr, "fr", "none", 60)
         becomes(f.hq, "fr", "none", 60)
@@ -280,12 +281,13 @@ def test_behind():
 
         def fetches():
             result = lu.ask("explain", 30, chapter="fr")
-            return result["cause"] == "behind" and "fetched from" in result["text"] and result
+            return (result["cause"] == "behind" and
+                    "fetching the missing data from" in result["text"] and result)
 
         lu.start(wait=False)
         with Slowed(lu.process.pid, run_ms=2):  # what it lacks takes a while
             result = wait_until(fetches, 30, "lu is behind and fetches", 0.001)
-        check("not here yet" in result["text"], result)
+        check("changes behind fr" in result["text"], result)
         check(result["state"] == "behind" and result["behind_changes"] > 0, result)
         check(result["remedy"] == "chapterctl wait --chapter fr", result)
         becomes(lu, "fr", "none", 60)
@@ -345,7 +347,7 @@ def test_full_store():
             added = fr.apply([{"op": "put", "fields": {"name": "M", "notes": "n" * 8000}}] * 500)
             check(all(r["ok"] for r in added), "fr writes")
         for chapter in ("fr", "lu"):
-            result = becomes(lu, chapter, "full-disk", MENDED, "nothing can be written")
+            result = becomes(lu, chapter, "full-disk", MENDED, "cannot save any changes")
             check("df -h " + lu.dir in result["remedy"], result)
 
 
@@ -369,7 +371,7 @@ def test_wrong_clock():
         fr.start(prefix=("env", "LD_PRELOAD=" + library[0], "FAKETIME=+3h")).wait_roster()
         check(fr.add(name="from the future")["ok"], "fr writes")
         settled(f)
-        result = becomes(lu, "fr", "clock", 5, "one of the two clocks is wrong")
+        result = becomes(lu, "fr", "clock", 5, "Either its clock or this machine's clock is wrong")
         check(result["state"] == "current" and "at fr: timedatectl" in result["remedy"], result)
         check(explain(lu, "lu")["cause"] == "none", "one chapter proves nothing about my clock")
         check(f.hq.add(name="in time")["ok"] and lu.add(name="in time")["ok"], "they write")

@@ -78,12 +78,12 @@ def test_a_copy_with_a_former_key():
         shutil.rmtree(fr.dir)
         shutil.copytree(copy, fr.dir)
         fr.start()
-        wait_until(lambda: any("former signing key" in a["text"] and "rekey" in a["remedy"]
+        wait_until(lambda: any("outdated signing key" in a["text"] and "rekey" in a["remedy"]
                                for a in fr.status()["alarms"]), MENDED, "it says so", 0.1)
-        check("former signing key" in fr.add(name="In vain", country="FR").get("error", ""),
+        check("outdated signing key" in fr.add(name="In vain", country="FR").get("error", ""),
               "it does not write")
         code, _, text = fr.ctl("keys", "rotate", check=False)
-        check(code == 1 and "former signing key" in text, text)
+        check(code == 1 and "outdated signing key" in text, text)
         check(f.hq.feeds()["fr"][0] == 1, "HQ opened an epoch for it")
         token = f.hq.json("chapters", "rekey", "fr")["token"]
         fr.stop()
@@ -272,7 +272,7 @@ def test_hq_lost_its_key():
         check(not os.path.exists(os.path.join(f.hq.dir, "keys", "sign")), "made without the key")
         check(fr.add(name="Meanwhile", country="FR")["ok"], "the chapters go on")
         _, out, _ = f.daemon("recover", "--dir", f.hq.dir, stdin=f.recovery.lower() + "\n")
-        check("another signing key" in out and "epoch" not in out, out)
+        check("a new signing key" in out and "epoch" not in out, out)
         # as if the machine had died before the key was in its place: it goes on from there
         key = os.path.join(f.hq.dir, "keys", "sign")
         os.rename(key, key + ".next")

@@ -113,9 +113,9 @@ def test_served_to_this_machine():
             f.hq.start()
             wait_until(lambda: samples(fetch(port)[1])["chapterd_up"] == 1, 30, "it is back")
             code, _, err = f.hq.ctl("metrics", "--listen", "127.0.0.1:%d" % port, check=False)
-            check(code == 1 and "something else listens" in " ".join(err.split()), err)
+            check(code == 1 and "another program is using it" in " ".join(err.split()), err)
         code, _, err = f.hq.ctl("metrics", "--listen", "chapter.invalid:7449", check=False)
-        check(code == 1 and "for itself alone" in " ".join(err.split()), err)
+        check(code == 1 and "Use a loopback address" in " ".join(err.split()), err)
 
 
 if __name__ == "__main__":

@@ -34,7 +34,7 @@ def test_for_good_is_asked_for():
         f.agree()
         for typed in (b"\n", b"n\n", b"\x04"):
             text = answer(fr, ["members", "erase", ann], typed, 1)
-            check("Ann, ann@example.org" in text and "nothing was done" in text, text)
+            check("Ann, ann@example.org" in text and "nothing was changed" in text, text)
             check(members_here(fr, ann), "she is still there after %r" % typed)
         text = answer(fr, ["members", "erase", ann, "--wait", "0"], b"y\n", 4)
         check("erased here" in text and not members_here(fr, ann), text)
@@ -86,16 +86,16 @@ def test_who_is_away_and_what_hq_lacks():
             killed = time.monotonic()
             told = wait_until(lambda: lu.status()["node"]["at_hq"]["text"], 60,
                               "lu says that HQ lacks its change", 0.5)
-            check("HQ lacks 1 change of lu" in told, told)
+            check("1 change has been waiting for" in told and "to reach HQ" in told, told)
             check(time.monotonic() - killed >= 14, "it gives news the time to arrive")
-            check("HQ lacks" in lu.ctl("status")[1], "in the text, too")
+            check("to reach HQ" in lu.ctl("status")[1], "in the text, too")
         finally:
             f.hq.process.send_signal(signal.SIGCONT)
         wait_until(lambda: lu.status()["node"]["at_hq"]["behind_changes"] == 0, 40,
                    "HQ has it, and lu knows", 0.2)
         # until it was silent for 35 s it is current, and nothing is to be waited for
         wait_until(lambda: f.hq.json("wait")["away"] == ["qc"], HEARD, "qc is named", 0.5)
-        check("not waited for: qc" in fr.ctl("wait")[1], "in the text, too")
+        check("did not wait for these silent nodes: qc" in fr.ctl("wait")[1], "in the text, too")
 
 
 if __name__ == "__main__":

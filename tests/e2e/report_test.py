@@ -83,7 +83,7 @@ def test_without_a_daemon():
         check(report["versions"]["chapterctl"] and report["system"]["kernel"], report)
         check("status" not in report, report)
         code, _, error = f.hq.ctl("report", path, check=False)
-        check(code == 1 and "is there already" in error, error)
+        check(code == 1 and "already exists" in error, error)
 
 
 if __name__ == "__main__":

@@ -136,8 +136,8 @@ def test_one_command_each():
         check("recovery1-" in out and "chapterctl invite" in out and "chapterd run" not in out, out)
         token = hq.invite("fr")
         out, err = chapter.run("chapterd", "join", "-", stdin=token + "\n")
-        check("in step after" in out and "chapterctl import FILE" in out and "--dir" not in out + err,
-              out + err)
+        check("in sync after" in out and "chapterctl import FILE" in out and
+              "--dir" not in out + err, out + err)
         for machine in (hq, chapter):
             node = machine.path("lib/chapterd")
             check(owners(node) == {USER}, "files of others than the service's user")
@@ -146,7 +146,7 @@ def test_one_command_each():
         # It was stopped: the same command has it in service again.
         chapter.stop()
         out, err = chapter.run("chapterd", "join", token)
-        check("joined already" in out and "in step after" in out, out + err)
+        check("has already joined" in out and "in sync after" in out, out + err)
 
 
 def test_approval_is_waited_for():
@@ -156,14 +156,14 @@ def test_approval_is_waited_for():
         process = chapter.start("chapterd", "join", token)
         try:
             line = ""
-            while "the key: " not in line:
+            while "this chapter's key: " not in line:
                 line = process.stderr.readline()
                 check(line, "join ended")
             waiting = json.loads(hq.run("chapterctl", "--json", "invite", "list")[0])[0]
             check(line.split()[-1] == waiting["key"], "the key is HQ's: %s" % waiting)
             hq.run("chapterctl", "invite", "approve", waiting["id"])
             out, err = process.communicate(timeout=120 * SLOW)
-            check(process.returncode == 0 and "in step" in out, out + err)
+            check(process.returncode == 0 and "in sync" in out, out + err)
         finally:
             process.kill()
 
@@ -194,7 +194,7 @@ def test_root_leaves_no_files_of_its_own():
 
         os.unlink(os.path.join(node, "keys/sign"))
         out = hq.run("chapterd", "recover", stdin=key + "\n")[0]
-        check("another signing key" in out and "systemctl enable" in out, out)
+        check("a new signing key" in out and "systemctl enable" in out, out)
         check(owners(node) == {USER}, "files of root's after recover")
 
 

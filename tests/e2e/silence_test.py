@@ -63,7 +63,8 @@ def cut_for_a_while(f, fr, lu, ways, seconds, stale):
                 of, at.code, feed(at, of)["state"]))
         check(status["node"]["state"] != "ok", "lu hears nobody, and its state is ok:\n" +
               lu.ctl("status", check=False)[1])
-        check(any("HQ was not heard" in a["text"] for a in status["alarms"]), status["alarms"])
+        check(any("HQ has not been heard from" in a["text"] for a in status["alarms"]),
+              status["alarms"])
     text = lu.ctl("status")[1]
     check("fr" in text and "hq" in text, text)
     f.proxy.release()

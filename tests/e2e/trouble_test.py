@@ -81,7 +81,7 @@ def test_a_limit_of_file_size():
     with Federation() as f:
         fr = f.join("fr", listen=False, start=False)
         fr.start(prefix=["sh", "-c", 'ulimit -f 2048; exec "$@"', "sh"]).wait_roster()
-        acknowledged = check_reads(f, fr, ["larger files", "LimitFSIZE"], write_until_refused)
+        acknowledged = check_reads(f, fr, ["file size limit", "LimitFSIZE"], write_until_refused)
         fr.stop()
         fr.start()
         wait_until(lambda: fr.add(name="After")["ok"], MENDED, "fr writes without the limit")
@@ -175,7 +175,7 @@ def test_a_full_btrfs():
             fr = f.join("fr", listen=False)
             check(fr.add(name="Before")["ok"], "fr writes")
             fill(place)
-            check_reads(f, fr, ["no space on its disk", "free"], write_until_refused)
+            check_reads(f, fr, ["disk is full", "free"], write_until_refused)
             fr.kill()
             fr.start()
             check("Before" in names(fr), "members can be looked at after a restart")
@@ -197,9 +197,9 @@ def halve(node):
 def remedies(said):
     """What the message says to do with the directory, word by word."""
     check("is damaged" in said and 'remedy="' in said, said)
-    parts = said.split('remedy="')[-1].split("; ")
-    return {"move": parts[0].split("then: ")[1].split(),
-            "restore": parts[1].split("with a backup: ")[1].split()}
+    parts = said.split('remedy="')[-1].split(". ")
+    return {"move": parts[0].split("aside with ")[1].split(),
+            "restore": parts[1].split("If you have a backup, run ")[1].split()}
 
 
 def test_a_store_that_is_cut_and_the_ways_back():

@@ -147,7 +147,7 @@ def test_approved():
         check(not any(c["chapter"] == "fr" for c in f.hq.json("chapters", "list")), "not yet")
         # the first keys are bound to it: another's are refused, and are not what is approved
         code, _, text = ask_to_join(f, thief, token)
-        check(code == 1 and "used already" in text, text)
+        check(code == 1 and "already been used" in text, text)
         check(f.hq.json("invite", "list")[0]["key"] == waiting["key"], "the first keys wait")
         f.hq.ctl("invite", "approve", waiting["id"])
         check(f.hq.json("chapters", "show", "fr")["curve_key"] == waiting["key"], "taken in")
@@ -169,7 +169,7 @@ def test_invitation_revoked():
         (open_one,) = f.hq.json("invite", "list")
         check(open_one["state"] == "open" and open_one["key"] is None, open_one)
         code, _, text = f.hq.ctl("invite", "approve", open_one["id"], check=False)
-        check(code == 1 and "nobody has asked" in text, text)
+        check(code == 1 and "no chapter has asked" in text, text)
         f.hq.ctl("invite", "revoke", open_one["id"])
         check(f.hq.json("invite", "list") == [], "gone")
         code, _, text = ask_to_join(f, Node(f, "fr"), token)

@@ -110,7 +110,7 @@ def test_join_says_why():
         for text in ("knows no address", "getent hosts " + NAME):
             check(text in f.run(*join).stderr, text)
         f.say("silent")
-        check("name server gives no answer" in f.run(*join).stderr, "a silent name server")
+        check("name server does not answer" in f.run(*join).stderr, "a silent name server")
         f.say("127.0.0.3")
         check("nothing listens" in f.run(*join).stderr, "a closed port")
         f.say("127.0.0.1")
@@ -123,9 +123,10 @@ def test_a_closed_port():
         fr = f.join("fr", listen=False)
         f.hq.stop()
         remedy = trouble(fr, "closed", "nothing listens on its port %d" % f.hq.port)
-        check(remedy.startswith("at hq: chapterctl status   (no answer: chapterd run"), remedy)
+        check(remedy.startswith("at hq: chapterctl status   (If the daemon does not answer, "
+                                "start it with chapterd run"), remedy)
         own = fr.json("explain", "fr")
-        check("nothing listens" in own["text"] and "Edits are kept" in own["text"], own)
+        check("nothing listens" in own["text"] and "Your edits are saved here" in own["text"], own)
         check(f.hq.ctl("status", check=False)[0] == 3, "status at HQ")
         f.hq.start()
         wait_until(lambda: linked(fr), MENDED, "HQ is back")
@@ -145,7 +146,7 @@ def test_another_node_has_the_place():
         remedy = trouble(fr, "other-key", "key of hq")
         check(command_of(remedy) == "chapterctl config show", remedy)
         address = f.hq.json("config", "show")["advertise"]
-        check("here chapterctl hq HOST:PORT" in remedy, remedy)
+        check("run chapterctl hq HOST:PORT here" in remedy, remedy)
         fr.ctl("hq", address)
         wait_until(lambda: linked(fr), MENDED, "HQ is found")
 
@@ -157,7 +158,7 @@ def test_a_daemon_that_hangs():
         fr.stop()
         os.kill(f.hq.process.pid, signal.SIGSTOP)
         fr.start()
-        remedy = trouble(fr, "mute", "says nothing")
+        remedy = trouble(fr, "mute", "sends nothing")
         check(command_of(remedy) == "chapterctl status", remedy)
         check(f.hq.ctl("-t", "1", "status", check=False)[0] == 3, "status at HQ")
         os.kill(f.hq.process.pid, signal.SIGCONT)
@@ -174,7 +175,7 @@ def test_no_way_there():
         fr = f.join("fr", listen=False)
         fr.stop()
         fr.start(prefix=alone)
-        remedy = trouble(fr, "no-route", "finds no way")
+        remedy = trouble(fr, "no-route", "has no route")
         check(command_of(remedy) == "ip route get 127.0.0.1", remedy)
         done = subprocess.run([*alone, *shlex.split(command_of(remedy))], capture_output=True)
         check(done.returncode != 0, "ip tells an error: %s" % done)
