@@ -151,7 +151,7 @@ static void look_silence(struct check *check, const json_t *node, const json_t *
         return;
     time_format_span(seconds, span);
     (void)snprintf(text, sizeof text, "%s for %s",
-                   is_hq ? "no chapter has been connected" : "HQ has been offline", span);
+                   is_hq ? "no chapter has been connected" : "HQ has been unreachable", span);
     find(check, state, text, is_hq ? "chapterctl status" : "chapterctl explain hq");
 }
 

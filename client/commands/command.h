@@ -336,7 +336,7 @@
       "outside), other programs that read the database, and software versions. The\n"          \
       "exit code is 4 if something needs fixing.\n")                                           \
     X(STATUS, command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",               \
-      "wait until this node is up to date", 0,                                                 \
+      "wait until this node has the other nodes' latest changes", 0,                           \
       "Waits until this node has the latest changes of every chapter. A chapter that\n"        \
       "has been silent for 35 seconds is reported and not waited for. The exit code\n"         \
       "is 1 if the time runs out.\n"                                                           \
@@ -399,7 +399,7 @@
       "Example:\n"                                                                             \
       "  chapterctl days close 2027-07-01\n")                                                  \
     X(DAYS, command_days_open, "days", "open", "DATE",                                         \
-      "start an official count that HQ's clock check held up (HQ)", 0,                         \
+      "start a count delayed because HQ's clock looked wrong (HQ)", 0,                         \
       "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"         \
       "for you to confirm that the date has begun, and chapterctl status tells you\n"          \
       "so. This command opens every count date up to DATE.\n")                                 \
@@ -616,7 +616,7 @@
       "Example:\n"                                                                             \
       "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                         \
     X(RECOVERY, command_surplus_list, "surplus", "list", "",                                   \
-      "list edits that were set aside after restoring this node", COMMAND_READS,               \
+      "list edits that a restore left for you to keep or drop", COMMAND_READS,                 \
       "After a recovery, for example from a backup, the daemon may find earlier\n"             \
       "changes that it cannot safely apply by itself. Decide on each with surplus\n"           \
       "adopt or surplus discard.\n"                                                            \
@@ -630,10 +630,10 @@
       "  removed  the member has been removed\n"                                               \
       "  other    the member has been changed\n")                                              \
     X(RECOVERY, command_surplus_adopt, "surplus", "adopt", "ID|all",                           \
-      "re-apply an edit that was set aside after a restore", 0,                                \
+      "re-apply an edit that surplus list shows", 0,                                           \
       "Give an ID from surplus list, or all.\n")                                               \
     X(RECOVERY, command_surplus_discard, "surplus", "discard", "ID|all",                       \
-      "drop an edit that was set aside after a restore", 0,                                    \
+      "drop an edit that surplus list shows", 0,                                               \
       "Give an ID from surplus list, or all. The member stays as it is now. If the\n"          \
       "member is listed as gone, this node deletes what it still has about them.\n")           \
     X(RECOVERY, command_keys_show, "keys", "show", "", "show this node's public keys",         \
@@ -681,7 +681,7 @@
       "The exit code is 0 for OK, 1 for a warning, 2 for critical and 3 for unknown.\n"        \
       "It is also 2 if the daemon does not answer.\n"                                          \
       "\n"                                                                                     \
-      "  -w TIME  warn when changes are delayed or HQ is offline for longer than TIME\n"       \
+      "  -w TIME  warn when changes are delayed or HQ is unreachable for over TIME\n"          \
       "           (default: 60s)\n"                                                            \
       "  -c TIME  report the same problems as critical after TIME (default: 10m)\n"            \
       "\n"                                                                                     \

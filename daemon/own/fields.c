@@ -199,7 +199,7 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
 
         if (reader.status == TOO_LARGE && key.size != 0)
-            return fail(out_result, TOO_LARGE, key, "is longer than its limit");
+            return fail(out_result, TOO_LARGE, key, "is too long");
         if (reader.status != OK)
             break;
         if (!take_new(scratch, key, raw, out_result))

@@ -219,12 +219,13 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
         say(explanation, "the database in %s is damaged", dir);
     else
         say(explanation, "the disk that holds %s is failing: %s", dir, status_text(status));
-    advise(explanation,
-           "check the disk (dmesg) and set the directory aside with mv %s %s.before. If you "
-           "have a backup, run chapterd restore FILE --dir %s. If you have none and this node "
-           "is a chapter, ask HQ to run chapterctl chapters rekey, and join again with the new "
-           "token. See the recovery guide, /usr/share/doc/chapterd/daemon/doc/recovery.md.",
-           quoted, quoted, quoted);
+    advise(
+        explanation,
+        "check the disk (dmesg). Run mv %s %s.before to set the directory aside. If you have a "
+        "backup, run chapterd restore FILE --dir %s to restore it. If you have none and this "
+        "node is a chapter, ask HQ to run chapterctl chapters rekey, and join again with the "
+        "new token. The recovery guide is /usr/share/doc/chapterd/daemon/doc/recovery.md",
+        quoted, quoted, quoted);
 }
 
 static void explain_foreign(const char *dir, const char *quoted,

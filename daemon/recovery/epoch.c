@@ -278,7 +278,7 @@ bool epoch_waits(struct node *node, const char **out_text, const char **out_reme
         *out_remedy = "ask HQ to raise the limit: chapterctl chapters edit CHAPTER "
                       "--records-max N --bytes-max SIZE";
     } else if (node->signing->phase == EPOCH_BEGINNING && link_to_hq(node) == NULL) {
-        *out_text = "HQ is offline, and it has the only copy of the fields in tier hq";
+        *out_text = "HQ is unreachable, and it has the only copy of the fields in tier hq";
         *out_remedy = "chapterctl explain hq";
     } else if (node->signing->phase == EPOCH_BEGINNING && hq_sends_nonsense(node)) {
         *out_text = "HQ's copy of the fields in tier hq is damaged";

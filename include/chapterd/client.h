@@ -15,8 +15,8 @@
  * child process after fork().
  *
  * An answer is a tree of values that you look up by name.  The manual page chapterctl(1) and
- * /usr/share/doc/chapterd/json.md describe the names.  Later versions may add names, so ignore
- * those that you do not need. */
+ * /usr/share/doc/chapterd/client/doc/json.md describe the names.  Later versions may add names,
+ * so ignore those that you do not need. */
 #ifndef CHAPTERD_CLIENT_H
 #define CHAPTERD_CLIENT_H
 

@@ -171,7 +171,7 @@
     X(UNREACHABLE, "unreachable", "no connected node has heard from the chapter")              \
     X(NOT_SIGNING, "not-signing", "the chapter is connected but is not signing anything")      \
     X(DELAYED, "delayed", "the chapter's heartbeats arrive, but they are out of date")         \
-    X(HQ_AWAY, "hq-away", "HQ is offline, so the data cannot be confirmed as current")         \
+    X(HQ_AWAY, "hq-away", "HQ is unreachable, so the data cannot be confirmed as current")     \
     X(CLOCK, "clock", "the chapter's clock differs from this node's clock")                    \
     X(NOT_TAKEN, "not-taken", "HQ is connected but is not accepting this chapter's changes")   \
     X(ONE_PORT, "one-port", "only the first of the two ports is reachable")

@@ -226,7 +226,7 @@ def test_values_and_words():
         refused(ctl("members", "add", "name=A", "expires=20230209T000000"), FAILED, "valid date")
         refused(ctl("members", "add", "name=A", "email=none"), FAILED, "e-mail")
         refused(ctl("members", "add", "name=A", "status=gone"), FAILED, "active")
-        refused(ctl("members", "add", "name=A", "notes=" + "x" * 20000), FAILED, "longer")
+        refused(ctl("members", "add", "name=A", "notes=" + "x" * 20000), FAILED, "too long")
         refused(ctl("members", "add", "name=\x1b[31mred"), FAILED, "control character")
         refused(ctl("members", "add", "name"), USAGE, "FIELD=VALUE")
         refused(ctl("members", "edit", ID_1, "name=A"), FAILED)

@@ -198,8 +198,8 @@ def remedies(said):
     """What the message says to do with the directory, word by word."""
     check("is damaged" in said and 'remedy="' in said, said)
     parts = said.split('remedy="')[-1].split(". ")
-    return {"move": parts[0].split("aside with ")[1].split(),
-            "restore": parts[1].split("If you have a backup, run ")[1].split()}
+    return {"move": parts[1].split("Run ")[1].split(" to set the directory aside")[0].split(),
+            "restore": parts[2].split("If you have a backup, run ")[1].split(" to restore")[0].split()}
 
 
 def test_a_store_that_is_cut_and_the_ways_back():

@@ -113,7 +113,7 @@ static void test_why(void **state)
     hq->node->links->contacts[peer].changed_ms = monotonic_ms - 70000;
     hq->node->feeds->peers[peer]->up = false;
     memset(stored_at_hq(hq), 0, sizeof(struct replica_claim)); /* as when a link goes */
-    assert_at_hq(hq, 1, 60, "hq-away", "HQ is offline");
+    assert_at_hq(hq, 1, 60, "hq-away", "HQ is unreachable");
     hq->node->links->contacts[peer].changed_ms = 0;
     for (size_t i = 0; i < hq->node->roster->count; i++)
         hq->node->roster->list[i]->entry.records_max = 1;

@@ -184,7 +184,8 @@ static void test_own_feed(void **state)
     assert_cause(hq, "hq", "recovering", "current", "exceeds the size limit that HQ set");
     own->over_quota = false;
     hq->node->signing->phase = EPOCH_BEGINNING;
-    assert_cause(hq, "hq", "recovering", "current", "HQ is offline, and it has the only copy");
+    assert_cause(hq, "hq", "recovering", "current",
+                 "HQ is unreachable, and it has the only copy");
     hq->node->self->is_hq = true;
     hq->node->signing->locked_out = true;
     assert_cause(hq, "hq", "quarantined", "current", "reach that daemon through HQ");

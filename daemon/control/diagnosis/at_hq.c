@@ -71,10 +71,10 @@ static void say_why(const struct node *node, struct finding *out)
         (void)finding_is(out, CAUSE_REFUSED, "HQ refuses this node's key.");
     } else if (hq.lost_ms != 0 || !hq.met) {
         finding_remedy(out, "chapterctl explain hq");
-        (void)finding_is(
-            out, CAUSE_HQ_AWAY,
-            "HQ is offline and will catch up when it is back. Until then, other chapters may "
-            "relay changes to HQ, but without names and e-mail addresses");
+        (void)finding_is(out, CAUSE_HQ_AWAY,
+                         "HQ is unreachable and will catch up when the connection is back. "
+                         "Until then, other chapters may "
+                         "relay changes to HQ, but without names and e-mail addresses");
     } else if (is_over_limit(node)) {
         finding_remedy(
             out,

@@ -9,8 +9,9 @@
 
 struct node;
 
+/* Report a full disk or store as the cause, if this node cannot write. */
 finding_question by_full_disk;
-
+/* Report a wrong clock as the cause. */
 finding_question by_clock;
 
 /* Return whether this machine's clock was never set or disagrees with the timestamps of other
@@ -18,6 +19,7 @@ finding_question by_clock;
 bool cause_own_clock(struct node *node, struct finding *out);
 /* Describe in *out how long this node has had no connection, and what to check. */
 void cause_own_alone(const struct node *node, struct finding *out);
+/* Find the cause of the state of this node's own feed, for `explain`. */
 void cause_own_find(const struct subject *subject, struct finding *out);
 
 #endif
