@@ -359,6 +359,25 @@ static void test_counted_map_fails_the_writer(void **state)
     assert_int_equal(writer.status, INVALID);
 }
 
+/* Damaged bytes from the store can look like keys in any order.  They must not abort. */
+static void test_counted_map_survives_damaged_values(void **state)
+{
+    static const char *const damaged[] = { "\xc0\xa1m\xc0\xa1z\xc0\xc1", "\xc0\xa1k\xc0\xc1" };
+
+    (void)state;
+    for (size_t i = 0; i < sizeof damaged / sizeof damaged[0]; i++) {
+        uint8_t buffer[64];
+        struct mp_writer writer;
+
+        mp_writer_init(&writer, buffer, sizeof buffer);
+        const size_t map = mp_map_begin(&writer);
+        mp_write_text(&writer, "m");
+        mp_write_raw(&writer, slice_of_text(damaged[i]));
+        mp_map_end(&writer, map);
+        assert_int_equal(writer.status, INVALID);
+    }
+}
+
 static bool aborts_on_keys(const char *first, const char *second)
 {
     const pid_t pid = fork();
@@ -404,6 +423,7 @@ int main(void)
         cmocka_unit_test(test_slices),
         cmocka_unit_test(test_counted_maps_equal_those_counted_by_hand),
         cmocka_unit_test(test_counted_map_fails_the_writer),
+        cmocka_unit_test(test_counted_map_survives_damaged_values),
         cmocka_unit_test(test_counted_map_asserts_the_order_of_keys),
     };
 
