@@ -9,8 +9,10 @@
 
 #include "daemon/io/transport/state.h"
 
+#include <fcntl.h>
 #include <netinet/in.h>
 #include <string.h>
+#include <unistd.h>
 
 uint16_t connection_port(int fd, connection_end_name *name)
 {
@@ -47,10 +49,28 @@ bool connection_is_open(const struct connection *connection)
     return connection_port(connection->fd, getpeername) == connection->port;
 }
 
+/* Discard what the peer has sent already.  Otherwise libzmq would still process it, and it
+ * may be megabytes of a flood. */
+static void discard_input(int fd)
+{
+    char buffer[16384];
+
+    while (recv(fd, buffer, sizeof buffer, MSG_DONTWAIT) > 0)
+        continue;
+}
+
 void connection_end(struct transport *transport, const struct connection *connection)
 {
+    int copy;
+
     if (connection->port == 0 || !connection_is_open(connection))
         return;
+    /* After the shutdown, libzmq may close the descriptor and reuse its number at any time. */
+    copy = fcntl(connection->fd, F_DUPFD_CLOEXEC, 0);
     (void)shutdown(connection->fd, SHUT_RDWR);
+    if (copy >= 0) {
+        discard_input(copy);
+        close(copy);
+    }
     transport->counters.cut_connections++;
 }

@@ -1,12 +1,43 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* socket.c - Wrap the libzmq calls that all the transport's sockets use. */
+/* socket.c - Wrap the libzmq calls that all the transport's sockets use, and guard them against
+ * libzmq's known faults. */
 #include "daemon/io/transport/socket.h"
 
 #include "daemon/io/transport/state.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/epoll.h>
+
+#define PAUSED_INPUT_WAIT_MS 1
+
+/* This replaces the C library's epoll_wait(), which only libzmq's own threads call.
+ *
+ * libzmq stops reading a connection while its receive queue is full.  If the connection ends
+ * during that pause, libzmq 4.3.4 and 4.3.5 abort the process ("Assertion failed:
+ * !_io_error") as soon as they next send or answer a keep-alive.  So an error is hidden
+ * until libzmq reads again, at which point it closes the connection in the normal way.  A
+ * connection that has ended is always readable, so an error without EPOLLIN means that its
+ * input is paused. */
+int socket_epoll_wait(int poller, struct epoll_event *events, int count_max,
+                      int timeout_ms) __asm__("epoll_wait");
+
+int socket_epoll_wait(int poller, struct epoll_event *events, int count_max, int timeout_ms)
+{
+    const int count = epoll_pwait(poller, events, count_max, timeout_ms, NULL);
+    bool all_hidden = count > 0;
+
+    for (int i = 0; i < count; i++) {
+        if ((events[i].events & EPOLLIN) == 0)
+            events[i].events &= ~(uint32_t)(EPOLLERR | EPOLLHUP);
+        all_hidden = all_hidden && events[i].events == 0;
+    }
+    if (all_hidden) /* libzmq calls again at once, and the kernel reports the same error */
+        (void)poll(NULL, 0, PAUSED_INPUT_WAIT_MS);
+    return count;
+}
 
 void *socket_open(struct transport *transport, int type, const struct socket_option *options,
                   size_t count)
