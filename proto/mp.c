@@ -399,23 +399,13 @@ size_t mp_read_map(struct mp_reader *reader, size_t count_max)
     return take_count(reader, MP_MAP, count_max, 2);
 }
 
-static int compare_keys(struct slice a, struct slice b)
-{
-    const size_t size = a.size < b.size ? a.size : b.size;
-
-    for (size_t i = 0; i < size; i++) /* the first byte usually decides */
-        if (a.data[i] != b.data[i])
-            return a.data[i] - b.data[i];
-    return a.size < b.size ? -1 : a.size > b.size;
-}
-
 struct slice mp_read_key(struct mp_reader *reader, struct slice *last)
 {
     const struct slice key = mp_read_str(reader, SIZE_MAX);
 
     if (reader->status != OK)
         return SLICE_NONE;
-    if (!reader->validated && last->data != NULL && compare_keys(*last, key) >= 0) {
+    if (!reader->validated && last->data != NULL && slice_compare(*last, key) >= 0) {
         mp_fail(reader, INVALID);
         return SLICE_NONE;
     }

@@ -48,6 +48,17 @@ static inline bool slice_equal(struct slice a, struct slice b)
     return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);
 }
 
+/* Compare bytewise, which is the order of the keys in a map.  The result is as for memcmp(). */
+static inline int slice_compare(struct slice a, struct slice b)
+{
+    const size_t size = a.size < b.size ? a.size : b.size;
+
+    for (size_t i = 0; i < size; i++) /* the first byte usually decides */
+        if (a.data[i] != b.data[i])
+            return a.data[i] - b.data[i];
+    return a.size < b.size ? -1 : a.size > b.size;
+}
+
 static inline bool slice_begins(struct slice slice, struct slice prefix)
 {
     return slice.size >= prefix.size &&

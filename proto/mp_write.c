@@ -126,13 +126,6 @@ size_t mp_map_begin(struct mp_writer *writer)
     return map;
 }
 
-static bool comes_before(struct slice a, struct slice b)
-{
-    const int order = memcmp(a.data, b.data, a.size < b.size ? a.size : b.size);
-
-    return order < 0 || (order == 0 && a.size < b.size);
-}
-
 static enum status count_keys(struct slice entries, size_t *out_count)
 {
     struct slice last = SLICE_NONE;
@@ -148,7 +141,7 @@ static enum status count_keys(struct slice entries, size_t *out_count)
         /* Not an assertion: a value may be a copy of damaged bytes from the store. */
         if (reader.status != OK)
             return INVALID;
-        keys_ascend = keys_ascend && (count == 0 || comes_before(last, key));
+        keys_ascend = keys_ascend && (count == 0 || slice_compare(last, key) < 0);
         last = key;
     }
     ASSERT(keys_ascend);
