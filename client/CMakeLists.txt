@@ -74,7 +74,6 @@ foreach(catalogue IN LISTS catalogues)
 endforeach()
 
 # The names of countries, languages and months come from Unicode's CLDR and from iso-codes.
-find_package(Python3 REQUIRED COMPONENTS Interpreter)
 find_path(CHAPTERD_CLDR main/en.xml PATHS /usr/share/unicode/cldr/common NO_DEFAULT_PATH
     DOC "Folder common of Unicode's CLDR")
 find_path(CHAPTERD_ISO_CODES iso_3166-1.json PATHS /usr/share/iso-codes/json NO_DEFAULT_PATH

@@ -74,7 +74,7 @@
 
 #define OUT_BYTES_MAX (32u * 1024 * 1024) /* a turn stops reading once this much is unsent */
 
-/* --- effects of the replica --------------------------------------------------------------- */
+/* --- planning fetches --------------------------------------------------------------------- */
 
 static void plan_if_due(struct node *node)
 {

@@ -516,7 +516,7 @@
       "Example:\n"                                                                             \
       "  chapterctl chapters edit fr --records-max 500000\n")                                  \
     X(CHAPTERS, command_chapters_suspend, "chapters", "suspend", "CHAPTER",                    \
-      "stop accepting a chapter's changes for now (HQ)", 0,                                    \
+      "temporarily stop accepting a chapter's changes (HQ)", 0,                                \
       "Disconnects the chapter from all other nodes. Its members stay on record and\n"         \
       "are still counted. To end the suspension, use chapters resume.\n")                      \
     X(CHAPTERS, command_chapters_resume, "chapters", "resume", "CHAPTER",                      \

@@ -34,7 +34,7 @@ struct list {
 struct feed {
     const char *chapter;
     unsigned tiers;
-    bool anew;
+    bool reload;
     struct list lists[TIERS_PUBLISHED];
     struct digest_sum sums[TIERS_PUBLISHED];
     struct batch_entry *entries; /* BATCH_MAX */
@@ -77,7 +77,7 @@ static bool fetch(struct pg *pg, struct feed *feed, enum tier tier)
     mp_reader_init(&reader, mp_map_get(result, "changes"));
     list->ended = mp_take_nil(&reader);
     if (list->ended)
-        return (list->messages == 0 && !feed->anew) || fail_moved(pg, feed);
+        return (list->messages == 0 && !feed->reload) || fail_moved(pg, feed);
     mp_writer_reset(&list->bytes);
     mp_write_raw(&list->bytes, mp_read_bin(&reader, SIZE_MAX));
     if (list->bytes.status != OK)
@@ -116,7 +116,7 @@ static void take_entry(struct feed *feed, uint64_t seq, struct batch_entry *entr
 {
     bool empty = true;
 
-    *entry = (struct batch_entry){ .is_new = feed->anew };
+    *entry = (struct batch_entry){ .is_new = feed->reload };
     FOR_TIERS (tier, feed->tiers) {
         struct list *list = &feed->lists[tier];
         const bool belongs =
@@ -188,7 +188,7 @@ static bool read_positions(struct pg *pg, struct feed *feed)
         (void)snprintf(feed->lists[tier].position, POSITION_SIZE, "%" PRIu64 ".%" PRIu64 ".%s",
                        place.head.epoch, place.head.seq, hash);
     }
-    feed->anew |= held != feed->tiers;
+    feed->reload |= held != feed->tiers;
     return rows != NULL;
 }
 
@@ -198,11 +198,11 @@ static bool begin_lists(struct pg *pg, struct feed *feed)
     FOR_TIERS (tier, feed->tiers) {
         const struct list *list = &feed->lists[tier];
 
-        if (!feed->anew && !fetch(pg, feed, (enum tier)tier))
+        if (!feed->reload && !fetch(pg, feed, (enum tier)tier))
             return false;
-        feed->anew |= list->messages != 0 && list->message.since == 0;
+        feed->reload |= list->messages != 0 && list->message.since == 0;
     }
-    if (!feed->anew)
+    if (!feed->reload)
         return true;
     FOR_TIERS (tier, feed->tiers) {
         feed->lists[tier].position[0] = '\0';
@@ -253,9 +253,9 @@ static bool write_positions(struct pg *pg, struct feed *feed)
 }
 
 static bool follow_once(struct pg *pg, const char *chapter, const struct feed_places *node,
-                        bool anew)
+                        bool reload)
 {
-    struct feed feed = { .chapter = chapter, .anew = anew };
+    struct feed feed = { .chapter = chapter, .reload = reload };
     bool ok;
 
     FOR_TIERS (tier, TIERS_BOTH) {
@@ -271,13 +271,14 @@ static bool follow_once(struct pg *pg, const char *chapter, const struct feed_pl
     return ok;
 }
 
-bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *node, bool anew)
+bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *node,
+                 bool reload)
 {
-    if (follow_once(pg, chapter, node, anew))
+    if (follow_once(pg, chapter, node, reload))
         return true;
     if (pg->failure == FAILURE_MOVED)
-        return follow_once(pg, chapter, node, anew);
-    if (pg->failure != FAILURE_DAMAGED || anew)
+        return follow_once(pg, chapter, node, reload);
+    if (pg->failure != FAILURE_DAMAGED || reload)
         return false;
     pg_log(pg, "reloading %s: %s", chapter, pg->error);
     return follow_once(pg, chapter, node, true);

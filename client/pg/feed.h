@@ -11,9 +11,10 @@
 #include "client/pg/heads.h"
 
 /* Update one feed.  node says which tiers the node holds.  If it holds none, all of the
- * chapter's rows are deleted.  With `anew`, all rows are reloaded.  That also happens
+ * chapter's rows are deleted.  With `reload`, all rows are reloaded.  That also happens
  * automatically if they turn out to be damaged. */
-bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *node, bool anew);
+bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *node,
+                 bool reload);
 /* Report the horizons of these positions to the node.  Erasures wait for this confirmation. */
 bool feed_confirm(struct pg *pg, const struct heads *positions);
 

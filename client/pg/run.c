@@ -160,7 +160,7 @@ static bool may_follow(struct pg *pg, const struct run *run, const char *chapter
         pg, FAILURE_OTHER,
         "wait until the node has caught up. If it never will, run chapterd-pg verify --repair.",
         "%s has changes from %s that the node lacks. They are kept, and that chapter is not "
-        "updated for now.",
+        "updated until the node has them.",
         pg->name, chapter);
 }
 

@@ -92,7 +92,7 @@ enum feed_state freshness_state(const struct replica_feed *feed, const struct hq
     if (feed->ended && replica_end_missed(feed, TIER_FEDERATION))
         return STATE_BEHIND;
     if (feed->ended && !feed->revoked)
-        return STATE_STALE; /* suspended, so no changes are accepted for now */
+        return STATE_STALE; /* suspended, so its changes are not accepted */
     if (feed->ended || !feed->fetchable)
         return STATE_REVOKED;
     /* Use only signed positions. A peer's claim does not prove that there are more changes. */

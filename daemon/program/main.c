@@ -91,7 +91,7 @@ static int dispatch(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
-    /* SIGHUP can arrive as soon as the process exists.  Ignoring it is safe for now, because
+    /* SIGHUP can arrive as soon as the process exists.  Ignoring it is safe here, because
      * `run` has yet to read its settings and installs a handler before it does. */
     if (argc > 1 && strcmp(argv[1], "run") == 0)
         (void)signal(SIGHUP, SIG_IGN);
