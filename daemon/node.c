@@ -480,8 +480,7 @@ static enum status commit(struct node *node)
                                              : commit_turn(node, only_copies);
         if (status == OK) {
             node->turn->counters.turns++;
-            node->turn->full_since_ms = 0;
-            full_note_room(node);
+            full_note_commit(node);
         }
     }
     if (status != OK)
@@ -557,8 +556,9 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
     if (waited != OK && waited != TIMEOUT && waited != AGAIN)
         return waited;
 
-    /* If the disk was too full to record this start, try again.  No heartbeats are sent
-     * until it is recorded. */
+    /* Check whether a full disk has space again.  If it was too full to record this start, try
+     * again.  No heartbeats are sent until the start is recorded. */
+    full_turn(node);
     if (!node->self->boot_counted && full_has_paused(node)) {
         const enum status status = boot_count(node);
 

@@ -52,6 +52,9 @@ typedef void store_broken(const char *what);
 void store_on_broken(store_broken *broken);
 /* Return why the last write failed with NO_SPACE. */
 enum full_cause store_full_cause(const struct store *store);
+/* Check whether there is space for new data after a write failed with NO_SPACE. A successful
+ * commit does not prove that, because a small one may fit into pages that are already free. */
+bool store_has_room(struct store *store);
 uint64_t store_file_bytes(struct store *store); /* size of the data file */
 uint64_t store_used_bytes(struct store *store); /* size of the pages in use */
 

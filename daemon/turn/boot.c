@@ -29,7 +29,7 @@ enum status boot_count(struct node *node)
 
     node->self->boot_counted = status == OK;
     if (status == OK)
-        node->turn->full_since_ms = 0;
+        full_note_commit(node);
     if (status != NO_SPACE)
         return status;
     full_note(node, status);

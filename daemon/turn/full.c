@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* full.c - Log a full or damaged store once, and pause background work. */
+/* full.c - Track whether the store is full or damaged, and pause background work. */
 #include "daemon/turn/full.h"
 
 #include "daemon/io/store.h"
@@ -8,6 +8,15 @@
 #include "daemon/turn/turn.h"
 
 #define FULL_OVER_MS 600000 /* the time without a failed commit that counts as recovery */
+
+/* Damage persists until a restart, which checks the whole store. */
+static void check_cause(struct node *node)
+{
+    struct turn *turn = node->turn;
+
+    turn->full_persists = turn->full_cause == FULL_DAMAGED || !store_has_room(turn->store);
+    turn->full_checked_ms = turn_now(node);
+}
 
 void full_note(struct node *node, enum status status)
 {
@@ -22,16 +31,40 @@ void full_note(struct node *node, enum status status)
                   (unsigned long long)store_used_bytes(node->turn->store), node->self->dir,
                   full_text(cause), full_remedy(cause));
     node->turn->full_since_ms = node->turn->full_told_ms = turn_now(node);
+    check_cause(node);
 }
 
-void full_note_room(struct node *node)
+void full_note_commit(struct node *node)
 {
-    if (node->turn->full_told_ms == 0 ||
+    node->turn->full_since_ms = 0;
+    if (node->turn->full_persists)
+        check_cause(node);
+    if (node->turn->full_persists || node->turn->full_told_ms == 0 ||
         turn_now(node) - node->turn->full_told_ms < FULL_OVER_MS)
         return;
     node->turn->full_told_ms = 0;
     log_event(LOG_NOTICE, "event=store_has_room used=%llu",
               (unsigned long long)store_used_bytes(node->turn->store));
+}
+
+void full_turn(struct node *node)
+{
+    struct turn *turn = node->turn;
+
+    if (!turn->full_persists || turn_now(node) < turn->full_checked_ms + FULL_PAUSE_MS)
+        return;
+    check_cause(node);
+    if (!turn->full_persists)
+        turn->full_since_ms = 0;
+}
+
+const char *full_effect(const struct node *node)
+{
+    if (node->turn->full_since_ms != 0)
+        return "This node cannot save any changes, including those from other nodes";
+    if (node->turn->full_persists)
+        return "This node can save only some of its own and other nodes' changes";
+    return NULL;
 }
 
 bool full_has_paused(const struct node *node)

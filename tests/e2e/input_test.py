@@ -555,13 +555,7 @@ def full_disk(f, place):
         file.write("name\n" + "".join("M%d\n" % n for n in range(3000)))
     code, out, err = fr.ctl("import", path, "--apply", check=False)
     check(code == FAILED and "full" in err and "\n  " in err, "import: %d %s%s" % (code, out, err))
-
-    def told():
-        """Something small may still fit, which ends the alarm until the next that does not."""
-        fr.ctl("import", path, "--apply", check=False)
-        return any("full" in a["text"] and a["remedy"] for a in fr.status()["alarms"])
-
-    wait_until(told, 20, "an alarm")
+    check(any("full" in a["text"] and a["remedy"] for a in fr.status()["alarms"]), "no alarm")
     names = {m["name"] for m in fr.json("members", "list")}
     check(names >= acknowledged, "reads lost: %s" % (acknowledged - names))
     check(not any(n.startswith("M") for n in names) or len(names) < 3001, "half an import")

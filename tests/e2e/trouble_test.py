@@ -89,6 +89,42 @@ def test_a_limit_of_file_size():
         f.agree()
 
 
+def has_alarm(node, words):
+    return any(words in a["text"] for a in node.status()["alarms"])
+
+
+def large_members(count):
+    return [{"op": "put", "fields": {"name": "M", "notes": "n" * 8000}}] * count
+
+
+def test_a_small_write_does_not_end_the_alarm():
+    with Federation() as f:
+        f.hq.stop()
+        f.hq.start(prefix=["sh", "-c", 'ulimit -f 2048; exec "$@"', "sh"])
+        check(not all(r["ok"] for r in f.hq.apply(large_members(200))), "everything fitted")
+        wait_until(lambda: f.hq.add(name="Small")["ok"], MENDED, "a small write")
+        check(has_alarm(f.hq, "file size limit"), f.hq.status()["alarms"])
+        check("file size limit" in f.hq.ctl("explain", "hq")[1], "explain omits the cause")
+
+
+def test_the_alarm_of_a_full_store_lasts_until_members_fit():
+    with Federation() as f:
+        f.hq.stop()
+        with open(os.path.join(f.hq.dir, "chapterd.conf"), "a") as file:
+            file.write("store_size = 16M\n")
+        f.hq.start()
+        check(all(r["ok"] for r in f.hq.apply(large_members(1200))), "hq writes")
+        while not has_alarm(f.hq, "nearly full"):
+            check(all(r["ok"] for r in f.hq.apply(large_members(12))), "full without a warning")
+        # Overfill it, so that removing one member does not make space.
+        f.hq.apply(large_members(60))
+        check(not f.hq.add(name="Small")["ok"], "the store is not full")
+        first = f.hq.json("members", "list")[0]["id"]
+        f.hq.ctl("members", "remove", first)
+        check(has_alarm(f.hq, "the store is full"), f.hq.status()["alarms"])
+        check(not f.hq.add(name="Small")["ok"], "the alarm is false, because a member fitted")
+
+
 def refused_at_once(node):
     return set(), "".join(node.ctl("members", "add", "name=X", "notes=" + "n" * 4000,
                                    check=False)[1:])
@@ -103,6 +139,7 @@ def check_passing_trouble(what, words):
         meddle.begin(what)
         check_reads(f, fr, words, refused_at_once)
         meddle.end()
+        wait_until(lambda: not has_alarm(fr, words[0]), MENDED, "the alarm ends")
         wait_until(lambda: fr.add(name="After")["ok"], MENDED, "fr writes again")
         check(names(fr) >= {"Before", "After"}, "members are lost")
         f.agree()
@@ -244,6 +281,8 @@ def test_a_store_that_is_cut_and_the_ways_back():
 
 
 if __name__ == "__main__":
-    main(test_a_reload_before_anything_else, test_a_limit_of_file_size, test_a_quota,
+    main(test_a_reload_before_anything_else, test_a_limit_of_file_size,
+         test_a_small_write_does_not_end_the_alarm,
+         test_the_alarm_of_a_full_store_lasts_until_members_fit, test_a_quota,
          test_a_read_only_file_system, test_a_start_on_a_read_only_file_system,
          test_a_full_btrfs, test_a_store_that_is_cut_and_the_ways_back)

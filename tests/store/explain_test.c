@@ -2,8 +2,14 @@
 /* explain_test.c - each cause of `explain`, also those that a healthy federation never shows: a
  * real HQ node, whose knowledge of others is set by hand.  Real processes: tests/e2e. */
 #include "daemon/control/diagnosis/finding.h"
+#include "daemon/io/store/status.h"
 #include "daemon/trust/signing.h"
+#include "daemon/turn/full.h"
 #include "tests/store/known_fixture.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <sys/resource.h>
 
 static void assert_cause(struct hq *hq, const char *code, const char *cause, const char *state,
                          const char *part)
@@ -126,7 +132,7 @@ static void test_paused(void **state)
     assert_cause(hq, "fr", "damaged", "current", "fetched again");
     feed->over_quota = true;
     assert_cause(hq, "fr", "over-limit", "current", "200000");
-    hq->node->turn->full_since_ms = monotonic_ms;
+    full_note(hq->node, NO_SPACE);
     assert_cause(hq, "fr", "full-disk", "current", "cannot save any changes");
     assert_cause(hq, "hq", "full-disk", "current", "cannot save any changes");
     feed->replica.feed.freeze = FREEZE_DIVERGED;
@@ -141,6 +147,25 @@ static void test_paused(void **state)
     assert_cause(hq, "fr", "revoked", "revoked", "no longer accepted");
 }
 
+static void test_free_space_is_noticed_before_the_next_write(void **state)
+{
+    struct hq *hq = *state;
+    struct rlimit limit;
+
+    (void)healthy(hq);
+    turns(hq, 2);
+    assert_ptr_not_equal(signal(SIGXFSZ, SIG_IGN), SIG_ERR);
+    assert_int_equal(getrlimit(RLIMIT_FSIZE, &limit), 0);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 0, limit.rlim_max }), 0);
+    full_note(hq->node, status_of_write(hq->node->turn->store, EFBIG));
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &limit), 0);
+    assert_cause(hq, "hq", "full-disk", "current", "file size limit");
+
+    /* Requests are answered before the turn's commit, so no write has succeeded yet. */
+    monotonic_ms += FULL_PAUSE_MS;
+    assert_cause(hq, "hq", "none", "current", " of 1 connected peer ");
+}
+
 /* A turn that met something damaged is dropped; that is said, and reading goes on. */
 static void test_a_damaged_part(void **state)
 {
@@ -150,6 +175,10 @@ static void test_a_damaged_part(void **state)
     (void)turn_check(hq->node, STORE_DAMAGED);
     turns(hq, 1);
     assert_cause(hq, "hq", "full-disk", "current", "part of the store is damaged");
+    /* A write to an intact part does not repair it. */
+    enrol(hq, "lu", CHAPTER_ENROLLED);
+    turns(hq, 1);
+    assert_cause(hq, "hq", "full-disk", "current", "damaged. This node can save only some");
 }
 
 static void test_alone(void **state)
@@ -239,6 +268,7 @@ int main(void)
         TEST(test_delay),
         TEST(test_behind),
         TEST(test_paused),
+        TEST(test_free_space_is_noticed_before_the_next_write),
         TEST(test_a_damaged_part),
         TEST(test_alone),
         TEST(test_own_feed),

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* full_test.c - a store without room: writes are refused, reading and removing go on. */
 #include "daemon/io/store.h"
+#include "daemon/io/store/status.h"
 #include "store_fixture.h"
 #include "tests/skips.h"
 
+#include <errno.h>
 #include <sys/mount.h>
 
 #define NUMBER 5
@@ -153,6 +155,17 @@ static void nothing_else_is_written_to_the_reserve(void **state)
     assert_status(put(place, NUMBER, 2, last + 2, "f", "h"), NO_SPACE);
 }
 
+static void a_full_store_is_not_blamed_on_an_earlier_full_disk(void **state)
+{
+    struct place *place = *state;
+    const uint64_t last = write_until_full(place, 1, 3);
+
+    assert_status(status_of_write(place->store, ENOSPC), NO_SPACE);
+    assert_ok(store_begin_write(place->store, &place->txn));
+    assert_status(put(place, NUMBER, 1, last + 1, "f", NIL), NO_SPACE);
+    assert_int_equal(store_full_cause(place->store), FULL_STORE);
+}
+
 static void a_discarded_generation_is_swept_from_a_full_store(void **state)
 {
     struct place *place = *state;
@@ -253,6 +266,7 @@ int main(void)
         TINY(a_full_store_is_read_and_emptied),
         TINY(members_are_erased_in_a_full_store),
         TINY(nothing_else_is_written_to_the_reserve),
+        TINY(a_full_store_is_not_blamed_on_an_earlier_full_disk),
         TINY(a_discarded_generation_is_swept_from_a_full_store),
         TINY(a_discarded_tier_is_swept_from_a_full_store),
         TINY(a_larger_map_is_all_it_takes),

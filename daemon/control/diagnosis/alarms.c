@@ -23,6 +23,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -34,8 +35,8 @@
 #include <stdio.h>
 #include <string.h>
 
-#define STORE_FULL_PERCENT 90
-#define HQ_AWAY_TOLD_MS 5000 /* longer than a restart of HQ takes */
+#define STORE_FULL_PERCENT 85 /* a small store is full at 87.5 % (io/store/room.c) */
+#define HQ_AWAY_TOLD_MS 5000  /* longer than a restart of HQ takes */
 #define RECOVERED_TOLD_S (7 * 24 * 3600)
 
 /* The severity of an alarm, for monitoring systems. */
@@ -370,13 +371,12 @@ static void about_store(const struct node *node, struct alarms *alarms)
     const uint64_t size =
         node->self->config.store_size != 0 ? node->self->config.store_size : STORE_SIZE_DEFAULT;
     const uint64_t used = store_used_bytes(node->turn->store);
-
     const enum full_cause cause = node->turn->full_cause;
+    const char *effect = full_effect(node);
 
-    if (node->turn->full_since_ms != 0)
-        alarm_add_as(alarms, ALARM_CRITICAL, full_remedy(cause),
-                     "%s. This node cannot save any changes, including those from other nodes.",
-                     full_text(cause));
+    if (effect != NULL)
+        alarm_add_as(alarms, ALARM_CRITICAL, full_remedy(cause), "%s. %s.", full_text(cause),
+                     effect);
     else if (used >= size / 100 * STORE_FULL_PERCENT)
         alarm_add(alarms,
                   size < STORE_SIZE_MAX

@@ -10,6 +10,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -25,18 +26,15 @@
 bool by_full_disk(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
-    enum full_cause cause;
+    const enum full_cause cause = node->turn->full_cause;
+    const char *effect = full_effect(node);
     char span[SPAN_SIZE];
 
-    if (node->turn->full_since_ms == 0)
+    if (effect == NULL)
         return false;
-    cause = node->turn->full_cause;
     finding_remedy(out, "df -h %s   (%s)", node->self->dir, full_remedy(cause));
-    return finding_is(out, CAUSE_FULL_DISK,
-                      "%s. This node cannot save any changes, including those from other nodes "
-                      "(last attempt %s ago).",
-                      full_text(cause),
-                      finding_span(subject->now_ms - node->turn->full_since_ms, span));
+    return finding_is(out, CAUSE_FULL_DISK, "%s. %s (last failure %s ago).", full_text(cause),
+                      effect, finding_span(subject->now_ms - node->turn->full_told_ms, span));
 }
 
 /* --- clock -------------------------------------------------------------------------------- */

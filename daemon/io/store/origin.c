@@ -40,7 +40,9 @@ enum status store_put_private(struct store_txn *txn, const uint8_t id[ID_SIZE],
 
     if (map.size == 0)
         return table_delete(txn, TABLE_PRIVATE, key);
-    return room_is_tight(txn->store) ? NO_SPACE : table_put(txn, TABLE_PRIVATE, key, map);
+    if (room_check_growth(txn->store) != OK)
+        return NO_SPACE;
+    return table_put(txn, TABLE_PRIVATE, key, map);
 }
 
 /* --- history ----------------------------------------------------------------------------- */

@@ -102,7 +102,18 @@ enum status room_left(struct store *store, uint64_t *out_pages)
     return OK;
 }
 
-bool room_is_tight(const struct store *store)
+enum status room_check_growth(struct store *store)
 {
-    return store->writer.room < store->reserve_pages;
+    if (store->writer.room >= store->reserve_pages)
+        return OK;
+    return status_of_write(store, MDB_MAP_FULL);
+}
+
+bool store_has_room(struct store *store)
+{
+    uint64_t pages;
+
+    if (room_left(store, &pages) != OK || pages < store->reserve_pages)
+        return false;
+    return store_full_cause(store) == FULL_STORE || status_file_can_grow(store);
 }

@@ -14,8 +14,8 @@
 void room_reserve(struct store *store);
 /* Get the number of pages that the next write transaction may use. */
 enum status room_left(struct store *store, uint64_t *out_pages) MUST_CHECK;
-/* Check whether only the reserve is left. The transaction may then make only writes that free
- * space. */
-bool room_is_tight(const struct store *store);
+/* Return NO_SPACE if only the reserve is left. The transaction may then make only writes that
+ * free space. */
+enum status room_check_growth(struct store *store) MUST_CHECK;
 
 #endif

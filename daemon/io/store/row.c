@@ -323,7 +323,7 @@ static enum status check_change(const struct store_txn *txn, const struct change
         if (change->value[tier].size > RECORD_SIZE_MAX)
             return TOO_LARGE;
     /* Only tombstones may use the reserve, because they eventually free pages. */
-    return room_is_tight(txn->store) && tiers_nil(change) != change->tiers ? NO_SPACE : OK;
+    return tiers_nil(change) == change->tiers ? OK : room_check_growth(txn->store);
 }
 
 size_t store_rows_put(const struct store_txn *txn)

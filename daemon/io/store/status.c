@@ -55,9 +55,9 @@ enum status status_of_lmdb(int code)
     }
 }
 
-/* LMDB reports both a short write and a disk error as EIO. To get the real errno, write again
- * past the end of the file, where no page is in use. Return 0 if that write succeeds. */
-static int ask_again(int fd)
+/* Write past the end of the file, where no page is in use, and remove the bytes again. Return 0
+ * if the file can grow, and otherwise the errno. */
+static int probe_growth(int fd)
 {
     static const uint8_t zeros[PROBE_SIZE];
     struct stat found;
@@ -84,15 +84,16 @@ static bool is_full(int error)
     return error == ENOSPC || error == EDQUOT || error == EFBIG || error == EROFS;
 }
 
-/* After a short write the file is still consistent, but after a failed sync its state is
- * unknown. Syncing our own descriptor tells the two apart, because the kernel reports lost
- * pages once to each descriptor. */
+/* LMDB reports both a short write and a disk error as EIO. After a short write the file is
+ * still consistent, but after a failed sync its state is unknown. Syncing our own descriptor
+ * tells the two apart, because the kernel reports lost pages once to each descriptor. The probe
+ * then gives the real errno of the short write. */
 enum status status_of_write(struct store *store, int code)
 {
     int error = code;
 
     if (code == EIO) {
-        error = fdatasync(store->watch_fd) != 0 ? errno : ask_again(store->watch_fd);
+        error = fdatasync(store->watch_fd) != 0 ? errno : probe_growth(store->watch_fd);
         if (!is_full(error))
             error = code;
     }
@@ -101,6 +102,11 @@ enum status status_of_write(struct store *store, int code)
     else if (is_full(error))
         store->full_errno = error;
     return is_full(error) ? NO_SPACE : status_of_lmdb(code);
+}
+
+bool status_file_can_grow(struct store *store)
+{
+    return probe_growth(store->watch_fd) == 0;
 }
 
 enum full_cause store_full_cause(const struct store *store)

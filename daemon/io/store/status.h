@@ -12,5 +12,7 @@ enum status status_of_lmdb(int code) MUST_CHECK;
 /* Convert the result of a write. LMDB reports both a full disk and a failing disk as EIO, and
  * this tells them apart as NO_SPACE and IO. */
 enum status status_of_write(struct store *store, int code) MUST_CHECK;
+/* Check with a test write whether the data file can grow by 1 MiB. */
+bool status_file_can_grow(struct store *store);
 
 #endif
