@@ -3,6 +3,7 @@
 
 import contextlib
 import os
+import resource
 import shutil
 import signal
 import subprocess
@@ -93,36 +94,48 @@ def has_alarm(node, words):
     return any(words in a["text"] for a in node.status()["alarms"])
 
 
-def large_members(count):
-    return [{"op": "put", "fields": {"name": "M", "notes": "n" * 8000}}] * count
-
-
 def test_a_small_write_does_not_end_the_alarm():
     with Federation() as f:
+        def limit_files(size):
+            resource.prlimit(f.hq.process.pid, resource.RLIMIT_FSIZE,
+                             (size, resource.RLIM_INFINITY))
+
         f.hq.stop()
-        f.hq.start(prefix=["sh", "-c", 'ulimit -f 2048; exec "$@"', "sh"])
-        check(not all(r["ok"] for r in f.hq.apply(large_members(200))), "everything fitted")
-        wait_until(lambda: f.hq.add(name="Small")["ok"], MENDED, "a small write")
+        f.hq.start(prefix=["sh", "-c", 'ulimit -S -f 2048; exec "$@"', "sh"])
+        limit_files(8192)
+        check(not f.hq.add(name="Refused")["ok"], "a member fitted")
+        limit_files(1 << 20)
+        check(f.hq.add(name="Small")["ok"], "a small write")
         check(has_alarm(f.hq, "file size limit"), f.hq.status()["alarms"])
         check("file size limit" in f.hq.ctl("explain", "hq")[1], "explain omits the cause")
+        limit_files(resource.RLIM_INFINITY)
+        wait_until(lambda: not has_alarm(f.hq, "file size limit"), MENDED, "the alarm ends")
 
 
 def test_the_alarm_of_a_full_store_lasts_until_members_fit():
     with Federation() as f:
-        f.hq.stop()
-        with open(os.path.join(f.hq.dir, "chapterd.conf"), "a") as file:
-            file.write("store_size = 16M\n")
-        f.hq.start()
-        check(all(r["ok"] for r in f.hq.apply(large_members(1200))), "hq writes")
+        def restart_with(store_size):
+            f.hq.stop()
+            with open(os.path.join(f.hq.dir, "chapterd.conf"), "w") as file:
+                file.write("store_size = %s\n" % store_size)
+            f.hq.start()
+
+        def adds(count):
+            member = {"op": "put", "fields": {"name": "M", "notes": "n" * 8000}}
+            return all(r["ok"] for r in f.hq.apply([member] * count))
+
+        restart_with("16M")
+        check(adds(1400), "hq writes")
         while not has_alarm(f.hq, "nearly full"):
-            check(all(r["ok"] for r in f.hq.apply(large_members(12))), "full without a warning")
+            check(adds(8), "full without a warning")
         # Overfill it, so that removing one member does not make space.
-        f.hq.apply(large_members(60))
-        check(not f.hq.add(name="Small")["ok"], "the store is not full")
-        first = f.hq.json("members", "list")[0]["id"]
-        f.hq.ctl("members", "remove", first)
+        restart_with("32M")
+        check(adds(120), "hq writes")
+        restart_with("16M")
+        check(not adds(1), "the store is not full")
+        f.hq.ctl("members", "remove", f.hq.json("members", "list")[0]["id"])
         check(has_alarm(f.hq, "the store is full"), f.hq.status()["alarms"])
-        check(not f.hq.add(name="Small")["ok"], "the alarm is false, because a member fitted")
+        check(not adds(1), "the alarm is false, because a member fitted")
 
 
 def refused_at_once(node):
