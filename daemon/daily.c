@@ -9,6 +9,7 @@
 #include "daemon/members/reviews.h"
 #include "daemon/own/horizon.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
@@ -17,7 +18,8 @@
 #include "daemon/turn/turn.h"
 
 #define DAY_MS 86400000
-#define DAILY_RETRY_MS 60000   /* while the node cannot sign or the clock is wrong */
+#define DAILY_RETRY_MS 60000   /* while the node cannot sign */
+#define DOUBT_RETRY_MS 5000    /* while the clock is in doubt */
 #define DAILY_CHECK_MS 3600000 /* longest sleep, because the wall clock may jump */
 #define PRUNE_SLICES 64        /* per day; each covers ROWS_PER_SLICE history entries */
 
@@ -75,8 +77,12 @@ void daily_turn(struct node *node)
 
     if (now < node->daily->at_ms)
         return;
+    if ((today = today_trusted(node)) == 0) {
+        node->daily->at_ms = now + DOUBT_RETRY_MS;
+        return;
+    }
     node->daily->at_ms = now + DAILY_RETRY_MS;
-    if ((today = day_start_today()) == 0 || signing_ready(node, &error, &remedy) != OK)
+    if (signing_ready(node, &error, &remedy) != OK)
         return;
     if (day_start_uncounted(node) != 0 && days_await_surplus(node))
         return;

@@ -12,6 +12,7 @@
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
+#include "daemon/records/today.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
 #include "daemon/trust/closure.h"
@@ -133,7 +134,7 @@ enum status load_node(struct node *node)
     if ((status = keys_load(node, &txn)) != OK || (status = closure_load(node, &txn)) != OK ||
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
-        (status = calendar_load(node, &txn)) != OK ||
+        (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||
         (status = day_start_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;

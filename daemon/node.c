@@ -29,6 +29,7 @@
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/sweep.h"
+#include "daemon/records/today.h"
 #include "daemon/records/verify.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/offers.h"
@@ -265,7 +266,7 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
-    X(compaction) X(daily) X(server) X(search_index)
+    X(compaction) X(daily) X(server) X(search_index) X(today)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -515,6 +516,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     int64_t due = more || node->pending_work->tick_due ? now : node->pending_work->tick_at_ms;
 
     due = earliest(due, hello_next_ms(node));
+    due = earliest(due, today_next_ms(node));
     due = earliest(due, hints_next_ms(node));
     due = earliest(due, broadcast_tree_next_ms(node));
     due = earliest(due, epoch_next_ms(node));
@@ -597,6 +599,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
          * jobs come before jobs_turn(), which runs them.  purge_prepare() is last, because a
          * compaction may start only if the work before it has finished. */
         if (full_has_paused(node)) {
+            (void)turn_check(node, today_turn(node));
             node->turn->more |= staging_merge_slice(node);
             node->turn->more |= persons_slice(node);
             keys_turn(node);

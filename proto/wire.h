@@ -57,6 +57,9 @@ struct wire_list {
 #define WIRE_VOUCHES 32u  /* HQ sends heartbeats only while no count date is due */
 #define WIRE_UNPACKS 256u /* the sender accepts compressed changes */
 #define WIRE_HINTS 512u   /* the sender sends hints and relies on them */
+/* The remaining bits state the sender's clock (R18.8). */
+#define WIRE_CLOCK_SHIFT 10
+#define WIRE_CLOCK_MAX (UINT32_MAX >> WIRE_CLOCK_SHIFT)
 struct wire_hello {
     uint64_t version;
     uint32_t capabilities;

@@ -8,6 +8,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -20,30 +21,13 @@
 
 #include <stdio.h>
 
-#define DAYS_UNTIL_2024 19723 /* since 1970; an earlier date means an unset clock */
 /* a heartbeat this soon after midnight may have been sent before it */
 #define UNDER_WAY_MS 10000
-#define JUMP_MS 3600000
-#define TRUSTED_DAYS 40  /* how far past its latest count date HQ trusts its clock */
-#define DRAFTED_DAYS 400 /* how far past that date a clock can trigger drafts */
+#define DRAFTED_DAYS 400 /* how far past the latest count date a clock can trigger drafts */
 
 int32_t day_start_today(void)
 {
-    const int64_t date = clock_wall_ms() / 1000 / DATE_SECONDS;
-
-    return date < DAYS_UNTIL_2024 || date >= DATE_MAX ? 0 : (int32_t)date;
-}
-
-static int64_t clocks_apart_ms(void)
-{
-    return clock_wall_ms() - clock_boot_ms();
-}
-
-static bool has_jumped(const struct node *node)
-{
-    const int64_t jump_ms = clocks_apart_ms() - node->day_start->apart_ms;
-
-    return jump_ms > JUMP_MS || jump_ms < -JUMP_MS;
+    return today_by_clock();
 }
 
 /* --- news from HQ ------------------------------------------------------------------------- */
@@ -83,14 +67,18 @@ bool day_start_is_denied(struct node *node, int32_t date)
     const struct contact *hq = hq_heard(node);
     const struct feed_mark *held;
 
-    if (hq == NULL || date <= calendar_of(node)->newest)
+    if (date <= calendar_of(node)->newest)
+        return false;
+    if (today_doubt(node) != TODAY_TRUSTED && today_peers_deny(node, date))
+        return true;
+    if (hq == NULL)
         return false;
     if (!hq->knows_days)
         return true;
     held = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
     return day_start->beat.vouches && held->epoch == day_start->beat.epoch &&
            held->seq >= day_start->beat.seq &&
-           day_start->beat.at_ms + clocks_apart_ms() >=
+           day_start->beat.at_ms + clock_wall_ms() - clock_boot_ms() >=
                date_midnight(date) * 1000 + UNDER_WAY_MS;
 }
 
@@ -111,10 +99,8 @@ enum status day_start_load(struct node *node, struct store_txn *txn)
     day_start->known = owed != 0;
     day_start->last = day_start->known ? (int32_t)owed - 1 : 0;
     day_start->since = (int32_t)since;
-    if (day_start->drained_ms == 0) {
+    if (day_start->drained_ms == 0)
         day_start->drained_ms = clock_boot_ms();
-        day_start->apart_ms = clocks_apart_ms();
-    }
     return OK;
 }
 
@@ -140,14 +126,14 @@ enum status day_start_pass(struct node *node, int32_t date)
 /* Check whether to restart tracking from today. Until HQ opens a count date, the local clock
  * alone sets the start, and it may have been ahead in an earlier run. Also, no counts are due
  * for the time in which HQ did not support count dates. */
-static bool begins_anew(const struct node *node, int32_t today)
+static bool begins_anew(struct node *node, int32_t today)
 {
     const int32_t since = node->day_start->since;
     const struct contact *hq = hq_heard(node);
 
     if (today == 0 || today == since)
         return false;
-    return since == 0 || (today < since && !has_jumped(node)) ||
+    return since == 0 || (today < since && today_trusted(node) != 0) ||
            (hq != NULL && !hq->knows_days);
 }
 
@@ -163,9 +149,9 @@ enum status day_start_turn(struct node *node)
     if ((!day_start->known || (node->self->is_hq && day_start->last != newest)) &&
         (status = set_last(node, newest)) != OK)
         return status;
-    if (newest != 0 || !begins_anew(node, day_start_today()))
+    if (newest != 0 || !begins_anew(node, today_by_clock()))
         return OK;
-    day_start->since = day_start_today();
+    day_start->since = today_by_clock();
     return put_date(node, META_DAYS_SINCE, day_start->since);
 }
 
@@ -207,8 +193,9 @@ static bool is_counted(struct node *node, int32_t date)
  * date would falsify that count, so HQ goes no further once its clock has jumped. */
 static int32_t last_by_clock(struct node *node)
 {
-    return node->self->is_hq && has_jumped(node) ? day_start_coming(node)
-                                                 : base_of(node) + DRAFTED_DAYS;
+    return node->self->is_hq && today_doubt(node) == TODAY_JUMPED
+               ? day_start_coming(node)
+               : base_of(node) + DRAFTED_DAYS;
 }
 
 /* R23.6 */
@@ -224,9 +211,11 @@ int32_t day_start_uncounted(struct node *node)
         date = base;
     do {
         date = calendar_next(calendar, date);
-        if (date > calendar->newest &&
-            (date > day_start_today() || date > last_by_clock(node) ||
-             day_start_is_denied(node, date)))
+        if (date <= calendar->newest && today_trusted(node) != 0 &&
+            today_peers_deny(node, date))
+            return 0;
+        if (date > calendar->newest && (date > today_by_clock() || date > last_by_clock(node) ||
+                                        day_start_is_denied(node, date)))
             return 0;
     } while (is_counted(node, date));
     return date;
@@ -256,33 +245,21 @@ bool day_start_holds(struct node *node)
 int32_t day_start_lapse_date(struct node *node, int32_t today)
 {
     const int32_t coming = day_start_coming(node);
+    const int32_t begun = today_begun(node);
 
-    if (coming == 0 || coming > today)
+    if (today > begun)
+        today = begun;
+    if (coming == 0 || coming > today || node->self->is_hq)
         return today;
-    if (node->self->is_hq)
-        return has_jumped(node) ? coming - 1 : today;
     return hq_heard(node) != NULL && node->day_start->beat.vouches ? coming - 1 : today;
 }
 
 /* --- HQ's clock --------------------------------------------------------------------------- */
 
-const char *day_start_doubt(struct node *node)
-{
-    const int32_t today = day_start_today();
-    const int32_t base = base_of(node);
-
-    if (today == 0 || today < base)
-        return "its clock shows a date in the past";
-    if (has_jumped(node))
-        return "its clock has jumped by more than an hour since the daemon started";
-    if (base != 0 && today > base + TRUSTED_DAYS)
-        return "its clock is more than 40 days past the last count date";
-    return NULL;
-}
-
 bool day_start_vouches(struct node *node)
 {
-    return node->self->is_hq && !node->day_start->no_room && day_start_doubt(node) == NULL;
+    return node->self->is_hq && !node->day_start->no_room && today_trusted(node) != 0 &&
+           today_trusted(node) >= base_of(node);
 }
 
 /* R23.5 */
@@ -290,16 +267,16 @@ bool day_start_is_due(struct node *node)
 {
     const int32_t coming = node->self->is_hq ? day_start_coming(node) : 0;
 
-    return coming != 0 && coming <= day_start_today() &&
-           (coming <= node->day_start->confirmed || day_start_doubt(node) == NULL);
+    return coming != 0 && coming <= today_by_clock() &&
+           (coming <= node->day_start->confirmed || today_trusted(node) != 0);
 }
 
 void day_start_confirm(struct node *node, int32_t date)
 {
     node->day_start->confirmed = date;
     /* Trust the clock again only if it would open no further date than the confirmed one. */
-    if (calendar_next(calendar_of(node), date) > day_start_today())
-        node->day_start->apart_ms = clocks_apart_ms();
+    if (calendar_next(calendar_of(node), date) > today_by_clock())
+        today_confirm(node);
 }
 
 void day_start_note_room(struct node *node, bool has_room)

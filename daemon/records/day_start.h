@@ -4,8 +4,8 @@
  * A chapter must count its members as they were at the start of such a day (a count date). It
  * learns that the date has begun from headquarters (HQ) or from its own clock (R23.5 to R23.9).
  * Code that changes members calls day_start_holds() first, and days/ does the counting. At HQ,
- * this module also decides whether the clock is reliable enough to announce that a count date
- * has begun. */
+ * this module also decides when to open a count date. today.h says whether the clock is
+ * trusted. */
 #ifndef CHAPTERD_RECORDS_DAY_START_H
 #define CHAPTERD_RECORDS_DAY_START_H
 
@@ -30,7 +30,6 @@ struct day_start {
         bool vouches; /* from the hello that preceded it */
     } beat;           /* HQ's newest heartbeat that came directly from HQ */
     /* Used only at HQ. */
-    int64_t apart_ms;  /* wall clock minus boot clock at startup */
     int32_t confirmed; /* the operator confirmed that this date has begun */
     bool no_room;      /* a tally would exceed the limits of the feed */
 };
@@ -59,16 +58,14 @@ int32_t day_start_uncounted(struct node *node);
 /* Check whether a change to one of this chapter's members must wait for a count. If so, request
  * the count. The caller must try again in a later turn. */
 bool day_start_holds(struct node *node);
-/* Return the date before which memberships may lapse. This is today, or an earlier date if HQ
- * has yet to open a count date. */
+/* Return the date before which memberships may lapse. This is today, or an earlier date if the
+ * clock is in doubt or HQ has yet to open a count date. */
 int32_t day_start_lapse_date(struct node *node, int32_t today);
 /* Like day_start_holds(), for lapses up to that date. */
 bool day_start_holds_lapses(struct node *node, int32_t date);
 /* Format the meta key of the unsigned count (draft) for a date. Return `out`. */
 const char *day_start_draft_name(int32_t date, char out[META_NAME_SIZE]);
 
-/* HQ: Return a message that says why its clock is not trusted, or NULL if it is trusted. */
-const char *day_start_doubt(struct node *node);
 /* HQ: Check whether it vouches for its clock, so that its heartbeats mean that no count date is
  * due. */
 bool day_start_vouches(struct node *node);

@@ -3,6 +3,7 @@
 #include "daemon/sync/hello.h"
 #include "chapterd/version.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/dial.h"
 #include "daemon/sync/evidence.h"
@@ -181,6 +182,7 @@ static void send_hello(struct node *node, struct link *link, bool reply)
         hello.capabilities |= WIRE_VOUCHES;
     if (node->self->config.packs)
         hello.capabilities |= WIRE_UNPACKS;
+    hello.capabilities |= today_stated() << WIRE_CLOCK_SHIFT;
     beats_take_all_waiting(node);
     wire_write_hello_begin(writer, &hello, count);
     for (size_t i = 0; i < count; i++) {
@@ -411,6 +413,8 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;
     node->links->contacts[link->peer].knows_days = (hello.capabilities & WIRE_DAYS) != 0;
     node->links->contacts[link->peer].vouches = (hello.capabilities & WIRE_VOUCHES) != 0;
+    today_note_peer(node, link->peer, hello.capabilities >> WIRE_CLOCK_SHIFT,
+                    (hello.capabilities & WIRE_VOUCHES) != 0);
     /* Send HQ's keys before anything that they signed. Repeat them with each later hello,
      * because the first message may have been lost. */
     if (!*out_first || !link->dialled || !hello.reply)
@@ -439,7 +443,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
 static bool tell_doubt(struct node *node)
 {
     const bool vouches = day_start_vouches(node);
-    const bool overdue = !vouches && day_start_coming(node) <= day_start_today();
+    const bool overdue = !vouches && day_start_coming(node) <= today_by_clock();
     bool known = true;
 
     for (size_t i = 0; i < node->links->count; i++) {
@@ -453,6 +457,17 @@ static bool tell_doubt(struct node *node)
     return known;
 }
 
+/* R18.8: The hello states this node's clock, and the answer states the peer's. */
+static void compare_clocks(struct node *node)
+{
+    for (size_t i = 0; i < node->links->count; i++) {
+        struct link *link = &node->links->list[i];
+
+        if (link->greeted && today_is_unsettled(node, link->peer))
+            hello_send(node, link);
+    }
+}
+
 void hello_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -461,6 +476,8 @@ void hello_turn(struct node *node)
         dial_cut(node);
     if (node->pending_work->dial_due)
         dial_follow(node);
+    if (today_take_ask(node))
+        compare_clocks(node);
     if (now >= node->pending_work->beat_at_ms && node->self->is_hq && !tell_doubt(node))
         node->pending_work->beat_at_ms = now + DOUBT_AHEAD_MS;
     if (now >= node->pending_work->beat_at_ms)

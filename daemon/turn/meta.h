@@ -31,6 +31,9 @@
 #define META_DAY "day."                /* prefix: days/ledger.c */
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 
+#define META_CLOCK_TRUSTED "clock_trusted" /* the last trusted time, in seconds */
+#define META_CLOCK_OFFSET "clock_offset"   /* that time minus the boot clock */
+
 #define META_GENESIS "genesis"       /* bytes */
 #define META_CODE "code"             /* text: this chapter's code */
 #define META_HQ_CURVE "hq_curve"     /* 32 bytes, from the token */

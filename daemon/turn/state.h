@@ -32,6 +32,7 @@ struct retained;
 struct lapse;
 struct links;
 struct day_start;
+struct today;
 struct transfers;
 struct offers;
 struct own_batch;
@@ -67,6 +68,7 @@ struct node {
     struct erased *erased;
     struct retained *retained;
     struct calendar *calendar;
+    struct today *today;
     struct day_start *day_start;
     struct beats *beats;
     struct vector *vector;

@@ -18,6 +18,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/today.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
 #include "daemon/trust/roster.h"
@@ -332,7 +333,8 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
 
 static void about_days(struct node *node, struct alarms *alarms)
 {
-    const char *doubt = node->self->is_hq ? day_start_doubt(node) : NULL;
+    const char *doubt =
+        node->self->is_hq && !today_is_pending(node) ? today_doubt_text(node) : NULL;
     const int32_t today = day_start_today();
     int32_t date = day_start_coming(node);
     char remedy[CONTROL_TEXT_SIZE];

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* today.h - Decide on which date this node may act.
+ *
+ * The wall clock alone is not enough, because a machine can start with any time. This module
+ * compares it with the clocks that peers state in their hellos, and with the last time that
+ * this node trusted (R23.5). Code that does something irreversible because of the date asks
+ * today_trusted() or today_begun(), and waits if the answer is too early. The answers can
+ * change in any turn. node_turn() calls today_turn() to store the trusted time. */
+#ifndef CHAPTERD_RECORDS_TODAY_H
+#define CHAPTERD_RECORDS_TODAY_H
+
+#include "daemon/io/store.h"
+
+struct node;
+
+enum today_doubt {
+    TODAY_TRUSTED,
+    TODAY_UNSET,       /* the clock shows an impossible date, such as 1970 */
+    TODAY_JUMPED,      /* the clock was stepped while the daemon ran */
+    TODAY_DISPUTED,    /* the peers' clocks show another time */
+    TODAY_BEHIND,      /* the clock is before the last trusted time */
+    TODAY_FAR_AHEAD,   /* no peer states its clock, and this one has advanced too far */
+    TODAY_UNCONFIRMED, /* the node was switched off, and no peer has stated its clock since */
+};
+
+/* A clock is kept as its offset: its time minus clock_boot_ms(). An offset changes only when
+ * the clock is stepped, and not while time passes or the machine sleeps. */
+struct today_peer {
+    bool states; /* its hellos state its clock */
+    bool known;  /* `offset_ms` is valid */
+    bool vouches;
+    int64_t offset_ms;
+};
+
+struct today {
+    bool loaded;
+    int64_t offset_ms;  /* this node's clock, when the votes were counted */
+    int64_t changed_ms; /* clock_boot_ms() of the start or of the last step */
+    bool confirmed;     /* the operator has confirmed the clock since then */
+    /* History. */
+    bool anchored;            /* the clock has been trusted since the daemon started */
+    int64_t known_offset_ms;  /* the trusted clock, continued without any time switched off */
+    int64_t former_offset_ms; /* the trusted clock of the previous run; 0: none */
+    uint64_t stored_s;        /* the last trusted time in the store; 0: none */
+    /* Votes. */
+    struct today_peer peers[ORIGINS_MAX];
+    bool heard_old;     /* a peer's hello stated no clock */
+    unsigned agree;     /* peers whose clock agrees with this node's */
+    unsigned dissent;   /* votes of the largest group that agrees on another time */
+    uint32_t dissenter; /* a peer of that group */
+    int64_t ask_at_ms, ask_pause_ms; /* when to ask the other peers again; 0: never */
+};
+
+/* Return today's date, or 0 while the clock is in doubt. */
+int32_t today_trusted(struct node *node);
+/* Return the latest date that is known to have begun, or 0 if there is none. This is today
+ * while the clock is trusted, and can be long ago otherwise. */
+int32_t today_begun(struct node *node);
+/* Return the date that the wall clock shows, or 0 if it is impossible. Use it only for results
+ * that can be taken back. */
+int32_t today_by_clock(void);
+/* Like today_trusted(), in seconds since 1970. */
+uint64_t today_trusted_s(struct node *node);
+/* Return the best estimate of the time, for the timestamp of something that expires. */
+uint64_t today_stamp_s(struct node *node);
+/* Check whether the clocks of several nodes show that the date has not begun, whatever this
+ * node's clock or HQ says. */
+bool today_peers_deny(struct node *node, int32_t date);
+
+enum today_doubt today_doubt(struct node *node);
+/* Return why the clock is in doubt, as a clause that starts with "this machine's clock".
+ * Return NULL if the clock is trusted. */
+const char *today_doubt_text(struct node *node);
+/* Check whether the clock is in doubt only because the peers have had no time to answer. */
+bool today_is_pending(struct node *node);
+/* Record the operator's confirmation that the clock is right. */
+void today_confirm(struct node *node);
+
+/* Return this node's clock as a hello states it (R18.8). */
+uint32_t today_stated(void);
+/* Record the clock that a peer's hello states. */
+void today_note_peer(struct node *node, uint32_t peer, uint32_t stated, bool vouches);
+/* Check whether it is time to exchange hellos with the peers that today_is_unsettled() names.
+ * If so, schedule the next time. */
+bool today_take_ask(struct node *node);
+/* Check whether the peer states its clock, but is not known to agree with this node's. */
+bool today_is_unsettled(const struct node *node, uint32_t peer);
+
+enum status today_load(struct node *node, struct store_txn *txn) MUST_CHECK;
+/* Store the trusted time if that is due. */
+enum status today_turn(struct node *node) MUST_CHECK;
+int64_t today_next_ms(const struct node *node);
+
+#endif
