@@ -2,9 +2,9 @@
 /* daily.c - Start the daily maintenance: lapse expired members and delete old data. */
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
+#include "daemon/erasure/retention.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
-#include "daemon/members/authors.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/horizon.h"
@@ -21,36 +21,6 @@
 #define DAILY_RETRY_MS 60000   /* while the node cannot sign */
 #define DOUBT_RETRY_MS 5000    /* while the clock is in doubt */
 #define DAILY_CHECK_MS 3600000 /* longest sleep, because the wall clock may jump */
-#define PRUNE_SLICES 64        /* per day; each covers ROWS_PER_SLICE history entries */
-
-struct prune_job {
-    struct job job;
-    unsigned slices;
-};
-
-static bool prune_slice(struct node *node, struct job *job)
-{
-    struct prune_job *prune = (struct prune_job *)job;
-    const int64_t before_s = clock_wall_ms() / 1000 - (int64_t)HISTORY_DAYS * (DAY_MS / 1000);
-
-    if (before_s <= 0 || turn_write(node) == NULL)
-        return true;
-    (void)turn_check(node,
-                     store_prune_history(&node->turn->txn, (uint64_t)before_s, ROWS_PER_SLICE));
-    (void)turn_check(node, authors_prune(&node->turn->txn, (uint64_t)before_s, ROWS_PER_SLICE));
-    return ++prune->slices == PRUNE_SLICES;
-}
-
-/* Restart the count of slices.  It does no harm if some entries stay for another day. */
-static void prune_undo(struct node *node, struct job *job)
-{
-    (void)node;
-    ((struct prune_job *)job)->slices = 0;
-}
-
-static const struct job_kind job_prune = { .slice = prune_slice,
-                                           .undo = prune_undo,
-                                           .release = jobs_release };
 
 static bool done_today(struct node *node, int32_t today)
 {
@@ -82,7 +52,8 @@ void daily_turn(struct node *node)
         return;
     }
     node->daily->at_ms = now + DAILY_RETRY_MS;
-    if (signing_ready(node, &error, &remedy) != OK)
+    if (!retention_prune(node, today_trusted_s(node)) ||
+        signing_ready(node, &error, &remedy) != OK)
         return;
     if (day_start_uncounted(node) != 0 && days_await_surplus(node))
         return;
@@ -93,8 +64,7 @@ void daily_turn(struct node *node)
     if (!done_today(node, today) && !jobs_have(node, &job_lapse)) {
         if ((node->self->is_hq && invitation_sweep(node) != OK) ||
             horizon_mark_day(node, today) != OK || imports_forget_old(node) != OK ||
-            reviews_forget_old(node) != OK || lapse_begin(node, false, NULL, NULL) != OK ||
-            !jobs_once(node, &job_prune, sizeof(struct prune_job)))
+            reviews_forget_old(node) != OK || lapse_begin(node, false, NULL, NULL) != OK)
             return;
     }
     pause = until_midnight_ms();

@@ -44,7 +44,7 @@ enum exit_code command_import_list(struct session *session, int argc, char **arg
         code =
             table_print_objects(options, columns, sizeof columns / sizeof columns[0], imports);
     if (json_array_size(imports) == 0)
-        report_notice(options, "nothing was imported in the last %d days", UNDO_DAYS);
+        report_notice(options, "there is no import that can still be undone");
     json_decref(result);
     return code;
 }

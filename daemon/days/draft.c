@@ -80,8 +80,14 @@ static enum status find_moment(struct node *node, struct tally *tally)
 {
     const uint64_t day_start = (uint64_t)date_midnight(tally->date);
     const uint64_t recovered = draft_recovered_s(node);
+    uint64_t pruned = 0;
+    const enum status status = store_get_meta_uint(&node->turn->txn, META_PRUNED_EDIT, &pruned);
 
+    if (status != OK)
+        return status;
     tally->at = recovered > day_start ? recovered : day_start;
+    if (pruned > tally->at)
+        tally->at = pruned;
     return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, tally);
 }
 

@@ -6,12 +6,13 @@
 #ifndef CHAPTERD_FULL_H
 #define CHAPTERD_FULL_H
 
+#include "chapterd/limits.h"
 #include "chapterd/status.h"
 
 /* X(cause, message, remedy) */
 #define FULL_TABLE(X)                                                                          \
     X(FULL_STORE, "the store is full (it has reached store_size)",                             \
-      "raise store_size and restart the daemon, or remove members to free space")              \
+      "raise store_size and restart the daemon, or " STORE_SPACE_REMEDY)                       \
     X(FULL_DISK, "the store's disk is full", "free space on the disk")                         \
     X(FULL_QUOTA, "the daemon's user has used up its disk quota",                              \
       "raise the quota, or delete other files of that user")                                   \

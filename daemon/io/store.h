@@ -288,8 +288,16 @@ enum status store_append_history(struct store_txn *txn, uint64_t time_s,
                                  struct slice value) MUST_CHECK;
 /* Get the number of the last entry that was appended, even if it is deleted. 0 means none. */
 enum status store_last_history(struct store_txn *txn, uint64_t *out_number) MUST_CHECK;
-enum status store_prune_history(struct store_txn *txn, uint64_t before_s,
-                                size_t max) MUST_CHECK;
+struct store_history_entry {
+    uint64_t number;
+    uint64_t time_s;
+    struct slice value;
+};
+/* Get the first entry with a number above `after`. Return NOT_FOUND at the end. */
+enum status store_next_history(struct store_txn *txn, uint64_t after,
+                               struct store_history_entry *out) MUST_CHECK;
+/* Delete up to `max` of the oldest entries, but none with a number above `last`. */
+enum status store_prune_history(struct store_txn *txn, uint64_t last, size_t max) MUST_CHECK;
 /* Examine up to `max` entries, starting at number `from`, and delete those that `pick` selects.
  * *out_next is where to continue, or 0 at the end. */
 typedef bool store_history_pick(void *context, struct slice value);

@@ -87,19 +87,26 @@ bool authors_find(const struct node *node, struct store_txn *txn, uint64_t seq,
            mp_map_get_text(note, "name", out_name);
 }
 
-enum status authors_prune(struct store_txn *txn, uint64_t before_s, size_t max)
+/* A note that is dated in the future must not keep the later notes alive. */
+enum status authors_prune(struct node *node, uint64_t before_s, uint64_t now_s, size_t max)
 {
-    enum status status = OK;
+    struct store_txn *txn = turn_read(node);
+    char key[META_NAME_SIZE] = "";
 
-    for (size_t i = 0; i < max && status == OK; i++) {
-        char key[META_NAME_SIZE];
+    for (size_t deleted = 0; deleted < max && txn != NULL;) {
         struct slice note;
         uint64_t time_s = 0;
+        enum status status = store_next_meta(txn, META_AUTHOR, key, key, &note);
 
-        if ((status = store_next_meta(txn, META_AUTHOR, "", key, &note)) != OK ||
-            (mp_map_get_uint(note, "time", &time_s) && time_s >= before_s))
-            break;
-        status = store_delete_meta(txn, key);
+        if (status != OK)
+            return status == NOT_FOUND ? OK : status;
+        if (mp_map_get_uint(note, "time", &time_s) && time_s > now_s)
+            continue;
+        if (time_s >= before_s)
+            return OK;
+        if ((txn = turn_write(node)) != NULL && (status = store_delete_meta(txn, key)) != OK)
+            return status;
+        deleted++;
     }
-    return status == NOT_FOUND ? OK : status;
+    return txn == NULL ? node->turn->error : AGAIN;
 }

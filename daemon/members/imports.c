@@ -23,7 +23,6 @@
 
 #define NAME_FORMAT META_IMPORT "%010" PRIu64
 #define VALUE_SIZE_MAX (IMPORT_FILE_SIZE + IMPORT_WHO_SIZE + 128)
-#define MARK_OP "import"
 #define DAY_S 86400
 
 /* --- the numbers -------------------------------------------------------------------------- */
@@ -129,6 +128,29 @@ enum status imports_forget_old(struct node *node)
     return turn_check(node, status == NOT_FOUND ? OK : status);
 }
 
+/* An import's first entry is the one before its first mark.  All earlier imports go too, so that
+ * the numbers that remain have no gap. */
+enum status imports_forget_through(struct store_txn *txn, uint64_t last_entry)
+{
+    char newest[META_NAME_SIZE] = "";
+    char name[META_NAME_SIZE] = "";
+    struct import import;
+    struct slice value;
+    enum status status;
+
+    while ((status = store_next_meta(txn, META_IMPORT, name, name, &value)) == OK &&
+           (status = decode(0, value, &import)) == OK)
+        if (import.first != 0 && import.first - 1 <= last_entry)
+            memcpy(newest, name, sizeof newest);
+    if (status != NOT_FOUND)
+        return status;
+    while ((status = store_next_meta(txn, META_IMPORT, "", name, &value)) == OK &&
+           strcmp(name, newest) <= 0)
+        if ((status = store_delete_meta(txn, name)) != OK)
+            break;
+    return status == NOT_FOUND ? OK : status;
+}
+
 /* Shorten a long file name from the front, because its end is more informative. */
 static void copy_file(struct slice file, char out[IMPORT_FILE_SIZE])
 {
@@ -212,7 +234,7 @@ static enum status append_mark(struct node *node, struct import *import,
     mp_writer_init(&writer, node->batch->history, sizeof node->batch->history);
     mp_write_array(&writer, 4 + TIERS_ALL);
     mp_write_text(&writer, import->who);
-    mp_write_text(&writer, MARK_OP);
+    mp_write_text(&writer, HISTORY_OP_MARK);
     mp_write_bin(&writer, id, ID_SIZE);
     mp_write_uint(&writer, import->number);
     if (op->remove)
@@ -242,7 +264,7 @@ bool import_mark_read(const struct history_entry *entry, struct import_mark *out
     const struct slice hash = mp_map_get(made, "");
     struct mp_reader reader;
 
-    if (!slice_is_text(entry->op, MARK_OP))
+    if (!slice_is_text(entry->op, HISTORY_OP_MARK))
         return false;
     out->import = entry->seq;
     memcpy(out->id, entry->id, ID_SIZE);

@@ -34,6 +34,8 @@ struct import {
 bool import_is_too_old(const struct import *import); /* too old to be undone */
 /* Delete the records of imports that are too old to be undone. */
 enum status imports_forget_old(struct node *node) MUST_CHECK;
+/* Delete the records of imports that need a history entry up to the number `last_entry`. */
+enum status imports_forget_through(struct store_txn *txn, uint64_t last_entry) MUST_CHECK;
 /* Begin an import and store its record, including its new number, in `out`. */
 enum status imports_begin(struct node *node, const char *who, struct slice file,
                           uint64_t undoes, struct import *out) MUST_CHECK;

@@ -255,13 +255,20 @@ enum status undo_next(struct node *node, struct undo *undo)
 
 struct removal {
     const uint8_t *id;
-    uint64_t since_s;
+    uint64_t now_s;
     bool found;
     uint8_t entry[HISTORY_ENTRY_SIZE_MAX];
     size_t size;
     uint8_t fields[TIERS_ALL * RECORD_SIZE_MAX];
 };
 
+bool undo_removal_is_recent(uint64_t time_s, uint64_t now_s)
+{
+    return !history_time_is_possible(time_s, now_s) || time_s + UNDO_DAYS * DAY_S >= now_s;
+}
+
+/* Only the member's newest version may come back.  If no removal holds it, the member was
+ * removed after the backup that this node was restored from. */
 static enum status find_removal(void *context, uint64_t number, uint64_t time_s,
                                 struct slice value)
 {
@@ -269,11 +276,13 @@ static enum status find_removal(void *context, uint64_t number, uint64_t time_s,
     struct history_entry entry;
 
     (void)number;
-    if (time_s < removal->since_s)
+    if (!undo_removal_is_recent(time_s, removal->now_s))
         return AGAIN;
-    if (!history_read(value, &entry) || memcmp(entry.id, removal->id, ID_SIZE) != 0 ||
-        !slice_is_text(entry.op, "remove"))
+    if (!history_read_head(value, &entry) || memcmp(entry.id, removal->id, ID_SIZE) != 0 ||
+        !history_read(value, &entry) || !history_tells_of_member(&entry))
         return OK;
+    if (!history_is_removal(&entry))
+        return AGAIN;
     removal->found = true;
     removal->size = copy(removal->entry, value).size;
     return AGAIN;
@@ -323,7 +332,6 @@ static enum status object(struct node *node, const uint8_t id[ID_SIZE],
 enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result)
 {
-    const uint64_t now_s = clock_wall_s();
     struct removal *removal;
     enum status status;
 
@@ -333,14 +341,15 @@ enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const cha
     if ((removal = calloc(1, sizeof *removal)) == NULL)
         return turn_check(node, NO_MEMORY);
     removal->id = id;
-    removal->since_s = now_s > UNDO_DAYS * DAY_S ? now_s - UNDO_DAYS * DAY_S : 0;
+    removal->now_s = clock_wall_s();
     status = store_scan_history(&node->turn->txn, UINT64_MAX, find_removal, removal);
     if (status == OK && removal->found) {
         status = put_member_back(node, removal, who, out_result);
     } else {
         out_result->status = NOT_FOUND;
         out_result->error =
-            "no member with that id was removed from this chapter in the last 30 days";
+            "this node holds no recent removal of a member with that id. A member can be "
+            "restored for 30 days, and only while the history is kept (history_days).";
     }
     free(removal);
     return turn_check(node, status);

@@ -1,27 +1,85 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* history.c - Decode history entries, and extract or hash the fields of a record's version. */
 #include "daemon/own/history.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "proto/date.h"
 
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
+#define POSSIBLE_FROM_S 1704067200 /* 2024-01-01; an earlier time means an unset clock */
+
+unsigned history_days(const struct node *node)
+{
+    const struct node_config *config = &node->self->config;
+
+    return config->sets_history_days ? config->history_days : HISTORY_DAYS;
+}
+
+unsigned history_undo_days(const struct node *node)
+{
+    return history_days(node) < UNDO_DAYS ? history_days(node) : UNDO_DAYS;
+}
+
+bool history_time_is_possible(uint64_t time_s, uint64_t now_s)
+{
+    return time_s >= POSSIBLE_FROM_S && time_s <= now_s + DATE_SECONDS;
+}
+
+/* --- entries ------------------------------------------------------------------------------ */
+
+static void read_head(struct mp_reader *reader, struct slice bytes, struct history_entry *out)
+{
+    mp_reader_init(reader, bytes);
+    mp_read_array_exact(reader, 4 + TIERS_ALL);
+    out->who = mp_read_str(reader, SIZE_MAX);
+    out->op = mp_read_str(reader, SIZE_MAX);
+    mp_read_bin_exact(reader, out->id, ID_SIZE);
+    out->seq = mp_read_uint(reader, UINT64_MAX);
+}
+
+bool history_read_head(struct slice bytes, struct history_entry *out)
+{
+    struct mp_reader reader;
+
+    read_head(&reader, bytes, out);
+    return reader.status == OK;
+}
+
 bool history_read(struct slice bytes, struct history_entry *out)
 {
     struct mp_reader reader;
 
-    mp_reader_init(&reader, bytes);
-    mp_read_array_exact(&reader, 4 + TIERS_ALL);
-    out->who = mp_read_str(&reader, SIZE_MAX);
-    out->op = mp_read_str(&reader, SIZE_MAX);
-    mp_read_bin_exact(&reader, out->id, ID_SIZE);
-    out->seq = mp_read_uint(&reader, UINT64_MAX);
+    read_head(&reader, bytes, out);
     for (int tier = 0; tier < TIERS_ALL; tier++) {
         out->before[tier] = mp_read_raw(&reader, RECORD_SIZE_MAX);
         if (reader.status == OK && value_is_removal(out->before[tier])) /* nil: none */
             out->before[tier] = SLICE_NONE;
     }
     return mp_reader_finish(&reader) == OK;
+}
+
+bool history_is_removal(const struct history_entry *entry)
+{
+    return slice_is_text(entry->op, "remove") || slice_is_text(entry->op, "remove again");
+}
+
+bool history_holds_member(const struct history_entry *entry)
+{
+    struct member_facts facts;
+
+    if (slice_is_text(entry->op, HISTORY_OP_MARK) || entry->before[TIER_FEDERATION].size == 0)
+        return false;
+    member_facts_of(entry->before[TIER_FEDERATION], &facts);
+    return facts.kind != KIND_NONE;
+}
+
+bool history_tells_of_member(const struct history_entry *entry)
+{
+    return history_holds_member(entry) || slice_is_text(entry->op, "add") ||
+           slice_is_text(entry->op, "put again");
 }
 
 /* --- the fields of a version -------------------------------------------------------------- */
@@ -85,12 +143,10 @@ struct slice history_field(const struct slice values[TIERS_ALL], struct slice na
 
 static int compare(const void *a, const void *b)
 {
-    const struct slice left = ((const struct version_field *)a)->name;
-    const struct slice right = ((const struct version_field *)b)->name;
-    const int order =
-        memcmp(left.data, right.data, left.size < right.size ? left.size : right.size);
+    const struct version_field *left = a;
+    const struct version_field *right = b;
 
-    return order != 0 ? order : (left.size > right.size) - (left.size < right.size);
+    return slice_compare(left->name, right->name);
 }
 
 enum status history_fields(const struct slice values[TIERS_ALL], struct mp_writer *writer)

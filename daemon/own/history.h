@@ -10,6 +10,16 @@
 #include "daemon/own/fields.h"
 
 #define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
+#define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */
+
+struct node;
+
+/* Return how many days the history is kept. */
+unsigned history_days(const struct node *node);
+/* Return for how many days a removal or an import can be undone. */
+unsigned history_undo_days(const struct node *node);
+/* Return false if an entry with this time must have been stamped by a wrong clock. */
+bool history_time_is_possible(uint64_t time_s, uint64_t now_s);
 
 /* Stored as [who, op, id, seq, previous value of each tier].  The slices point into the
  * entry. */
@@ -23,6 +33,13 @@ struct history_entry {
 
 /* Decode an entry.  Returns false if it is malformed. */
 bool history_read(struct slice bytes, struct history_entry *out);
+/* Decode all but `before`, which is much faster. */
+bool history_read_head(struct slice bytes, struct history_entry *out);
+bool history_is_removal(const struct history_entry *entry);
+/* Return true if `before` is a version of a member. */
+bool history_holds_member(const struct history_entry *entry);
+/* Return true if the entry holds a version of a member, or adds one. */
+bool history_tells_of_member(const struct history_entry *entry);
 
 /* Return a field's raw value, or a slice of size 0 if no tier has the field.  If several tiers
  * have it, the most widely shared one wins. */

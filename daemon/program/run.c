@@ -244,6 +244,8 @@ static int run_node(struct run *run)
         run->settings.listen_text[0] != '\0' ? run->settings.listen_text : NULL;
     struct node_config config = { .dir = run->dir,
                                   .store_size = run->settings.store_size,
+                                  .sets_history_days = true,
+                                  .history_days = run->settings.history_days,
                                   .settings = answer_settings,
                                   .setting = setting_in_force,
                                   .log_size = run->settings.redo_log ? STORE_REDO_SIZE : 0,

@@ -10,6 +10,7 @@
 
 #include <arpa/inet.h>
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistr.h>
 
@@ -75,6 +76,16 @@ static const char *parse_size(struct settings *settings, const char *value)
     if (!size_parse(value, &size) || size < STORE_SIZE_MIN || size > STORE_SIZE_MAX)
         return error;
     settings->store_size = size;
+    return NULL;
+}
+
+static const char *parse_history_days(struct settings *settings, const char *value)
+{
+    const unsigned long days = strtoul(value, NULL, 10);
+
+    if (value[0] == '\0' || value[strspn(value, "0123456789")] != '\0' || days > HISTORY_DAYS)
+        return "a number of days from 0 to " HISTORY_DAYS_TEXT;
+    settings->history_days = (unsigned)days;
     return NULL;
 }
 

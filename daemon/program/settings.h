@@ -29,6 +29,8 @@
       "Tell peers to connect to HOST or HOST:PORT. Empty means as given to init or join.")     \
     X(store_size, size, STORE_SIZE_DEFAULT_TEXT, RESTART,                                      \
       "Limit the size of the database. Give a number followed by K, M, G or T.")               \
+    X(history_days, history_days, HISTORY_DAYS_TEXT, RESTART,                                  \
+      "Keep the members' former values for this many days, at most " HISTORY_DAYS_TEXT ".")    \
     X(redo_log, redo_log, "yes", RESTART,                                                      \
       "Use a write-ahead log. With no, each change is committed to the database at once.")     \
     X(log_format, format, "text", NOW, "Log as text, or as json with one object per line.")    \
@@ -47,6 +49,7 @@
 struct settings {
     SETTING_TABLE(SETTING_FIELD)
     uint64_t store_size;
+    unsigned history_days;
     enum log_form log_format;
     enum log_level log_level;
     bool redo_log;

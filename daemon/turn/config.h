@@ -54,8 +54,10 @@ struct node_config {
     const char *dir;
     const char *listen;    /* "HOST:PORT"; NULL: as stored by init or join; "": do not listen */
     const char *advertise; /* HOST or HOST:PORT announced to peers; NULL or "": as stored */
-    const char *control_path;    /* NULL: DIR/control.sock; "": none */
-    uint64_t store_size;         /* bytes; 0: STORE_SIZE_DEFAULT */
+    const char *control_path; /* NULL: DIR/control.sock; "": none */
+    uint64_t store_size;      /* bytes; 0: STORE_SIZE_DEFAULT */
+    bool sets_history_days;   /* false: HISTORY_DAYS */
+    unsigned history_days;
     uint32_t log_size;           /* size of the redo log in bytes; 0: no log */
     bool packs;                  /* compress changes for peers that support it */
     const char *sandbox;         /* description of the active sandbox; NULL: none */

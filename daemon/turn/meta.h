@@ -14,6 +14,9 @@
 #define META_HORIZON_MARKS "horizon_marks" /* [[day, sequence number], ...], ascending */
 #define META_DATABASE "db."                /* + name: erasure/databases.c */
 
+#define META_PRUNED_EDIT "pruned_edit" /* time of the newest edit whose history was deleted */
+#define META_RECEIVED "received."      /* + origin, sequence number: records/removal_times.c */
+
 #define META_IMPORTS "imports" /* the number of the newest import */
 #define META_IMPORT "import."  /* + number: members/imports.c */
 #define META_REVIEW "review."  /* + id: members/reviews.c */

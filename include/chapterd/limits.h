@@ -73,7 +73,8 @@
 #define CONTROL_PAGE_ROWS_MAX 1000
 #define CONTROL_SIZE_MAX (4 * 1024 * 1024)
 #define CONTROL_REQUESTS_MAX 64 /* in flight per client; replies to more may be lost */
-#define HISTORY_DAYS 400
+#define HISTORY_DAYS 400        /* the default and the maximum of the setting history_days */
+#define HISTORY_DAYS_TEXT "400"
 #define UNDO_DAYS 30 /* time to undo an import or restore a removed member */
 #define INVITES_MAX 1024
 /* Tombstones (the rows of removed records) are dropped after this time.  A node that is
@@ -115,19 +116,23 @@
  * the same time, so with 32-bit addresses two stores of the largest size must fit in the
  * address space, along with everything else. */
 #define STORE_SIZE_MIN (16ull * 1024 * 1024)
+/* Removing a member frees nothing by itself, because the history keeps the fields. */
+#define STORE_SPACE_REMEDY                                                                     \
+    "remove members, set history_days = 0 (this deletes all history and ends undo) and "       \
+    "restart"
 #if SIZE_MAX > UINT32_MAX
 #define STORE_SIZE_DEFAULT (64ull * 1024 * 1024 * 1024)
 #define STORE_SIZE_DEFAULT_TEXT "64G"
 #define STORE_SIZE_MAX (16ull * 1024 * 1024 * 1024 * 1024)
 #define STORE_SIZE_RANGE "from 16M to 16T"
-#define STORE_SIZE_MAX_REMEDY "remove members"
+#define STORE_SIZE_MAX_REMEDY STORE_SPACE_REMEDY
 #else
 #define STORE_SIZE_DEFAULT (1024ull * 1024 * 1024)
 #define STORE_SIZE_DEFAULT_TEXT "1G"
 #define STORE_SIZE_MAX STORE_SIZE_DEFAULT
 #define STORE_SIZE_RANGE "from 16M to 1G, because this is a 32-bit build of chapterd"
 #define STORE_SIZE_MAX_REMEDY                                                                  \
-    "remove members, or make a backup and restore it on a 64-bit machine"
+    "make a backup and restore it on a 64-bit machine, or " STORE_SPACE_REMEDY
 #endif
 #define STORE_FORMAT 1
 

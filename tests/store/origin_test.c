@@ -74,11 +74,11 @@ static void old_history_goes(void **state)
 
     for (uint64_t i = 1; i <= 6; i++)
         assert_ok(store_append_history(&place->txn, 100 * i, slice_of_text("x")));
-    assert_ok(store_prune_history(&place->txn, 100, 10));
+    assert_ok(store_prune_history(&place->txn, 0, 10));
     assert_trail(place, UINT64_MAX, 9, "6@600 x, 5@500 x, 4@400 x, 3@300 x, 2@200 x, 1@100 x");
-    assert_ok(store_prune_history(&place->txn, 400, 2));
+    assert_ok(store_prune_history(&place->txn, 3, 2));
     assert_trail(place, UINT64_MAX, 9, "6@600 x, 5@500 x, 4@400 x, 3@300 x");
-    assert_ok(store_prune_history(&place->txn, 400, 10));
+    assert_ok(store_prune_history(&place->txn, 3, 10));
     assert_trail(place, UINT64_MAX, 9, "6@600 x, 5@500 x, 4@400 x");
     assert_ok(store_prune_history(&place->txn, UINT64_MAX, 10));
     assert_trail(place, UINT64_MAX, 9, "");

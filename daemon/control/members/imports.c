@@ -83,6 +83,7 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
+    mp_write_key_uint(writer, "days", history_undo_days(request->node));
     mp_write_text(writer, "imports");
     mp_write_array(writer, count);
     mp_write_raw(writer, mp_writer_bytes(&list));
@@ -139,8 +140,10 @@ static enum status open_undo(struct request *request, struct undo *undo)
 
     if (status == NOT_FOUND || (status == OK && import_is_too_old(&undo->undone)))
         return request_error(request, NOT_FOUND, "chapterctl import list",
-                             "there is no import %" PRIu64 " in the last %d days", number,
-                             UNDO_DAYS);
+                             "there is no import %" PRIu64
+                             " that can be undone. An import can be undone for %d days, and "
+                             "only while its history is kept (history_days = %u).",
+                             number, UNDO_DAYS, history_days(node));
     if (status == OK && undo->undone.undone_by != 0)
         return imports_get(&node->turn->txn, undo->undone.undone_by, &undo->by);
     if (status != OK)
@@ -263,8 +266,9 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
     if (status != OK)
         return status;
     if (result.status != OK)
-        return request_error(request, result.status, "chapterctl members list --search TEXT",
-                             "%s", result.error);
+        return request_error(request, result.status,
+                             "chapterctl members list --removed --search TEXT", "%s",
+                             result.error);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, result.id);

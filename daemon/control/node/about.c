@@ -5,6 +5,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
+#include "daemon/own/history.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
@@ -128,6 +129,7 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "dir", node->self->dir);
     write_key_hex(writer, "federation", node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
+    mp_write_key_uint(writer, "history_days", history_days(node));
     mp_write_key_text(writer, "hq_address", node->self->hq_address);
     mp_write_key_text(writer, "listen", node->self->listen);
     write_setting(writer, node, "log_format");

@@ -94,30 +94,34 @@ enum status store_last_history(struct store_txn *txn, uint64_t *out_number)
     return meta_get_own(txn, META_HISTORY, out_number);
 }
 
-/* Entries are in order of time, so stop at the first one that is recent enough. */
-enum status store_prune_history(struct store_txn *txn, uint64_t before_s, size_t max)
+enum status store_next_history(struct store_txn *txn, uint64_t after,
+                               struct store_history_entry *out)
 {
-    for (size_t i = 0; i < max; i++) {
-        uint8_t buffer[HISTORY_KEY_SIZE];
-        struct slice key;
-        struct slice value;
-        struct slice rest;
-        uint64_t number = 0;
-        uint64_t time_s = 0;
-        enum status status = table_seek(txn, TABLE_HISTORY, SLICE_NONE, &key, &value);
+    uint8_t buffer[HISTORY_KEY_SIZE];
+    struct slice key;
+    struct slice value;
+    const enum status status =
+        after == UINT64_MAX
+            ? NOT_FOUND
+            : table_seek(txn, TABLE_HISTORY, history_key(buffer, after + 1), &key, &value);
 
-        if (status == NOT_FOUND)
-            return OK;
-        if (status != OK ||
-            (status = history_decode(key, value, &number, &time_s, &rest)) != OK)
-            return status;
-        if (time_s >= before_s)
-            return OK;
-        status = table_delete(txn, TABLE_HISTORY, history_key(buffer, number));
-        if (status != OK)
-            return status;
+    return status == OK ? history_decode(key, value, &out->number, &out->time_s, &out->value)
+                        : status;
+}
+
+enum status store_prune_history(struct store_txn *txn, uint64_t last, size_t max)
+{
+    enum status status = OK;
+
+    for (size_t i = 0; i < max && status == OK; i++) {
+        uint8_t buffer[HISTORY_KEY_SIZE];
+        struct store_history_entry oldest;
+
+        if ((status = store_next_history(txn, 0, &oldest)) != OK || oldest.number > last)
+            break;
+        status = table_delete(txn, TABLE_HISTORY, history_key(buffer, oldest.number));
     }
-    return OK;
+    return status == NOT_FOUND ? OK : status;
 }
 
 enum status store_purge_history(struct store_txn *txn, uint64_t from, size_t max,
