@@ -109,6 +109,8 @@
     X(MEMBERS, command_members_lapse, "members", "lapse", "[--confirm]",                       \
       "mark expired memberships as lapsed", 0,                                                 \
       "Sets the status of active members whose expiry date has passed to lapsed.\n"            \
+      "With lapse_after_days in chapterd.conf, members stay active for that many\n"            \
+      "days and then lapse without confirmation.\n"                                            \
       "\n"                                                                                     \
       "  --confirm  go ahead even if this affects more than five members and more\n"           \
       "             than 10% of the active members\n")                                         \

@@ -327,6 +327,11 @@ enum exit_code command_members_lapse(struct session *session, int argc, char **a
                    json_count(result, "due"),
                    json_plural(result, "due", "membership has", "memberships have"),
                    json_count(result, "lapsed"), json_plural(result, "lapsed", "was", "were"));
+        if (json_count(result, "in_grace") != 0)
+            print_line("%" JSON_INTEGER_FORMAT " more %s still in the grace period "
+                       "(lapse_after_days)",
+                       json_count(result, "in_grace"),
+                       json_plural(result, "in_grace", "is", "are"));
         if (due > json_count(result, "lapsed"))
             report_notice(options,
                           "to mark all of them as lapsed, run: %s members lapse --confirm",

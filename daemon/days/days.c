@@ -45,7 +45,7 @@ static void lapsed(struct node *node, void *context, const struct lapse_result *
 {
     (void)context;
     node->days->phase = DAYS_LAPSED;
-    node->days->waiting = result->waiting;
+    node->days->waiting = result->due - result->lapsed + result->in_grace;
     if (result->status != OK)
         end_count(node);
 }
@@ -63,11 +63,8 @@ static void begin_count(struct node *node)
     }
     if (turn_check(node, batch_seal(node)) != OK)
         return;
-    /* Look ahead to today.  Otherwise a clock that is a year ahead would lapse everyone, month
-     * by month, without ever asking for confirmation. */
     if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date,
-                        sure ? date : day_start_today(), draft_writer(date, node->days->writer),
-                        lapsed) != OK)
+                        draft_writer(date, node->days->writer), lapsed) != OK)
         return;
     node->days->date = date;
     node->days->phase = DAYS_LAPSING;

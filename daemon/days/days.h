@@ -15,7 +15,7 @@ struct node;
 struct days {
     enum { DAYS_RESTING, DAYS_LAPSING, DAYS_LAPSED } phase;
     int32_t date;     /* the count date being counted */
-    uint64_t waiting; /* expired members that could not be lapsed without confirmation */
+    uint64_t waiting; /* expired members who are still active */
     char writer[DRAFT_WRITER_SIZE];
     bool no_drafts;    /* there are known to be no drafts */
     int32_t denied;    /* the count date that HQ last denied having reached (R23.7) */

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* lapse.c - Mark this chapter's active members as lapsed once their `expires` date has passed.
  *
- * The members are counted first.  They are changed only if they are few or the operator has
- * confirmed.  Before a count date, the members who will have expired by then are counted
- * too. */
+ * A job reads the members twice.  The first pass gives them to the rule (lapse_rule.h), and the
+ * second lapses those that the rule or the operator allows.  A survey is the first pass alone,
+ * and keeps the figures for `status` up to date. */
 #include "daemon/members/lapse.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
@@ -22,11 +23,11 @@
 #include <string.h>
 
 #define LAPSES_PER_SLICE 1024
-#define FORESEE_AFTER_START_MS 5000 /* let the node catch up first */
-#define FORESEE_PAUSE_MS 1000
-#define FORESEE_MEMBERS_PER_MS 10 /* the pause grows with the work */
+#define SURVEY_AFTER_START_MS 5000 /* let the node catch up first */
+#define SURVEY_PAUSE_MS 1000
+#define SURVEY_MEMBERS_PER_MS 10 /* the pause grows with the work */
 
-enum lapse_phase { LAPSE_COUNTING, LAPSE_WRITING };
+enum lapse_phase { LAPSE_QUEUED, LAPSE_COUNTING, LAPSE_WRITING };
 
 struct lapse_job {
     struct job job;
@@ -34,19 +35,31 @@ struct lapse_job {
     bool of_day;
     const char *who;
     enum lapse_phase phase;
-    int32_t today;
-    int32_t ahead;      /* today or a later date */
-    uint64_t due_ahead; /* additional members who are due by `ahead` */
-    uint64_t reached;   /* progress through this node's feed, up to `last` */
-    uint64_t last;      /* end of the feed at the start; lapses are written after it */
-    uint64_t active;
-    uint64_t kept_reached; /* progress before the slice, in case its turn is dropped */
+    struct lapse_rule rule;
+    struct lapse_rule ahead; /* in a survey, for a near count date; otherwise its date is 0 */
+    uint64_t reached;        /* progress through this node's feed, up to `last` */
+    uint64_t last;           /* end of the feed at the start; lapses are written after it */
+    uint64_t kept_reached;   /* progress before the slice, in case its turn is dropped */
     uint64_t kept_lapsed;
-    bool asks;
     struct lapse_result result;
     lapse_done *done;
     void *context;
 };
+
+struct due_members {
+    size_t count;
+    uint8_t ids[LAPSES_PER_SLICE][ID_SIZE];
+};
+
+int32_t lapse_grace_days(const struct node *node)
+{
+    const struct node_config *config = &node->self->config;
+    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
+
+    return text[0] == '\0' ? LAPSE_NO_GRACE : (int32_t)strtol(text, NULL, 10);
+}
+
+/* --- reading the members ------------------------------------------------------------------ */
 
 /* The chapter may keep the field in any tier. */
 static bool expires_of(struct store_txn *txn, const struct change *change,
@@ -61,93 +74,132 @@ static bool expires_of(struct store_txn *txn, const struct change *change,
             mp_map_get_text(private_map, "expires", out_expires));
 }
 
-/* Return true if the record is a member who must be lapsed.  Sets `*out_active` if it is an
- * active member. */
-static bool is_due(struct store_txn *txn, const struct change *change, int32_t today,
-                   bool *out_active)
+/* Read the dates of an active member.  Returns false for any other record. */
+static bool read_active(struct store_txn *txn, const struct change *change,
+                        struct lapse_member *out)
 {
     const struct slice value = change->value[TIER_FEDERATION];
     struct member_facts facts;
     struct slice expires;
-    int32_t days;
+    uint64_t updated_s = 0;
 
-    *out_active = false;
     if (change->type != RECORD_MEMBER || value_is_removal(value))
         return false;
     member_facts_of(value, &facts);
-    *out_active = facts.status == MEMBER_ACTIVE;
-    return *out_active && expires_of(txn, change, &expires) && date_parse(expires, &days) &&
-           days < today;
+    if (facts.kind == KIND_NONE || facts.status != MEMBER_ACTIVE)
+        return false;
+    if (!expires_of(txn, change, &expires) || !date_parse(expires, &out->expires))
+        out->expires = LAPSE_NEVER;
+    (void)mp_map_get_uint(value, "updated", &updated_s);
+    out->changed =
+        updated_s / DATE_SECONDS < DATE_MAX ? (int32_t)(updated_s / DATE_SECONDS) : DATE_MAX;
+    return true;
 }
 
-/* Scan up to ROWS_PER_SLICE of this node's rows and count the members who are due.  Unless
- * `out_ids` is NULL, it receives at most LAPSES_PER_SLICE of their ids.  Sets `*out_more` if
- * rows remain. */
-static enum status scan(struct node *node, struct lapse_job *job, uint8_t (*out_ids)[ID_SIZE],
-                        size_t *out_due, bool *out_more)
+static enum status count_member(struct lapse_job *job, struct lapse_member member)
+{
+    const enum status status = lapse_rule_add(&job->rule, member);
+
+    return status != OK || job->ahead.date == 0 ? status : lapse_rule_add(&job->ahead, member);
+}
+
+static bool may_lapse(const struct lapse_job *job, struct lapse_member member)
+{
+    const enum lapse_verdict verdict = lapse_rule_judge(&job->rule, member);
+
+    return verdict == LAPSE_DUE || (verdict == LAPSE_WAITS && job->confirmed);
+}
+
+/* Scan up to ROWS_PER_SLICE of this node's rows.  If `due` is NULL, add the active members to
+ * the rules.  Otherwise add those who may lapse to `due`.  Sets `*out_more` if rows remain. */
+static enum status scan(struct node *node, struct lapse_job *job, struct due_members *due,
+                        bool *out_more)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
     struct store_txn *txn = turn_read(node);
     struct change change;
-    size_t due = 0;
     enum status status;
 
     *out_more = false;
-    *out_due = 0;
     if (txn == NULL)
         return node->turn->error;
     if (generation == 0)
         return OK;
     status = store_cursor_open(txn, generation, TIERS_BOTH, job->reached, &cursor);
     for (size_t rows = 0; status == OK; rows++) {
-        bool active;
+        struct lapse_member member;
 
-        if (rows == ROWS_PER_SLICE || (out_ids != NULL && due == LAPSES_PER_SLICE)) {
+        if (rows == ROWS_PER_SLICE || (due != NULL && due->count == LAPSES_PER_SLICE)) {
             *out_more = true;
             break;
         }
         if ((status = store_cursor_next(&cursor, &change)) != OK || change.seq > job->last)
             break;
         job->reached = change.seq;
-        if (is_due(txn, &change, job->today, &active)) {
-            if (out_ids != NULL)
-                memcpy(out_ids[due], change.id, ID_SIZE);
-            due++;
-        } else if (out_ids == NULL && active && job->ahead > job->today) {
-            job->due_ahead += is_due(txn, &change, job->ahead, &active);
-        }
-        job->active += active && out_ids == NULL;
+        if (!read_active(txn, &change, &member))
+            continue;
+        if (due == NULL)
+            status = count_member(job, member);
+        else if (may_lapse(job, member))
+            memcpy(due->ids[due->count++], change.id, ID_SIZE);
     }
-    *out_due = due;
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Return true if this many members may be lapsed without confirmation. */
-static bool are_few(const struct lapse_job *job, uint64_t due)
+/* Do one slice of the first pass, and close the rules after the last. */
+static enum status count_members(struct node *node, struct lapse_job *job, bool *out_more)
 {
-    return due <= LAPSE_ALWAYS_ALLOWED || due * 100 <= job->active * LAPSE_PERCENT_MAX;
+    enum status status;
+
+    if (job->phase == LAPSE_QUEUED) {
+        job->phase = LAPSE_COUNTING;
+        job->last = feeds_own_mark(node)->seq;
+    }
+    if ((status = scan(node, job, NULL, out_more)) != OK || *out_more ||
+        (status = lapse_rule_close(&job->rule)) != OK)
+        return status;
+    return lapse_rule_close(&job->ahead);
 }
 
-static bool may_lapse(const struct lapse_job *job)
+static void note_figures(struct node *node, const struct lapse_job *job, uint64_t waiting)
 {
-    return job->confirmed || are_few(job, job->result.due + job->due_ahead);
+    if (waiting != 0 && node->lapse->asked != waiting)
+        log_event(LOG_WARNING,
+                  "event=lapse_asks due=%llu active=%llu remedy=\"if that many memberships "
+                  "have really expired, run chapterctl members lapse --confirm\"",
+                  (unsigned long long)waiting, (unsigned long long)job->rule.active);
+    node->lapse->asked = waiting;
+    node->lapse->in_grace = job->rule.in_grace;
+}
+
+/* --- lapsing ------------------------------------------------------------------------------ */
+
+/* Jobs run one after the other, because each changes the members that the other would count.
+ * For the same reason, only a count date's own job starts while the members are counted. */
+static bool may_start(const struct node *node, const struct lapse_job *job)
+{
+    if (node->day_start->counting && !job->of_day)
+        return false;
+    for (const struct job *other = node->jobs->first; other != NULL; other = other->next)
+        if (other->kind == &job_lapse &&
+            ((const struct lapse_job *)other)->phase != LAPSE_QUEUED)
+            return false;
+    return true;
 }
 
 static bool count_slice(struct node *node, struct lapse_job *job)
 {
-    size_t due = 0;
     bool more = false;
 
-    if (turn_check(node, scan(node, job, NULL, &due, &more)) != OK)
+    if (job->phase == LAPSE_QUEUED && !may_start(node, job)) {
+        job->job.resume_ms = turn_now(node) + DAY_START_RETRY_MS;
         return false;
-    job->result.due += due;
-    if (more)
-        return false;
-    if (!may_lapse(job)) {
-        job->asks = true;
-        return true;
     }
+    /* The first pass must include the changes of this turn. */
+    if ((job->phase == LAPSE_QUEUED && turn_check(node, batch_seal(node)) != OK) ||
+        turn_check(node, count_members(node, job, &more)) != OK || more)
+        return false;
     job->phase = LAPSE_WRITING;
     job->reached = 0;
     job->kept_reached = 0;
@@ -189,24 +241,25 @@ static bool must_stop(struct node *node, struct lapse_job *job)
 
 static bool write_slice(struct node *node, struct lapse_job *job)
 {
-    uint8_t ids[LAPSES_PER_SLICE][ID_SIZE];
-    size_t due = 0;
+    struct due_members due;
     bool more = false;
 
     if (must_stop(node, job))
         return true;
     job->kept_reached = job->reached;
     job->kept_lapsed = job->result.lapsed;
-    if (turn_check(node, scan(node, job, ids, &due, &more)) != OK)
+    due.count = 0;
+    if (job->rule.overdue > (job->confirmed ? 0 : job->rule.waiting) &&
+        turn_check(node, scan(node, job, &due, &more)) != OK)
         return false;
-    for (size_t i = 0; i < due; i++)
-        if (lapse_one(node, job, ids[i]) != OK)
+    for (size_t i = 0; i < due.count; i++)
+        if (lapse_one(node, job, due.ids[i]) != OK)
             return false;
     if (more)
         return false;
     if (!job->of_day && turn_write(node) != NULL)
-        (void)turn_check(
-            node, store_put_meta_uint(&node->turn->txn, META_LAPSE_DAY, (uint64_t)job->today));
+        (void)turn_check(node, store_put_meta_uint(&node->turn->txn, META_LAPSE_DAY,
+                                                   (uint64_t)job->rule.date));
     return true;
 }
 
@@ -214,7 +267,7 @@ static bool lapse_slice(struct node *node, struct job *base)
 {
     struct lapse_job *job = (struct lapse_job *)base;
 
-    return job->phase == LAPSE_COUNTING ? count_slice(node, job) : write_slice(node, job);
+    return job->phase == LAPSE_WRITING ? write_slice(node, job) : count_slice(node, job);
 }
 
 static void lapse_undo(struct node *node, struct job *base)
@@ -224,11 +277,10 @@ static void lapse_undo(struct node *node, struct job *base)
     (void)node;
     job->reached = job->kept_reached;
     job->result.lapsed = job->kept_lapsed;
-    job->asks = false;
-    if (job->phase == LAPSE_COUNTING) {
-        job->result.due = 0;
-        job->due_ahead = 0;
-        job->active = 0;
+    /* Nothing is written yet, and the members that were counted may have been rolled back. */
+    if (job->reached == 0) {
+        job->phase = LAPSE_QUEUED;
+        lapse_rule_done(&job->rule);
     }
 }
 
@@ -236,14 +288,10 @@ static void lapse_end(struct node *node, struct job *base)
 {
     struct lapse_job *job = (struct lapse_job *)base;
 
-    job->result.waiting = job->asks ? job->result.due : 0;
-    if (job->result.waiting != 0 && node->lapse->asked != job->result.due)
-        log_event(LOG_WARNING,
-                  "event=lapse_asks due=%llu active=%llu remedy=\"if that many memberships "
-                  "have really expired, run chapterctl members lapse --confirm\"",
-                  (unsigned long long)job->result.due, (unsigned long long)job->active);
-    if (job->result.status == OK && (!job->of_day || job->result.waiting != 0))
-        node->lapse->asked = job->result.waiting;
+    job->result.due = job->rule.overdue;
+    job->result.in_grace = job->rule.in_grace;
+    if (job->result.status == OK && !job->of_day)
+        note_figures(node, job, job->confirmed ? 0 : job->rule.waiting);
     if (job->result.lapsed != 0)
         log_event(LOG_NOTICE, "event=lapsed members=%llu",
                   (unsigned long long)job->result.lapsed);
@@ -253,15 +301,19 @@ static void lapse_end(struct node *node, struct job *base)
 
 static void lapse_release(struct job *base)
 {
-    free(base);
+    struct lapse_job *job = (struct lapse_job *)base;
+
+    lapse_rule_done(&job->rule);
+    lapse_rule_done(&job->ahead);
+    free(job);
 }
 
 const struct job_kind job_lapse = {
     .slice = lapse_slice, .undo = lapse_undo, .end = lapse_end, .release = lapse_release
 };
 
-static enum status add_job(struct node *node, const struct job_kind *kind,
-                           const struct lapse_job *model)
+static enum status add_job(struct node *node, const struct lapse_job *model, int32_t date,
+                           int32_t ahead)
 {
     struct lapse_job *job = malloc(sizeof *job);
     enum status status;
@@ -269,97 +321,116 @@ static enum status add_job(struct node *node, const struct job_kind *kind,
     if (job == NULL)
         return NO_MEMORY;
     *job = *model;
-    job->job.kind = kind;
-    job->last = feeds_own_mark(node)->seq;
+    lapse_rule_init(&job->rule, date, lapse_grace_days(node));
+    lapse_rule_init(&job->ahead, ahead, lapse_grace_days(node));
     if ((status = jobs_add(node, &job->job)) != OK)
         free(job);
     return status;
 }
 
+/* Return the date before which memberships may lapse, or 0 if the clock is wrong. */
+static int32_t lapse_date(struct node *node)
+{
+    return day_start_lapse_date(node, day_start_today());
+}
+
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)
 {
-    const int32_t today = day_start_lapse_date(node, day_start_today());
+    const struct lapse_job job = { .job.kind = &job_lapse,
+                                   .confirmed = confirmed,
+                                   .who = "daily job",
+                                   .done = done,
+                                   .context = context };
+    const int32_t date = lapse_date(node);
 
-    if (today == 0)
-        return REFUSED;
-    return add_job(node, &job_lapse,
-                   &(struct lapse_job){ .confirmed = confirmed,
-                                        .who = "daily job",
-                                        .today = today,
-                                        .ahead = today,
-                                        .done = done,
-                                        .context = context });
+    return date == 0 ? REFUSED : add_job(node, &job, date, 0);
 }
 
-enum status lapse_begin_day(struct node *node, int32_t date, int32_t ahead, const char *who,
-                            lapse_done *done)
+enum status lapse_begin_day(struct node *node, int32_t date, const char *who, lapse_done *done)
 {
-    return add_job(
-        node, &job_lapse,
-        &(struct lapse_job){
-            .of_day = true, .who = who, .today = date, .ahead = ahead, .done = done });
+    const struct lapse_job job = {
+        .job.kind = &job_lapse, .of_day = true, .who = who, .done = done
+    };
+
+    return add_job(node, &job, date, 0);
 }
 
-/* --- looking ahead ------------------------------------------------------------------------ */
+/* --- the survey --------------------------------------------------------------------------- */
 
-/* An unreadable row just ends the count, because a warning is not worth failing the turn. */
-static bool foresee_slice(struct node *node, struct job *job)
+/* An unreadable row just ends the survey, because a warning is not worth failing the turn. */
+static bool survey_slice(struct node *node, struct job *base)
 {
-    size_t due = 0;
+    struct lapse_job *job = (struct lapse_job *)base;
     bool more = false;
 
-    return scan(node, (struct lapse_job *)job, NULL, &due, &more) != OK || !more;
+    job->result.status = count_members(node, job, &more);
+    return job->result.status != OK || !more;
 }
 
-static void foresee_end(struct node *node, struct job *base)
+static void survey_end(struct node *node, struct job *base)
 {
     const struct lapse_job *job = (struct lapse_job *)base;
     struct lapse *lapse = node->lapse;
 
-    lapse->foreseen = are_few(job, job->due_ahead) ? 0 : job->due_ahead;
-    lapse->foreseen_date = job->ahead;
-    lapse->foreseen_seq = job->last;
-    lapse->foresee_at_ms =
-        turn_now(node) + FORESEE_PAUSE_MS + (int64_t)(job->active / FORESEE_MEMBERS_PER_MS);
+    if (job->result.status == OK) {
+        note_figures(node, job, job->rule.waiting);
+        lapse->foreseen =
+            job->ahead.waiting > job->rule.waiting ? job->ahead.waiting - job->rule.waiting : 0;
+    }
+    lapse->foreseen_date = job->ahead.date;
+    lapse->surveyed.date = job->rule.date;
+    lapse->surveyed.grace_days = job->rule.grace_days;
+    lapse->surveyed.seq = job->last;
+    lapse->survey_at_ms =
+        turn_now(node) + SURVEY_PAUSE_MS + (int64_t)(job->rule.active / SURVEY_MEMBERS_PER_MS);
 }
 
-static const struct job_kind job_foresee = { .slice = foresee_slice,
-                                             .end = foresee_end,
-                                             .release = lapse_release };
+static const struct job_kind job_survey = { .slice = survey_slice,
+                                            .end = survey_end,
+                                            .release = lapse_release };
 
 /* Return the next count date if it is within a week, or else 0. */
-static int32_t near_day(struct node *node)
+static int32_t near_day(struct node *node, int32_t today)
 {
-    const int32_t today = day_start_today();
     const int32_t coming = day_start_coming(node);
 
     return coming > today && coming <= today + DAY_NOTICE_DAYS ? coming : 0;
 }
 
+/* Edits are followed only while there is something to report, or a count date is near. */
+static bool survey_is_stale(struct node *node, int32_t today, int32_t ahead)
+{
+    const struct lapse *lapse = node->lapse;
+
+    return today != lapse->surveyed.date || ahead != lapse->foreseen_date ||
+           lapse_grace_days(node) != lapse->surveyed.grace_days ||
+           (feeds_own_mark(node)->seq != lapse->surveyed.seq &&
+            (ahead != 0 || lapse->asked != 0 || lapse->in_grace != 0));
+}
+
 void lapse_turn(struct node *node)
 {
     struct lapse *lapse = node->lapse;
-    const int32_t date = near_day(node);
+    const int32_t today = lapse_date(node);
+    const int32_t ahead = near_day(node, today);
 
-    if (date != lapse->foreseen_date)
+    if (ahead != lapse->foreseen_date)
         lapse->foreseen = 0;
-    lapse->foresee_due =
-        date != 0 && !jobs_have(node, &job_foresee) &&
-        (date != lapse->foreseen_date || feeds_own_mark(node)->seq != lapse->foreseen_seq);
+    lapse->survey_due = today != 0 && !jobs_have(node, &job_survey) &&
+                        !jobs_have(node, &job_lapse) && survey_is_stale(node, today, ahead);
     if (turn_now(node) < lapse_next_ms(node))
         return;
-    lapse->foresee_at_ms = turn_now(node) + FORESEE_PAUSE_MS;
-    lapse->foresee_due =
-        add_job(node, &job_foresee,
-                &(struct lapse_job){ .today = day_start_today(), .ahead = date }) != OK;
+    lapse->survey_at_ms = turn_now(node) + SURVEY_PAUSE_MS;
+    lapse->survey_due =
+        add_job(node, &(struct lapse_job){ .job.kind = &job_survey }, today, ahead) != OK;
 }
 
 int64_t lapse_next_ms(const struct node *node)
 {
     const struct lapse *lapse = node->lapse;
 
-    if (!lapse->foresee_due)
+    if (!lapse->survey_due)
         return INT64_MAX;
-    return lapse->foresee_at_ms != 0 ? lapse->foresee_at_ms
-                                     : node->self->started_ms + FORESEE_AFTER_START_MS;
+    return lapse->survey_at_ms != 0 ? lapse->survey_at_ms
+                                    : node->self->started_ms + SURVEY_AFTER_START_MS;
 }

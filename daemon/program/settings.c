@@ -132,6 +132,16 @@ static const char *parse_sandbox(struct settings *settings, const char *value)
     return parse_flag(&settings->sandbox, value);
 }
 
+static const char *parse_grace(struct settings *settings, const char *value)
+{
+    const size_t digits = strspn(value, "0123456789");
+
+    (void)settings;
+    return value[digits] == '\0' && (digits < 3 || (digits == 3 && strcmp(value, "365") <= 0))
+               ? NULL
+               : "a number of days from 0 to 365";
+}
+
 static const char *parse_path(struct settings *settings, const char *value)
 {
     (void)settings;

@@ -39,6 +39,8 @@
       "Let a crash write the daemon's memory to disk, including its secret keys.")             \
     X(sandbox, sandbox, "yes", RESTART,                                                        \
       "Drop unneeded privileges. With no, the daemon keeps all the rights of its user.")       \
+    X(lapse_after_days, grace, "", NOW,                                                        \
+      "Lapse members this many days after expiry, however many. Empty means ask if many.")     \
     X(backup_dir, path, "", RESTART,                                                           \
       "Allow backups only in this directory. Empty means anywhere but system directories.")
 

@@ -291,6 +291,25 @@ static void about_tokens(struct node *node, struct alarms *alarms)
     }
 }
 
+static void about_lapses(const struct node *node, struct alarms *alarms)
+{
+    const uint64_t asked = node->lapse->asked;
+
+    if (asked == 0)
+        return;
+    alarm_add(
+        alarms, "chapterctl members lapse --confirm   (marks them as lapsed)",
+        "%llu %s expired. That is more than %d%% of the active members at once, so they "
+        "stay active and are counted until you confirm. %s",
+        (unsigned long long)asked, words_plural(asked, "membership has", "memberships have"),
+        LAPSE_PERCENT_MAX,
+        lapse_grace_days(node) == LAPSE_NO_GRACE
+            ? "If your memberships normally end together, set lapse_after_days in "
+              "chapterd.conf. They then lapse by themselves after that many days of grace."
+            : "lapse_after_days does not apply, because these members were entered or "
+              "changed after their grace period had ended. Check their dates first.");
+}
+
 static void about_own_feed(struct node *node, struct alarms *alarms)
 {
     const struct roster_node *place = roster_find(node, node->self->code);
@@ -313,13 +332,7 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
         alarm_add(alarms, "chapterctl invite list   (check the key, then use invite approve)",
                   "%zu %s waiting for approval to join", node->enrolment->waiting,
                   words_plural(node->enrolment->waiting, "chapter is", "chapters are"));
-    if (node->lapse->asked != 0)
-        alarm_add(alarms, "chapterctl members lapse --confirm   (marks them as lapsed)",
-                  "%llu %s expired. That is more than %d%% of the active members, so none is "
-                  "marked as lapsed until you confirm.",
-                  (unsigned long long)node->lapse->asked,
-                  words_plural(node->lapse->asked, "membership has", "memberships have"),
-                  LAPSE_PERCENT_MAX);
+    about_lapses(node, alarms);
     if (node->removals->refused != 0)
         alarm_add(alarms,
                   "chapterctl members remove ID --confirm   (if the removals are intended. In "

@@ -103,7 +103,25 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
         date_format(lapse->foreseen_date, date), LAPSE_PERCENT_MAX);
     add(notices, text,
         "renew the members who have paid. For the others: chapterctl members edit ID "
-        "status=lapsed");
+        "status=lapsed. To let them lapse without confirmation, set lapse_after_days in "
+        "chapterd.conf.");
+}
+
+static void about_grace(const struct node *node, struct listing *notices)
+{
+    const uint64_t count = node->lapse->in_grace;
+    const int32_t days = lapse_grace_days(node);
+    char text[TEXT_SIZE];
+
+    if (count == 0 || days == LAPSE_NO_GRACE)
+        return;
+    (void)snprintf(text, sizeof text,
+                   "%llu expired %s in the grace period of %d %s (lapse_after_days) and still "
+                   "counted as active. No confirmation is needed when the grace period ends.",
+                   (unsigned long long)count,
+                   words_plural(count, "membership is", "memberships are"), (int)days,
+                   words_plural((uint64_t)days, "day", "days"));
+    add(notices, text, "renew the members who have paid");
 }
 
 enum status notices_write(struct node *node, struct mp_writer *writer)
@@ -123,6 +141,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
                     "transfers have had no answer for a week (older versions cannot answer)",
                     counts.unanswered, &notices);
     about_lapses(node->lapse, &notices);
+    about_grace(node, &notices);
     status = about_terms(node, &notices);
     listing_write(writer, "notices", &notices);
     return status;

@@ -347,6 +347,7 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);
+    mp_write_key_uint(writer, "in_grace", request->lapsed.in_grace);
     mp_write_key_uint(writer, "lapsed", request->lapsed.lapsed);
     mp_map_end(writer, map);
     return OK;

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* lapse_rule.h - Decide which expired members lapse without the operator's confirmation (R23.8).
+ *
+ * The answer depends only on the active members, the grace period and the date. Applying the
+ * rule every day gives the same members as applying it once on the last day. lapse.c adds every
+ * active member to a rule, closes the rule, and then asks it about each member. */
+#ifndef CHAPTERD_MEMBERS_LAPSE_RULE_H
+#define CHAPTERD_MEMBERS_LAPSE_RULE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "chapterd/status.h"
+
+#define LAPSE_NO_GRACE (-1)   /* the chapter has not set lapse_after_days */
+#define LAPSE_NEVER INT32_MAX /* the expiry date of a member who has none */
+
+/* An active member's dates, in days since 1970. */
+struct lapse_member {
+    int32_t expires;
+    int32_t changed;
+};
+
+enum lapse_verdict {
+    LAPSE_VALID,    /* the membership has not expired */
+    LAPSE_IN_GRACE, /* it has expired, but the grace period is not over */
+    LAPSE_DUE,      /* the member lapses without confirmation */
+    LAPSE_WAITS,    /* the member lapses when the operator confirms */
+};
+
+struct lapse_rule {
+    int32_t date;
+    int32_t grace_days;
+    uint64_t active;
+    uint64_t in_grace;
+    size_t overdue;   /* members whose last day, including the grace period, is before `date` */
+    uint64_t waiting; /* overdue members who need confirmation; set by lapse_rule_close() */
+    /* The overdue members, sorted by expiry date once the rule is closed. */
+    struct lapse_member *by_expiry;
+    size_t capacity;
+    /* Those of them who were changed after their last day, sorted by the day of the change. */
+    struct lapse_member *by_change;
+    size_t changed_late;
+};
+
+void lapse_rule_init(struct lapse_rule *rule, int32_t date, int32_t grace_days);
+void lapse_rule_done(struct lapse_rule *rule);
+/* Add an active member. Return OK or NO_MEMORY. */
+enum status lapse_rule_add(struct lapse_rule *rule, struct lapse_member member) MUST_CHECK;
+/* Form the groups after the last member has been added. Return OK or NO_MEMORY. */
+enum status lapse_rule_close(struct lapse_rule *rule) MUST_CHECK;
+/* Judge an active member. The rule must be closed. */
+enum lapse_verdict lapse_rule_judge(const struct lapse_rule *rule, struct lapse_member member);
+
+#endif
