@@ -6,7 +6,7 @@ list(FILTER sources EXCLUDE REGEX "/client/(library|pg)/")
 add_library(client STATIC ${sources})
 target_link_libraries(client PUBLIC proto chapterd::client
     PkgConfig::JANSSON PkgConfig::SMARTCOLS PkgConfig::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
-    PkgConfig::MICROHTTPD PkgConfig::ZLIB CSV::CSV UNISTRING::UNISTRING m)
+    PkgConfig::IDN2 PkgConfig::MICROHTTPD PkgConfig::ZLIB CSV::CSV UNISTRING::UNISTRING m)
 add_executable(chapterctl main.c)
 target_link_libraries(chapterctl PRIVATE client)
 set_target_properties(chapterctl PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)

@@ -12,6 +12,9 @@
 
 #define DAY_NOTICE_DAYS 7 /* how many days in advance a date must be declared */
 #define DAY_MARK_SIZE 8
+#define DAY_RATE_MAX INT64_C(999999999999999)
+#define DAY_DUES_MAX ((INT64_C(1) << 53) - 1) /* exact in every program that reads JSON */
+#define DAY_FORMER_MAX 8
 
 enum day_purpose { FOR_NOTHING, FOR_DUES, FOR_ELECTION, FOR_REPORT, FOR_COUNT };
 
@@ -23,12 +26,17 @@ struct day_terms {
     int32_t date;
     enum day_purpose purpose;
     char currency[4];     /* "" if there are no dues */
-    int32_t rates[KINDS]; /* in the currency's smallest unit; negative if HQ pays */
+    int64_t rates[KINDS]; /* in the currency's smallest unit; negative if HQ pays */
 };
 
-/* Compute the dues.  There must be fewer than 2^32 members, as in every tally and result, so
- * the sum cannot overflow. */
+/* Check that the dues of these members are at most DAY_DUES_MAX, even if every rate is taken as
+ * positive. */
+bool day_dues_fit(const struct day_terms *terms, const uint32_t active[KINDS]);
+/* Compute the dues.  day_dues_fit() must hold. */
 int64_t day_dues(const struct day_terms *terms, const uint32_t active[KINDS]);
+/* Check whether a rate needs more than 32 bits.  Older nodes cannot read such rates (R23.22). */
+bool day_rates_are_large(const struct day_terms *terms);
+bool day_rates_equal(const struct day_terms *a, const struct day_terms *b);
 
 struct day_result {
     uint8_t federation[HASH_SIZE];
@@ -43,17 +51,26 @@ struct day_result {
 enum status day_result_read(struct slice envelope, struct day_result *out) MUST_CHECK;
 enum status day_result_verify(struct slice envelope, const uint8_t key[KEY_SIZE]) MUST_CHECK;
 
-/* The value of a record of type day.  Until the date is closed, only result.terms is set. */
+/* The value of a record of type day.  Until the date is closed, result has only its terms. */
 struct day {
     struct day_result result;
     bool closed;
-    struct slice envelope; /* the signed result; points into the value that was read */
+    bool withdrawn; /* HQ canceled its declaration, so there is no purpose and no rate */
+    size_t former_count;
+    struct day_former {
+        uint64_t until_s;
+        struct day_terms terms; /* only the currency and the rates are set */
+    } former[DAY_FORMER_MAX];   /* the rates that HQ has replaced, oldest first */
+    struct slice envelope;      /* the signed result; points into the value that was read */
     struct {
         char code[CODE_SIZE];
         uint8_t mark[DAY_MARK_SIZE]; /* the first bytes of the hash of the chapter's tally */
     } tallies[ORIGINS_MAX];
 };
 
+/* Add the present rates to the former ones.  If the list is full, drop its second entry, so that
+ * the original rates and the latest ones remain. */
+void day_keep_rates(struct day *day, uint64_t until_s);
 /* Encode the record.  If the date is closed, sign its result with key. */
 void day_write(struct mp_writer *writer, const struct day *day, const struct sign_key *key);
 enum status day_read(struct slice value, struct day *out) MUST_CHECK;

@@ -38,8 +38,15 @@ bool arguments_amount(const struct options *options, const char *word, const cha
     char remedy[MONEY_TEXT_SIZE + 80];
     const char *point;
 
-    if (money_parse(word, currency, out_amount))
+    if (money_parse(word, currency, out_amount)) {
+        if (money_is_ambiguous(word))
+            report_warning(
+                options,
+                "the point in %s was read as a decimal point, because %s has three or more "
+                "decimals. If you meant thousands, correct the amount and leave out the point.",
+                word, currency);
         return true;
+    }
     point = strchr(money_format(125050, currency, example), '.');
     if (point == NULL)
         (void)snprintf(remedy, sizeof remedy,

@@ -376,8 +376,9 @@
     X(DAYS, command_days_declare, "days", "declare",                                           \
       "DATE [--for dues|election|report] [--currency CODE] [--rate KIND=AMOUNT...]",           \
       "schedule a count for dues, an election or a report (HQ)", 0,                            \
-      "DATE must be at least 7 days from now. If you declare the same date again, the\n"       \
-      "options that you leave out keep their values.\n"                                        \
+      "A new date or an election must be at least 7 days from now. If you declare the\n"       \
+      "same date again, the options that you leave out keep their values. You can\n"           \
+      "change the rates until the date is closed. Chapters see the former rates too.\n"        \
       "\n"                                                                                     \
       "  --for PURPOSE       set the purpose: dues, election or report. For an\n"              \
       "                      election, each chapter saves the list of its active\n"            \
@@ -391,6 +392,13 @@
       "Examples:\n"                                                                            \
       "  chapterctl days declare 2027-07-01 --currency EUR --rate individual=12.50\n"          \
       "  chapterctl days declare 2027-09-15 --for election\n")                                 \
+    X(DAYS, command_days_withdraw, "days", "withdraw", "DATE",                                 \
+      "cancel a count date that has not begun (HQ)", 0,                                        \
+      "The first of a month remains a count date and loses only its purpose and its\n"         \
+      "rates. You can declare DATE again until 7 days before it.\n"                            \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl days withdraw 2027-09-15\n")                                               \
     X(DAYS, command_days_close, "days", "close", "DATE [--without CODES]",                     \
       "make the figures of a count date final (HQ)", 0,                                        \
       "Signs the federation's totals for that date. This cannot be undone.\n"                  \
@@ -432,23 +440,31 @@
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl certificate july.cert\n")                                                  \
-    X(DAYS, command_roll_export, "roll", "export", "DATE [--for plain|belenios]",              \
+    X(DAYS, command_roll_export, "roll", "export",                                             \
+      "DATE [--for plain|belenios] [--kind K...]",                                             \
       "list this chapter's eligible voters for an election", 0,                                \
       "Lists the members who were active on the election's count date (the voter\n"            \
-      "roll), with their current names and e-mail addresses.\n"                                \
+      "roll), with their current names and e-mail addresses. Warnings say how the list\n"      \
+      "differs from the members that the quorum counts.\n"                                     \
       "\n"                                                                                     \
       "  --for FORMAT  choose the format: plain (CSV, the default) or belenios (one\n"         \
       "                e-mail address per line, for the Belenios voting system)\n"             \
+      "  --kind K      list the members of this kind. Repeat the option for each\n"            \
+      "                kind. By default, belenios lists individuals and plain lists\n"         \
+      "                all kinds.\n"                                                           \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl roll export 2027-09-15 > voters.csv\n")                                    \
-    X(DAYS, command_roll_quorum, "roll", "quorum", "DATE PERCENT",                             \
+    X(DAYS, command_roll_quorum, "roll", "quorum", "DATE SHARE [--kind K...]",                 \
       "compute the quorum for an election", COMMAND_READS,                                     \
-      "Computes PERCENT of the individual members on a count date, rounded up. HQ\n"           \
-      "must have closed the date.\n"                                                           \
+      "Computes SHARE of the individual members on a count date, rounded up. SHARE is a\n"     \
+      "percentage such as 10% or a fraction such as 2/3. HQ must have closed the date.\n"      \
+      "\n"                                                                                     \
+      "  --kind K  count the members of this kind instead. Repeat the option for each\n"       \
+      "            kind that may vote.\n"                                                      \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
-      "  chapterctl roll quorum 2027-09-15 10\n")                                              \
+      "  chapterctl roll quorum 2027-09-15 1/3\n")                                             \
     X(DAYS, command_roll_prove, "roll", "prove", "DATE ID",                                    \
       "create a member's proof of the right to vote", 0,                                       \
       "Prints one line of text, which proves that its holder is on the voter roll.\n"          \

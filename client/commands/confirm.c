@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member or closing a
- * count date.
+/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member, or withdrawing or closing a count date.
  *
  * If the daemon does not know the subject or would refuse the command, no question is asked.
  * The command then gets the daemon's error. */
@@ -15,6 +14,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/session/session.h"
+#include "proto/day.h"
 #include "proto/words.h"
 
 #define ANSWER_SIZE 64
@@ -117,6 +117,22 @@ bool confirm_erase(struct session *session, const char *id)
     return goes_on;
 }
 
+bool confirm_withdraw(struct session *session, const char *date)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *day =
+        can_ask(options) ? session_look_up(session, "days.show", "date", date) : NULL;
+    char subject[SUBJECT_SIZE];
+
+    if (day == NULL || json_text(day, "opened")[0] != '\0')
+        return true;
+    (void)snprintf(
+        subject, sizeof subject,
+        "After withdrawing %s, you can declare it again only until %d days before it.", date,
+        DAY_NOTICE_DAYS);
+    return ask(options, subject, "Withdraw this count date?");
+}
+
 bool confirm_close(struct session *session, const char *date)
 {
     const struct options *options = session_options(session);
@@ -136,6 +152,12 @@ bool confirm_close(struct session *session, const char *date)
                        "counted. If HQ's clock was ahead, declare another count date.",
                        early, json_array_size(chapters) - 1,
                        words_plural(json_array_size(chapters) - 1, "chapter", "chapters"));
+    if (can_ask(options) && json_count(day, "lapses_waiting") != 0)
+        report_warning(options,
+                       "the count includes %" JSON_INTEGER_FORMAT
+                       " %s that had expired before the count date",
+                       json_count(day, "lapses_waiting"),
+                       json_plural(day, "lapses_waiting", "membership", "memberships"));
     (void)snprintf(subject, sizeof subject,
                    "%s has %" JSON_INTEGER_FORMAT
                    " %s, and %zu %s no valid signed count. Closing makes the figures final.",

@@ -14,6 +14,7 @@ struct session;
 /* Return whether to go ahead.  If the user declines, say that nothing was changed. */
 bool confirm_revoke(struct session *session, const char *code);
 bool confirm_erase(struct session *session, const char *id);
+bool confirm_withdraw(struct session *session, const char *date);
 bool confirm_close(struct session *session, const char *date);
 
 #endif

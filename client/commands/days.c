@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.c - Implement the `days` commands, which list, show, declare, open and close count
- * dates. */
-#include "client/base/money.h"
+/* days.c - Implement the `days` commands, which list, show, declare, withdraw, open and close count dates. */
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
+#include "client/commands/day_notes.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -83,12 +82,6 @@ static void print_remarks(const json_t *chapter, const char *date)
                    code);
     if (strcmp(json_text(chapter, "counted_by"), "chapter") != 0)
         return;
-    if (json_count(chapter, "lapses_waiting") != 0)
-        print_line(
-            "%s: %" JSON_INTEGER_FORMAT
-            " counted %s expired and awaiting confirmation with members lapse",
-            code, json_count(chapter, "lapses_waiting"),
-            json_plural(chapter, "lapses_waiting", "membership was", "memberships were"));
     if (at[0] == '\0')
         print_line("%s: by this chapter's clock, the date had not begun. Either its clock or "
                    "HQ's is wrong.",
@@ -126,20 +119,16 @@ static void print_missing(const json_t *missing, const json_t *day)
                    heard[0] != '\0' ? "; last heard from at " : "", heard);
 }
 
-static void print_heading(const json_t *day)
+static void print_heading(const struct options *options, const json_t *day)
 {
-    const char *currency = json_text(day, "currency");
     const char *purpose = json_text(day, "for");
-    const json_t *rates = json_object_get(day, "rates");
-    char rate[3][MONEY_TEXT_SIZE];
+    char rates[DAY_RATES_TEXT_SIZE];
 
     print_line("%s, 00:00 UTC%s%s: %s", json_text(day, "date"),
                purpose[0] != '\0' ? ", for " : "", purpose, state_of(day));
-    if (currency[0] != '\0')
-        print_line("dues in %s: %s per individual, %s per organization, %s per affiliate",
-                   currency, money_format(json_count(rates, "individual"), currency, rate[0]),
-                   money_format(json_count(rates, "organization"), currency, rate[1]),
-                   money_format(json_count(rates, "affiliate"), currency, rate[2]));
+    if (json_text(day, "currency")[0] != '\0')
+        print_line("%s", day_rates_text(day, rates));
+    day_note_former_rates(options, day);
     if (json_text(day, "opened")[0] != '\0')
         print_line("%" JSON_INTEGER_FORMAT " %s: %" JSON_INTEGER_FORMAT
                    " %s, %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT " %s",
@@ -183,9 +172,12 @@ static enum exit_code print_day(const struct options *options, const json_t *day
 
     for (size_t i = 0; i < json_array_size(chapters); i++)
         add_chapter(table, json_array_get(chapters, i));
-    if (options->form == OUTPUT_CSV)
+    if (options->form == OUTPUT_CSV) {
+        day_note_former_rates(options, day);
+        day_note_expired(options, chapters);
         return table_print(table);
-    print_heading(day);
+    }
+    print_heading(options, day);
     whole &= json_array_size(chapters) != 0;
     if (whole) {
         fputc('\n', stdout);
@@ -195,6 +187,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
         for (size_t i = 0; i < json_array_size(chapters); i++)
             print_remarks(json_array_get(chapters, i), json_text(day, "date"));
     }
+    day_note_expired(options, chapters);
     for (size_t i = 0; i < json_array_size(missing); i++)
         if (whole || strcmp(state_of(day), "closed") == 0)
             print_missing(json_array_get(missing, i), day);
@@ -211,6 +204,11 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
 
     if (code != EXIT_OK)
         return code;
+    if (strcmp(command, "days.declare") == 0 &&
+        json_is_true(json_object_get(day, "large_rates")))
+        report_warning(options,
+                       "a chapter with an older chapterd cannot show rates this large. It "
+                       "counts as usual, and shows its dues after an upgrade.");
     if (options->form != OUTPUT_JSON)
         return print_day(options, day, strcmp(command, "days.show") == 0);
     print_json(stdout, day);
@@ -226,7 +224,8 @@ enum exit_code command_days_list(struct session *session, int argc, char **argv)
         { "FOR", "for", NULL, 0, 0 },
         { "STATE", "state", NULL, 0, 0 },
         { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
-        { "MISSING", "missing", NULL, COLUMN_RIGHT, 0 }
+        { "MISSING", "missing", NULL, COLUMN_RIGHT, 0 },
+        { "RATES CHANGED", "rates_changed", NULL, 0, 0 }
     };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
@@ -244,7 +243,11 @@ enum exit_code command_days_list(struct session *session, int argc, char **argv)
     for (size_t i = 0; i < json_array_size(days); i++) {
         json_t *day = json_array_get(days, i);
         const size_t missing = json_array_size(json_object_get(day, "missing"));
+        const json_t *former = json_object_get(day, "former_rates");
+        const json_t *latest = json_array_get(former, json_array_size(former) - 1);
 
+        (void)json_object_set_new(day, "rates_changed",
+                                  json_sprintf("%.10s", json_text(latest, "until")));
         (void)json_object_set_new(day, "state", json_string(state_of(day)));
         (void)json_object_set_new(
             day, "missing", missing != 0 ? json_integer((json_int_t)missing) : json_null());
@@ -322,6 +325,32 @@ enum exit_code command_days_declare(struct session *session, int argc, char **ar
     if (json_object_size(rates) != 0)
         (void)json_object_set(arguments.args, "rates", rates);
     return ask(session, "days.declare", arguments.args);
+}
+
+enum exit_code command_days_withdraw(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *result = NULL;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
+        !arguments_date(options, arguments.words[0], arguments.args))
+        return EXIT_USAGE;
+    if (!confirm_withdraw(session, arguments.words[0]))
+        return EXIT_FAILED;
+    if ((code = session_request(session, "days.withdraw", arguments.args, &result)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, result);
+    else if (json_is_true(json_object_get(result, "still_counted")))
+        print_line(
+            "withdrew the purpose and the rates of %s. The first of each month remains a "
+            "count date.",
+            json_text(result, "date"));
+    else
+        print_line("withdrew the count date %s", json_text(result, "date"));
+    return EXIT_OK;
 }
 
 enum exit_code command_days_close(struct session *session, int argc, char **argv)

@@ -3,6 +3,7 @@
 #include "client/base/money.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/day_notes.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
@@ -13,8 +14,7 @@
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
-/* Format an amount without its sign.  A spreadsheet could take a leading minus for a
- * formula. */
+/* Format an amount without its sign.  The column says who owes it. */
 static const char *size_of(json_int_t amount, const char *currency, char out[MONEY_TEXT_SIZE])
 {
     return money_format(amount, currency, out) + (amount < 0);
@@ -110,14 +110,17 @@ enum exit_code command_dues(struct session *session, int argc, char **argv)
         (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[1]));
     if ((code = session_request(session, "dues", arguments.args, &dues)) != EXIT_OK)
         return code;
-    if (options->form == OUTPUT_JSON)
+    if (options->form == OUTPUT_JSON) {
         print_json(stdout, dues);
-    else
-        code = arguments.word_count == 2 ? print_statement(options, dues)
-                                         : print_rows(options, dues);
+        return EXIT_OK;
+    }
+    code =
+        arguments.word_count == 2 ? print_statement(options, dues) : print_rows(options, dues);
     if (options->form == OUTPUT_TEXT)
         print_line("in total, HQ %s %s %s", json_count(dues, "total") < 0 ? "owes" : "is owed",
                    size_of(json_count(dues, "total"), json_text(dues, "currency"), text),
                    json_text(dues, "currency"));
+    day_note_expired(options, json_object_get(dues, "rows"));
+    day_note_former_rates(options, dues);
     return code;
 }

@@ -1,160 +1,21 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* roll.c - Implement the `roll` commands, which work with the voter roll of an election. */
+/* roll.c - Implement `roll prove` and `roll check`, which show that a member may vote. */
 #include "proto/roll.h"
-#include "client/base/money.h"
-#include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/certificate.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
-#include "client/output/table.h"
 #include "client/session/session.h"
 #include "proto/date.h"
 #include "proto/tally.h"
-#include "proto/words.h"
 
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
-
-/* --- export ------------------------------------------------------------------------------- */
-
-/* Print a voter list for Belenios.  Belenios accepts each address only once, and reads anything
- * after a comma as a login and a weight. */
-static enum exit_code print_voters(const struct options *options, const json_t *members)
-{
-    json_auto_t *seen = json_object();
-    size_t without = 0;
-
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const char *email = json_text(json_array_get(members, i), "email");
-
-        if (email[0] == '\0' || strchr(email, ',') != NULL ||
-            json_object_get(seen, email) != NULL) {
-            without++;
-            continue;
-        }
-        (void)json_object_set_new(seen, email, json_true());
-        print_escaped(stdout, email);
-        fputc('\n', stdout);
-    }
-    if (without == 0)
-        return EXIT_OK;
-    report_warning(
-        options,
-        "%zu %s left out for having no e-mail address of their own, or for having been removed "
-        "since the count. Run the command without --for to see the whole roll.",
-        without, words_plural(without, "voter was", "voters were"));
-    return EXIT_DIFFERENCES;
-}
-
-enum exit_code command_roll_export(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rule = { "--for", "for", ARGUMENT_TEXT };
-    static const struct table_column columns[] = { { "NUMBER", "number", NULL, 0, 0 },
-                                                   { "ID", "id", NULL, 0, 0 },
-                                                   { "KIND", "kind", NULL, 0, 0 },
-                                                   { "NAME", "name", NULL, 0, 0 },
-                                                   { "EMAIL", "email", NULL, 0, 0 } };
-    struct options options = *session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_auto_t *args = json_object();
-    json_auto_t *members = NULL;
-    const char *form;
-    enum exit_code code;
-
-    if (!arguments_parse(&options, argc, argv, &rule, 1, 1, 1, &arguments) ||
-        !arguments_date(&options, arguments.words[0], args))
-        return EXIT_USAGE;
-    form = json_text(arguments.args, "for");
-    if (form[0] != '\0' && strcmp(form, "plain") != 0 && strcmp(form, "belenios") != 0) {
-        report_error(&options, "use --for plain or --for belenios",
-                     "\"%s\" is not a known format for a voter roll", form);
-        return EXIT_USAGE;
-    }
-    if ((code = answer_gather(session, "roll.list", args, "members", &members)) != EXIT_OK)
-        return code;
-    if (options.form == OUTPUT_JSON) {
-        print_json(stdout, members);
-        return EXIT_OK;
-    }
-    options.form = OUTPUT_CSV;
-    return strcmp(form, "belenios") == 0
-               ? print_voters(&options, members)
-               : table_print_objects(&options, columns, COUNT_OF(columns), members);
-}
-
-/* --- quorum ------------------------------------------------------------------------------- */
-
-/* Parse "10%" or "33.34" into hundredths of a percent, in the same way as cents. */
-static bool read_percent(const struct options *options, const char *word, int64_t *out)
-{
-    const size_t size = strcspn(word, "%");
-    char number[16];
-
-    if (strlen(word) <= size + 1 &&
-        slice_copy_text(slice_of(word, size), number, sizeof number) &&
-        money_parse(number, "EUR", out) && *out > 0 && *out <= 10000)
-        return true;
-    report_error(options, "use a value such as 10% or 33.34%",
-                 "\"%s\" is not a percentage above 0 and at most 100", word);
-    return false;
-}
-
-enum exit_code command_roll_quorum(struct session *session, int argc, char **argv)
-{
-    const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_auto_t *without = json_array();
-    json_auto_t *result = NULL;
-    json_auto_t *day = NULL;
-    const json_t *chapters;
-    json_int_t individuals;
-    int64_t share;
-    enum exit_code code;
-
-    if (!arguments_parse(options, argc, argv, NULL, 0, 2, 2, &arguments) ||
-        !arguments_date(options, arguments.words[0], arguments.args) ||
-        !read_percent(options, arguments.words[1], &share))
-        return EXIT_USAGE;
-    if ((code = session_request(session, "days.show", arguments.args, &day)) != EXIT_OK)
-        return code;
-    if (!json_is_true(json_object_get(day, "closed"))) {
-        report_error(options, "run chapterctl days close DATE at HQ",
-                     "%s is not closed yet, so its figures may still change",
-                     arguments.words[0]);
-        return EXIT_FAILED;
-    }
-    chapters = json_object_get(day, "chapters");
-    for (size_t i = 0; i < json_array_size(chapters); i++)
-        if (json_text(json_array_get(chapters, i), "roll")[0] == '\0')
-            (void)json_array_append_new(
-                without, json_string(json_text(json_array_get(chapters, i), "chapter")));
-    individuals = (uint32_t)json_count(day, "individuals");
-    result = json_pack("{sssIsIsO}", "date", arguments.words[0], "individuals", individuals,
-                       "quorum", (individuals * share + 9999) / 10000, "without_roll", without);
-    if (options->form == OUTPUT_JSON) {
-        print_json(stdout, result);
-        return EXIT_OK;
-    }
-    print_line("the quorum is %" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
-               " %s counted on %s",
-               json_count(result, "quorum"), json_count(result, "individuals"),
-               json_plural(result, "individuals", "individual", "individuals"),
-               arguments.words[0]);
-    for (size_t i = 0;
-         i < json_array_size(without) && strcmp(json_text(day, "for"), "election") == 0; i++)
-        print_line("%s is included in this figure but has no voter roll, so its members cannot "
-                   "get proofs",
-                   json_string_value(json_array_get(without, i)));
-    return EXIT_OK;
-}
-
-/* --- proofs ------------------------------------------------------------------------------- */
 
 enum exit_code command_roll_prove(struct session *session, int argc, char **argv)
 {

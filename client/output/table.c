@@ -344,6 +344,17 @@ void table_print_csv_field(FILE *stream, const char *text)
     free(escaped);
 }
 
+/* Check for a negative number such as -12.50.  A spreadsheet reads it as a number, never as a
+ * formula. */
+static bool is_negative_number(const char *text)
+{
+    const size_t whole = text[0] == '-' ? strspn(text + 1, "0123456789") : 0;
+    const char *rest = text + 1 + whole;
+
+    return whole != 0 && (rest[0] == '\0' ||
+                          (rest[0] == '.' && rest[1 + strspn(rest + 1, "0123456789")] == '\0'));
+}
+
 static void print_csv(const struct table *table)
 {
     const size_t columns = scols_table_get_ncols(table->scols);
@@ -365,7 +376,11 @@ static void print_csv(const struct table *table)
 
             if (j > 0)
                 fputc(',', stdout);
-            table_print_csv_field(stdout, text == NULL ? "" : text);
+            if (text != NULL && is_negative_number(text) &&
+                scols_column_is_right(scols_table_get_column(table->scols, j)))
+                fputs(text, stdout);
+            else
+                table_print_csv_field(stdout, text == NULL ? "" : text);
         }
         fputc('\n', stdout);
     }

@@ -21,7 +21,7 @@ struct table_column {
     unsigned flags;
     unsigned rank; /* a narrow terminal hides the highest rank first; 0: never hidden */
 };
-#define COLUMN_RIGHT 1u   /* numbers */
+#define COLUMN_RIGHT 1u   /* numbers; in CSV, a negative one is not marked as text */
 #define COLUMN_VERBOSE 2u /* only with -v */
 #define COLUMN_SHRINKS 4u /* may be cut short on a narrow terminal: names */
 

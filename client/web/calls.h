@@ -18,6 +18,7 @@
     X("days.declare", "date purpose currency rates", true)                                     \
     X("days.list", "", false)                                                                  \
     X("days.show", "date", false)                                                              \
+    X("days.withdraw", "date", true)                                                           \
     X("dues", "date chapter", false)                                                           \
     X("explain", "chapter", false)                                                             \
     X("health", "chapter", false)                                                              \

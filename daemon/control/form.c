@@ -6,6 +6,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
+#include "proto/currency.h"
 #include "proto/words.h"
 
 #include <stdio.h>
@@ -18,6 +19,17 @@ enum status form_wrong(struct request *request, const char *name, const char *ob
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %.*s", (int)strcspn(command, "."),
                    command);
     return request_error(request, USAGE, remedy, "\"%s\" %s", name, objection);
+}
+
+enum status form_currency(struct request *request, struct slice code)
+{
+    char quote[CONTROL_QUOTE_SIZE];
+
+    if (currency_valid(code))
+        return OK;
+    return request_error(request, USAGE, "use the ISO 4217 code, such as EUR, USD or JPY",
+                         "\"%s\" is not a currency code. Nothing was changed.",
+                         request_quote(code, quote));
 }
 
 static enum status unknown(struct request *request, struct slice name, const char *const *names,

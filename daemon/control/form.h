@@ -21,6 +21,8 @@ enum status form_text(struct request *request, const char *name, size_t size_max
 enum status form_date(struct request *request, const char *name, int32_t *value) MUST_CHECK;
 /* Set the error '"NAME" objection' and return USAGE. */
 enum status form_wrong(struct request *request, const char *name, const char *objection);
+/* Refuse a currency that is not in ISO 4217. */
+enum status form_currency(struct request *request, struct slice code) MUST_CHECK;
 
 /* Like server_may_write(), but can restrict the command to HQ.  hq_alone completes the error
  * message "only HQ ...".  It is NULL if chapters may run the command too. */

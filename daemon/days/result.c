@@ -19,7 +19,10 @@
 
 #include "proto/certificate.h"
 
-#define RESULT_SIZE(count) (ENVELOPE_SIZE_MAX + 128 + (count) * (CODE_SIZE + DAY_MARK_SIZE + 3))
+#define RATES_SIZE 48 /* one set of rates, with its key or its time */
+#define RESULT_SIZE(count)                                                                     \
+    (ENVELOPE_SIZE_MAX + 128 + (1 + DAY_FORMER_MAX) * RATES_SIZE +                             \
+     (count) * (CODE_SIZE + DAY_MARK_SIZE + 3))
 _Static_assert(RESULT_SIZE(ORIGINS_MAX) <= RECORD_SIZE_MAX, "a result is one record");
 
 static enum status put_day(struct node *node, const struct day *day)
@@ -38,14 +41,13 @@ static enum status put_day(struct node *node, const struct day *day)
     return collect_turn(node);
 }
 
-enum status result_declare(struct node *node, const struct day_terms *terms)
+enum status result_declare(struct node *node, const struct day *day)
 {
-    const struct day day = { .result.terms = *terms };
     const enum status status = publish_make_room(node, 1, RESULT_SIZE(0));
 
     if (status == TOO_LARGE)
         return status;
-    return turn_check(node, status == OK ? put_day(node, &day) : status);
+    return turn_check(node, status == OK ? put_day(node, day) : status);
 }
 
 static enum status get_tally(struct node *node, const struct day *day, size_t index, bool by_hq,

@@ -55,6 +55,11 @@ int32_t calendar_next(const struct calendar *calendar, int32_t after)
                : first;
 }
 
+bool calendar_is_count_date(const struct calendar *calendar, int32_t date)
+{
+    return calendar_next(calendar, date - 1) == date;
+}
+
 /* Find or add the entry for a record of that date. Return NULL if the record has the wrong id
  * or the calendar is full. */
 static struct calendar_day *enter(struct node *node, const struct change *change, int32_t date)
@@ -83,7 +88,7 @@ static void read_change(struct node *node, const struct change *change)
     struct tally_record record;
     struct day day;
 
-    if (change->type == RECORD_DAY && day_read(value, &day) == OK &&
+    if (change->type == RECORD_DAY && day_read(value, &day) == OK && !day.withdrawn &&
         (entry = enter(node, change, day.result.terms.date)) != NULL)
         entry->purpose = day.result.terms.purpose;
     if (change->type == RECORD_TALLY && tally_record_read(value, &record) == OK &&
@@ -151,4 +156,13 @@ enum status calendar_get_row(struct node *node, enum record_type type, const cha
                    !value_is_removal(out->value[TIER_FEDERATION])
                ? OK
                : NOT_FOUND;
+}
+
+bool calendar_is_withdrawn(struct node *node, int32_t date)
+{
+    struct store_row row;
+    struct day day;
+
+    return calendar_get_row(node, RECORD_DAY, "hq", "hq", date, &row) == OK &&
+           day_read(row.value[TIER_FEDERATION], &day) == OK && day.withdrawn;
 }

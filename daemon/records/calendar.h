@@ -39,6 +39,11 @@ bool calendar_is_opened(const struct calendar *calendar, int32_t date);
 /* Return the first count date after `after`. Up to the latest opened date, only opened dates
  * qualify. After it, the first of each month and the declared dates do. */
 int32_t calendar_next(const struct calendar *calendar, int32_t after);
+/* Check whether the date qualifies for calendar_next(). */
+bool calendar_is_count_date(const struct calendar *calendar, int32_t date);
+/* Check whether HQ has canceled its declaration of the date. The first of a month remains a
+ * count date even then. */
+bool calendar_is_withdrawn(struct node *node, int32_t date);
 
 /* Get the row of a tally or a count date from the origin's feed. Return NOT_FOUND if there is
  * none. */

@@ -31,6 +31,7 @@
     X("days.list", "list past and upcoming count dates")                                       \
     X("days.show", "show each chapter's figures for a count date")                             \
     X("days.declare", "declare or change a count date (HQ only)")                              \
+    X("days.withdraw", "cancel a count date that has not begun (HQ only)")                     \
     X("days.open", "open a count date when HQ does not trust its clock (HQ only)")             \
     X("days.close", "close a count date permanently (HQ only)")                                \
     X("days.certificate", "return the certificate of a closed count date")                     \

@@ -34,8 +34,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
     if (tally_record_read(bytes, &record) == OK)
         ASSERT(record.tally.active[0] == record.figures.by_status[0][MEMBER_ACTIVE - 1]);
-    if (day_read(bytes, &day) == OK)
-        ASSERT(day_dues(&day.result.terms, day.result.active) != INT64_MIN);
+    if (day_read(bytes, &day) == OK && day_dues_fit(&day.result.terms, day.result.active))
+        ASSERT(day_dues(&day.result.terms, day.result.active) <= DAY_DUES_MAX);
     if (certificate_check(bytes, &certificate) ==
         NULL) /* nobody but the example's keys signs */
         ASSERT(kinds_sum(certificate.result.active) == 9);

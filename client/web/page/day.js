@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day.js - one day: who has signed which figure, its closing, its certificate and its dues. */
-import { markDay, purposeOf } from "./days.js";
-import { el, fill, fillText, update } from "./dom.js";
+import { declare, markDay, purposeOf, rateFields } from "./days.js";
+import { el, fill, fillText, replace, update } from "./dom.js";
 import { kinds } from "./fields.js";
-import { _, date, moneyIn, number } from "./language.js";
+import { _, date, moneyIn, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, say, trouble } from "./message.js";
-import { figures, mark, save, table } from "./pieces.js";
+import { figures, form, mark, save, table } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
 
 const nameCell = (row) => el("bdi", {}, row.name || row.chapter);
@@ -33,6 +33,51 @@ function drawTallies(day, nameOf) {
         [_("Chapter"), nameCell], [_("State"), markTally],
         [_("Members"), (row) => "memberships" in row && number(row.memberships), "figure"],
     ], [...absent, ...day.chapters].sort((a, b) => lacks(b) - lacks(a)))];
+}
+
+function drawExpired(day) {
+    const rows = day.chapters.filter((row) => row.counted_by && row.lapses_waiting > 0);
+
+    return rows.length > 0 && el("ul", { class: "alarms expired" }, rows.map((row) =>
+        el("li", { class: "warning" }, el("p", {}, fill(
+            n_("{name}: the count includes {count} membership that had expired before the count date.",
+               "{name}: the count includes {count} memberships that had expired before the count date.",
+               row.lapses_waiting),
+            { name: row.name || row.chapter, count: number(row.lapses_waiting) })))));
+}
+
+function drawWithdrawal(day) {
+    return el("div", { class: "tools" }, action(_("Withdraw this count date"), async () => {
+        if (confirm(_("A withdrawn count date can be declared again only until 7 days before it. The"
+          + " first of a month is still counted, without a purpose or rates. Withdraw it?"))) {
+            await ask("days.withdraw", { date: day.date });
+            location.hash = "#/days";
+        }
+    }));
+}
+
+function drawRatesForm(when, redraw) {
+    return el("details", {}, el("summary", {}, _("Change the rates")),
+        el("p", {}, _("Rates that you leave empty stay as they are, unless you change the currency."
+          + " Chapters will see the former rates too.")),
+        form(rateFields(), _("Save the rates"), async (values) => {
+            await declare({ date: when, ...values });
+            await redraw();
+        }));
+}
+
+const moneyOf = async (currency) => moneyIn(currency, (await ask("currency", { currency })).decimals);
+
+async function drawFormerRates(day) {
+    const describe = async ({ currency, rates, until }) => {
+        const money = currency && await moneyOf(currency);
+        const before = money && Object.entries(kinds).map(([kind, text]) => `${text} ${money(rates[kind])}`);
+
+        return el("li", {}, fill(_("Headquarters changed the rates on {date}. Former rates: {rates}"),
+                                 { date: date(until.slice(0, 10)), rates: before?.join(", ") ?? _("No dues") }));
+    };
+
+    return el("ul", { class: "former-rates" }, await Promise.all([...day.former_rates].reverse().map(describe)));
 }
 
 function drawClosing(day, nameOf, redraw) {
@@ -66,7 +111,7 @@ function drawCertificate(day, page) {
 
 /* At a chapter: its own statement. */
 async function drawDues(day, page) {
-    const money = moneyIn(day.currency, (await ask("currency", { currency: day.currency })).decimals);
+    const money = await moneyOf(day.currency);
     const counted = day.closed && (page.isHq || day.chapters.some((row) => row.chapter === page.chapter));
     const dues = counted && await ask("dues", { date: day.date,
                                                 chapter: page.isHq ? undefined : page.chapter });
@@ -89,20 +134,29 @@ async function drawDues(day, page) {
 
 export async function showDay(main, page, when) {
     const nameOf = await chapterNames();
+    const mayChange = page.isHq && !page.readOnly;
+    const shown = el("div", {});
+    /* The form is outside the part that is redrawn, so that typing is not interrupted. */
+    const ratesForm = drawRatesForm(when, () => redraw());
     const redraw = async () => {
         const day = await ask("days.show", { date: when });
 
-        update(main,
+        ratesForm.hidden = day.closed;
+        update(shown,
                el("div", { class: "apart" },
                   el("div", {}, el("h1", {}, date(day.date)),
                      el("p", { class: "tools" }, markDay(day), el("span", { class: "detail" }, purposeOf(day)))),
                   day.opened && figures([_("Members"), day.memberships],
                                         [_("Organizations"), day.organizations])),
-               day.opened && !day.closed && page.isHq && !page.readOnly && drawClosing(day, nameOf, redraw),
+               drawExpired(day),
+               mayChange && day.opened && !day.closed && drawClosing(day, nameOf, redraw),
+               mayChange && !day.opened && (day.for || !day.date.endsWith("-01")) && drawWithdrawal(day),
                day.closed && drawCertificate(day, page),
                day.currency && await drawDues(day, page).catch(trouble),
+               day.former_rates?.length > 0 && await drawFormerRates(day),
                day.opened && drawTallies(day, nameOf));
     };
 
-    await follow(main, page, redraw);
+    await follow(shown, page, redraw);
+    replace(main, shown, mayChange && ratesForm);
 }

@@ -24,26 +24,44 @@ export function markDay(day) {
         : mark("warn", fill(_("Missing: {count}"), { count: number(day.missing.length) }));
 }
 
-/* "12.50" or "12,50" in the smallest unit, by its digits: nothing is rounded. */
+/* Convert "12.50", "12,50" or "25,000,000" to the smallest unit, without rounding.  Refuse
+ * "1,250", in which the comma could separate either thousands or decimals. */
 function readAmount(text, decimals) {
-    const [, whole, part = ""] = text.match(/^(-?\d{1,9})(?:[.,](\d+))?$/) ?? [];
+    const grouped = /^-?[1-9]\d{0,2}((,\d{3}){2,}|(,\d{3})+\.\d+)$/.test(text);
+    const plain = grouped ? text.replaceAll(",", "") : text;
+    const [, whole, part = ""] = plain.match(/^(-?\d{1,15})(?:[.,](\d+))?$/) ?? [];
 
-    if (whole === undefined || part.length > decimals) {
+    if (whole === undefined || part.length > decimals || /^-?[1-9]\d{0,2},\d{3}$/.test(text)) {
         throw new Error(fillText(_("{text} is not a valid amount. Write it like this: {example}"),
                                  { text, example: (1250).toFixed(decimals) }));
     }
     return Number(whole + part.padEnd(decimals, "0"));
 }
 
-async function declare({ date: day, purpose, currency: typed, ...amounts }) {
+/* In a currency with three decimals, ask whether "1.250" was meant as 1250. */
+const isMeant = (text) => !/^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ||
+    confirm(fillText(_("The point in {text} will be read as a decimal point, not as a thousands"
+      + " separator. Continue?"), { text }));
+
+/* Declare a count date, or change one, from the values of a form. */
+export async function declare({ date: day, purpose, currency: typed, ...amounts }) {
     const currency = typed?.toUpperCase();
     const { decimals } = await ask("currency", { currency });
     const rates = Object.entries(amounts).map(([kind, text]) => [kind, readAmount(text, decimals)]);
 
-    await ask("days.declare", { date: day, purpose, currency,
-                                rates: rates.length > 0 ? Object.fromEntries(rates) : undefined });
-    location.hash = `#/day/${day}`;
+    if (Object.values(amounts).every(isMeant)) {
+        await ask("days.declare", { date: day, purpose, currency,
+                                    rates: rates.length > 0 ? Object.fromEntries(rates) : undefined });
+        location.hash = `#/day/${day}`;
+    }
 }
+
+export const rateFields = () => [
+    field("currency", _("Currency, such as EUR"), { maxlength: 3 }),
+    Object.entries(kinds).map(([kind, text]) => field(kind, text, { inputmode: "decimal" })),
+];
+
+export const markRates = (day) => day.former_rates?.length > 0 && mark("warn", _("Rates changed"));
 
 function drawForm() {
     return el("details", {}, el("summary", {}, _("Declare a count date")),
@@ -51,8 +69,7 @@ function drawForm() {
           + " amount that a chapter owes for each kind of member.")),
         form([field("date", _("Date"), { type: "date", required: true }),
               field("purpose", _("Purpose"), {}, Object.entries(purposes)),
-              field("currency", _("Currency, such as EUR"), { maxlength: 3 }),
-              Object.entries(kinds).map(([kind, text]) => field(kind, text, { inputmode: "decimal" }))],
+              rateFields()],
              _("Declare this count date"), declare));
 }
 
@@ -62,7 +79,7 @@ export async function showDays(main, page) {
     await follow(list, page, async () => update(list, table(_("Count dates"), [
         [_("Date"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date))],
         [_("State"), markDay],
-        [_("Purpose"), purposeOf],
+        [_("Purpose"), (day) => [purposeOf(day), " ", markRates(day)]],
         [_("Members"), (day) => day.opened && number(day.memberships), "figure"],
     ], (await ask("days.list")).days.reverse())), LOOK_MS);
     replace(main, el("h1", {}, _("Count dates")),

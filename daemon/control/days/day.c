@@ -33,6 +33,13 @@ void day_write_date(struct mp_writer *writer, const char *key, int32_t date)
     mp_write_key_text(writer, key, date_format(date, text));
 }
 
+uint64_t day_expired(const struct tally_record *record)
+{
+    const uint64_t counted = kinds_sum(record->tally.active);
+
+    return record->waiting < counted ? record->waiting : counted;
+}
+
 enum status day_await_ledger(struct request *request)
 {
     struct node *node = request->node;
@@ -63,7 +70,12 @@ enum status day_of_request(struct request *request, enum day_stage stage,
         return request_store_error(request, status);
     (void)date_format(date, text);
     if (!out->opened && calendar_find(node->calendar, date) == NULL) {
-        if (date != date_of_month(date_month(date)))
+        const bool monthly = date == date_of_month(date_month(date));
+
+        if (!monthly && out->day.withdrawn)
+            return request_error(request, NOT_FOUND, "chapterctl days list",
+                                 "%s is not a count date because HQ has withdrawn it", text);
+        if (!monthly)
             return request_error(request, NOT_FOUND, "chapterctl days list",
                                  "%s is not a count date. Members are counted on the first of "
                                  "each month and on dates that HQ declares.",
@@ -232,7 +244,7 @@ static void write_line(struct request *request, const struct line *line, const c
     write_text(writer, "counted_by", by_hq ? "hq" : line->held ? "chapter" : NULL);
     mp_write_key_uint(writer, "countries", countries);
     mp_write_key_uint(writer, "individuals", tally->active[KIND_INDIVIDUAL - 1]);
-    mp_write_key_uint(writer, "lapses_waiting", record->waiting);
+    mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
     mp_write_key_uint(writer, "memberships", kinds_sum(tally->active));
     mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
     mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
@@ -250,6 +262,7 @@ struct sum {
     uint64_t active[KINDS];
     size_t lines; /* chapters that have figures */
     size_t missing;
+    uint64_t waiting; /* counted members whose membership had expired */
     const char *problems[ORIGINS_MAX];
 };
 
@@ -264,6 +277,7 @@ static enum status add_up(struct node *node, const struct day *day, struct sum *
             return status;
         out->problems[i] = problem_of(node, day, &line);
         out->missing += out->problems[i] != NULL;
+        out->waiting += line.held ? day_expired(&line.entry.record) : 0;
         out->lines += line.held || line.has_own;
         for (int kind = 0; kind < KINDS && line.held; kind++)
             out->active[kind] += line.entry.record.tally.active[kind];
@@ -290,6 +304,19 @@ static void write_rates(struct mp_writer *writer, const struct day_terms *terms)
     }
 }
 
+void day_write_former_rates(struct mp_writer *writer, const struct day *day)
+{
+    mp_write_text(writer, "former_rates");
+    mp_write_array(writer, day->former_count);
+    for (size_t i = 0; i < day->former_count; i++) {
+        const size_t map = mp_map_begin(writer);
+        write_text(writer, "currency", day->former[i].terms.currency);
+        write_rates(writer, &day->former[i].terms);
+        write_time(writer, "until", day->former[i].until_s);
+        mp_map_end(writer, map);
+    }
+}
+
 /* Write the keys that sort after "chapters". */
 static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
                           const struct sum *sum)
@@ -301,7 +328,10 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     write_text(writer, "currency", terms->currency);
     day_write_date(writer, "date", terms->date);
     write_text(writer, "for", day_purpose_name(terms->purpose));
+    day_write_former_rates(writer, &held->day);
     mp_write_key_uint(writer, "individuals", sum->active[KIND_INDIVIDUAL - 1]);
+    mp_write_key_uint(writer, "lapses_waiting", sum->waiting);
+    mp_write_key_bool(writer, "large_rates", day_rates_are_large(terms));
     mp_write_key_uint(writer, "memberships", sum->active[0] + sum->active[1] + sum->active[2]);
     mp_write_text(writer, "missing");
     mp_write_array(writer, sum->missing);

@@ -19,7 +19,17 @@ enum status day_of_request(struct request *request, enum day_stage stage,
                            struct ledger_day *out) MUST_CHECK;
 /* Write the reply of "days.show". */
 enum status day_show(struct request *request, struct mp_writer *writer) MUST_CHECK;
+/* Refuse the request unless this node is HQ and may write. */
+enum status day_may_act(struct request *request) MUST_CHECK;
+/* Reply to a change that ended with `status`: show the count date, or explain a full feed. */
+enum status day_answer(struct request *request, enum status status,
+                       struct mp_writer *writer) MUST_CHECK;
 
+/* Return how many counted memberships had expired.  A chapter could claim any number, so limit
+ * it to the members counted. */
+uint64_t day_expired(const struct tally_record *record);
+/* Write the key "former_rates". */
+void day_write_former_rates(struct mp_writer *writer, const struct day *day);
 void day_write_date(struct mp_writer *writer, const char *key, int32_t date);
 
 #endif

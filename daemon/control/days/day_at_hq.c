@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_at_hq.c - Handle "days.declare", "days.open" and "days.close", which only HQ may run. */
+/* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
@@ -21,127 +21,23 @@
 #include <string.h>
 
 #define OPEN_WAIT_MS 120000
-#define AHEAD_YEARS_MAX 5 /* catches typos, since a count date cannot be withdrawn */
 
-static enum status may_act(struct request *request)
+enum status day_may_act(struct request *request)
 {
     if (!request->node->self->is_hq)
         return request_error(request, REFUSED,
                              "ask HQ. To see the existing count dates: chapterctl days list",
-                             "only HQ can declare, open and close count dates");
+                             "only HQ can declare, withdraw, open and close count dates");
     return server_may_write(request);
 }
 
-static enum status answer(struct request *request, enum status status, struct mp_writer *writer)
+enum status day_answer(struct request *request, enum status status, struct mp_writer *writer)
 {
     if (status == TOO_LARGE)
         return request_error(request, status,
                              "chapterctl chapters edit hq --records-max N --bytes-max SIZE",
                              "HQ's own data has reached its size limit");
     return status == OK ? day_show(request, writer) : status;
-}
-
-/* --- declaring ---------------------------------------------------------------------------- */
-
-static enum status read_rates(struct request *request, struct day_terms *out)
-{
-    static const char remedy[] =
-        "--currency EUR --rate individual=12.50 --rate organization=300";
-    const struct argument *currency = ARGUMENT(request, currency);
-    const struct argument *rates = ARGUMENT(request, rates);
-    struct slice last = SLICE_NONE;
-    char quote[CONTROL_QUOTE_SIZE];
-    struct mp_reader reader;
-
-    if (!currency->given && !rates->given &&
-        (out->purpose != FOR_DUES || out->currency[0] != '\0'))
-        return OK;
-    if (!currency->given || !rates->given)
-        return request_error(request, USAGE, remedy, "dues need a currency and rates");
-    if (!slice_is_text(currency->text, out->currency))
-        memset(out->rates, 0, sizeof out->rates);
-    if (!slice_copy_text(currency->text, out->currency, sizeof out->currency) ||
-        strspn(out->currency, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != 3)
-        return request_error(request, USAGE, remedy,
-                             "\"%s\" is not a three-letter currency code",
-                             request_quote(currency->text, quote));
-    mp_reader_init(&reader, rates->text);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const enum member_kind kind = member_kind_of(name);
-        const int64_t rate = mp_read_int(&reader);
-
-        if (kind == KIND_NONE)
-            return request_error(
-                request, USAGE, remedy,
-                "\"%s\" is not a kind of member (individual, organization or affiliate)",
-                request_quote(name, quote));
-        if (reader.status != OK || rate < -INT32_MAX || rate > INT32_MAX)
-            return request_error(request, USAGE, remedy,
-                                 "a rate can be at most %d in the currency's smallest unit",
-                                 INT32_MAX);
-        out->rates[kind - 1] = (int32_t)rate;
-    }
-    if (out->purpose == FOR_NOTHING)
-        out->purpose = FOR_DUES;
-    return OK;
-}
-
-/* Keep the declared terms that the request omits, so that correcting a rate does not cancel an
- * election. */
-static enum status read_terms(struct request *request, struct day_terms *out)
-{
-    const int32_t date = (int32_t)ARGUMENT(request, date)->number;
-    const struct argument *purpose = ARGUMENT(request, purpose);
-    struct ledger_day held;
-    const enum status status = ledger_get_day(request->node, date, &held);
-
-    if (status != OK)
-        return request_store_error(request, status);
-    *out = held.day.result.terms;
-    out->date = date;
-    if (purpose->given && (out->purpose = day_purpose_of(purpose->text)) == FOR_COUNT)
-        return request_error(request, USAGE, "chapterctl help days declare",
-                             "the purpose of a count date must be dues, election or report");
-    return read_rates(request, out);
-}
-
-/* R23.2 */
-enum status control_days_declare(struct request *request, struct mp_writer *writer)
-{
-    struct day_terms terms = { .date = 0 };
-    const struct calendar *calendar = calendar_of(request->node);
-    const int32_t today = day_start_today();
-    const int32_t earliest =
-        (today > calendar->newest ? today : calendar->newest) + DAY_NOTICE_DAYS;
-    char remedy[CONTROL_TEXT_SIZE];
-    char text[DATE_TEXT_SIZE];
-    enum status status;
-
-    if ((status = read_terms(request, &terms)) != OK || (status = may_act(request)) != OK)
-        return status;
-    if (today == 0)
-        return request_error(request, REFUSED, "set this machine's clock",
-                             "this machine's clock shows a date before 2024");
-    if (terms.date < earliest) {
-        (void)snprintf(remedy, sizeof remedy, "choose %s or a later date",
-                       date_format(earliest, text));
-        return request_error(
-            request, REFUSED, remedy,
-            "a count date must be declared or changed at least %d days in advance, so that a "
-            "chapter that is offline for a week still learns of it",
-            DAY_NOTICE_DAYS);
-    }
-    if (terms.date > today + AHEAD_YEARS_MAX * 366)
-        return request_error(request, REFUSED, "check the year and this machine's clock",
-                             "%s is more than %d years in the future",
-                             date_format(terms.date, text), AHEAD_YEARS_MAX);
-    if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, terms.date) == NULL)
-        return request_error(
-            request, REFUSED, "use the first of a month, which is always a count date",
-            "no more count dates can be declared because there are already %zu",
-            calendar->count);
-    return answer(request, result_declare(request->node, &terms), writer);
 }
 
 /* --- opening ------------------------------------------------------------------------------ */
@@ -166,10 +62,10 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
                              date_format(date, text));
     if (node->self->is_hq)
         day_start_confirm(node, date);
-    if ((status = may_act(request)) != OK)
+    if ((status = day_may_act(request)) != OK)
         return status;
     if (node->day_start->no_room)
-        return answer(request, TOO_LARGE, writer);
+        return day_answer(request, TOO_LARGE, writer);
     if (turn_now(node) >= request->arrived_ms + OPEN_WAIT_MS)
         return request_error(request, TIMEOUT, "chapterctl status",
                              "the count could not be started yet");
@@ -252,6 +148,30 @@ static enum status check_without(struct request *request, const struct day *day,
                          codes, used < sizeof codes ? "" : "...");
 }
 
+static enum status check_dues(struct request *request, const struct day *day,
+                              const bool without[ORIGINS_MAX])
+{
+    uint32_t active[KINDS] = { 0 }; /* result_close() refuses a sum that would wrap */
+
+    for (size_t i = 0; i < day->result.count; i++) {
+        struct ledger_entry entry;
+        const enum status status =
+            ledger_get(request->node, day->result.terms.date, day->tallies[i].code,
+                       without[i] ? LEDGER_HQ_DRAFT : LEDGER_FIRST, &entry);
+
+        if (status != OK)
+            return request_store_error(request, status);
+        for (int kind = 0; kind < KINDS; kind++)
+            active[kind] += entry.record.tally.active[kind];
+    }
+    if (day_dues_fit(&day->result.terms, active))
+        return OK;
+    return request_error(request, REFUSED,
+                         "chapterctl help days declare   (shows how to correct the rates)",
+                         "the dues at these rates are too large to compute exactly. The count "
+                         "date is still open.");
+}
+
 enum status control_days_close(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
@@ -260,7 +180,7 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
     struct ledger_day held;
     enum status status;
 
-    if ((status = may_act(request)) != OK ||
+    if ((status = day_may_act(request)) != OK ||
         (status = day_of_request(request, DAY_OPENED, &held)) != OK)
         return status;
     if (held.day.closed)
@@ -276,7 +196,8 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
                KEY_SIZE) != 0)
         return request_error(request, REFUSED, "try again in a second",
                              "HQ's signing key is being replaced");
-    if ((status = check_without(request, &held.day, without)) != OK)
+    if ((status = check_without(request, &held.day, without)) != OK ||
+        (status = check_dues(request, &held.day, without)) != OK)
         return status;
-    return answer(request, result_close(node, &held.day, without), writer);
+    return day_answer(request, result_close(node, &held.day, without), writer);
 }

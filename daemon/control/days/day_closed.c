@@ -108,9 +108,11 @@ static void write_amount(struct mp_writer *writer, const char *key, int64_t amou
 }
 
 static void write_statement(struct mp_writer *writer, const struct node *node,
-                            const struct day_terms *terms, const struct tally *tally,
+                            const struct day_terms *terms, const struct tally_record *record,
                             bool by_hq)
 {
+    const struct tally *tally = &record->tally;
+
     const size_t map = mp_map_begin(writer);
     write_amount(writer, "amount", day_dues(terms, tally->active));
     mp_write_key_text(writer, "chapter", tally->code);
@@ -125,9 +127,12 @@ static void write_statement(struct mp_writer *writer, const struct node *node,
         write_amount(writer, "rate", terms->rates[kind]);
         mp_map_end(writer, entry);
     }
+    mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
     mp_write_key_text(writer, "name", roster_name_of(node, tally->code));
     mp_map_end(writer, map);
 }
+
+_Static_assert(DAY_DUES_MAX <= INT64_MAX / ORIGINS_MAX, "the total cannot overflow");
 
 /* HQ owes itself nothing. */
 static bool is_billed(const struct request *request, const char *code)
@@ -142,7 +147,7 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     struct ledger_day held;
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
-    uint64_t total = 0; /* unsigned, so that inconsistent tallies wrap safely */
+    int64_t total = 0;
     size_t rows = 0;
     enum status status = day_of_request(request, DAY_CLOSED, &held);
 
@@ -160,6 +165,7 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "currency", terms->currency);
     day_write_date(writer, "date", terms->date);
+    day_write_former_rates(writer, day);
     mp_write_text(writer, "rows");
     mp_write_array(writer, rows);
     for (size_t i = 0; i < day->result.count; i++) {
@@ -170,10 +176,14 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
             continue;
         if ((status = ledger_get_counting(request->node, day, i, &entry, &slot)) != OK)
             return lacks(request, status, day->tallies[i].code);
-        write_statement(writer, request->node, terms, &entry.record.tally, ledger_is_hqs(slot));
-        total += (uint64_t)day_dues(terms, entry.record.tally.active);
+        if (!day_dues_fit(terms, entry.record.tally.active))
+            return request_error(request, REFUSED, "ask HQ to declare another count date",
+                                 "the dues of %s are too large to compute exactly",
+                                 day->tallies[i].code);
+        write_statement(writer, request->node, terms, &entry.record, ledger_is_hqs(slot));
+        total += day_dues(terms, entry.record.tally.active);
     }
-    write_amount(writer, "total", (int64_t)total);
+    write_amount(writer, "total", total);
     mp_map_end(writer, map);
     return OK;
 }

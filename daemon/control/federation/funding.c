@@ -158,7 +158,7 @@ static enum status read_fields(struct request *request, struct income *out_incom
             request, "amount",
             "is required, can have at most 15 digits, and needs a \"currency\" such as EUR");
     out_income->source = source;
-    return OK;
+    return form_currency(request, slice_of_text(out_income->currency));
 }
 
 enum status control_funding_add(struct request *request, struct mp_writer *writer)

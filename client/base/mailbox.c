@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* mailbox.c - Convert an address's domain to ASCII with libidn2, and hash the address. */
+#include "client/base/mailbox.h"
+#include "proto/text_key.h"
+
+#include <idn2.h>
+#include <stdio.h>
+#include <string.h>
+
+#define ADDRESS_SIZE 1024
+
+bool mailbox_key(struct slice address, uint64_t *out_key)
+{
+    char text[ADDRESS_SIZE + IDN2_DOMAIN_MAX_LENGTH + 1];
+    char *ascii = NULL;
+    char *domain;
+    size_t size;
+    int result;
+
+    if (!slice_copy_text(text_trim(address), text, ADDRESS_SIZE) ||
+        (domain = strrchr(text, '@')) == NULL)
+        return text_key_normalised(address, out_key);
+    domain++;
+    /* A domain that is not a valid name is compared as it is written. */
+    result = idn2_to_ascii_8z(domain, &ascii, IDN2_NFC_INPUT | IDN2_NONTRANSITIONAL);
+    if (result == IDN2_MALLOC)
+        return false;
+    if (result == IDN2_OK) {
+        (void)snprintf(domain, sizeof text - (size_t)(domain - text), "%s", ascii);
+        idn2_free(ascii);
+    }
+    size = strlen(text);
+    return text_key_normalised(slice_of(text, size - (text[size - 1] == '.')), out_key);
+}

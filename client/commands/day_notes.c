@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_notes.c - Report changed rates, and expired memberships that were counted. */
+#include "client/commands/day_notes.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define NOTE_SIZE 512
+
+static void print_note(const struct options *options, const char *text)
+{
+    if (options->form == OUTPUT_TEXT)
+        print_line("%s", text);
+    else
+        report_warning(options, "%s", text);
+}
+
+const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE])
+{
+    const char *currency = json_text(terms, "currency");
+    const json_t *rates = json_object_get(terms, "rates");
+    char rate[3][MONEY_TEXT_SIZE];
+
+    (void)snprintf(out, DAY_RATES_TEXT_SIZE,
+                   "dues in %.3s: %s per individual, %s per organization, %s per affiliate",
+                   currency, money_format(json_count(rates, "individual"), currency, rate[0]),
+                   money_format(json_count(rates, "organization"), currency, rate[1]),
+                   money_format(json_count(rates, "affiliate"), currency, rate[2]));
+    return out;
+}
+
+void day_note_former_rates(const struct options *options, const json_t *day)
+{
+    const json_t *list = json_object_get(day, "former_rates");
+    char rates[DAY_RATES_TEXT_SIZE];
+    char note[NOTE_SIZE];
+
+    for (size_t i = json_array_size(list); i > 0; i--) {
+        const json_t *former = json_array_get(list, i - 1);
+
+        (void)snprintf(
+            note, sizeof note, "HQ changed the rates on %.10s. Before that, there were %s.",
+            json_text(former, "until"),
+            json_text(former, "currency")[0] == '\0' ? "no dues"
+                                                     : day_rates_text(former, rates));
+        print_note(options, note);
+    }
+}
+
+void day_note_expired(const struct options *options, const json_t *chapters)
+{
+    char note[NOTE_SIZE];
+
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
+        const json_t *chapter = json_array_get(chapters, i);
+        const char *counted_by = json_text(chapter, "counted_by");
+
+        if (json_count(chapter, "lapses_waiting") == 0 || counted_by[0] == '\0')
+            continue;
+        (void)snprintf(note, sizeof note,
+                       "%s: the count includes %" JSON_INTEGER_FORMAT
+                       " %s that had expired before the count date%s",
+                       json_text(chapter, "chapter"), json_count(chapter, "lapses_waiting"),
+                       json_plural(chapter, "lapses_waiting", "membership", "memberships"),
+                       strcmp(counted_by, "hq") == 0
+                           ? ", according to the last changes that HQ had received"
+                           : "");
+        print_note(options, note);
+    }
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_notes.h - Print the facts that a reader of a count date's figures must know.
+ *
+ * The commands for count dates, dues and elections share these texts.  In text output, a note is
+ * part of the result, so a printed statement includes it.  With --csv, it is a warning on
+ * standard error. */
+#ifndef CHAPTERCTL_DAY_NOTES_H
+#define CHAPTERCTL_DAY_NOTES_H
+
+#include <jansson.h>
+
+#include "client/base/money.h"
+#include "client/base/options.h"
+
+#define DAY_RATES_TEXT_SIZE (3 * MONEY_TEXT_SIZE + 80)
+
+/* Format the "currency" and "rates" of an object, and return out. */
+const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE]);
+/* Print one note for each of the "former_rates" of a count date or of its dues. */
+void day_note_former_rates(const struct options *options, const json_t *day);
+/* Print one note for each chapter whose figures include expired memberships. */
+void day_note_expired(const struct options *options, const json_t *chapters);
+
+#endif

@@ -1,0 +1,219 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* declare.c - Handle "days.declare" and "days.withdraw", which only HQ may run. */
+#include "daemon/control/commands.h"
+#include "daemon/control/days/day.h"
+#include "daemon/control/form.h"
+#include "daemon/control/request.h"
+#include "daemon/days/days.h"
+#include "daemon/days/ledger.h"
+#include "daemon/days/result.h"
+#include "daemon/io/clock.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/day_start.h"
+#include "daemon/turn/state.h"
+#include "proto/date.h"
+#include "proto/day.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define AHEAD_YEARS_MAX 5 /* catches typos */
+
+static enum status get_today(struct request *request, int32_t *out_today)
+{
+    const int32_t newest = calendar_of(request->node)->newest;
+    const int32_t today = day_start_today();
+
+    if (today == 0)
+        return request_error(request, REFUSED, "set this machine's clock",
+                             "this machine's clock shows a date before 2024");
+    *out_today = today > newest ? today : newest;
+    return OK;
+}
+
+/* --- declaring ---------------------------------------------------------------------------- */
+
+static enum status read_rates(struct request *request, struct day_terms *out)
+{
+    static const char remedy[] =
+        "--currency EUR --rate individual=12.50 --rate organization=300";
+    const struct argument *currency = ARGUMENT(request, currency);
+    const struct argument *rates = ARGUMENT(request, rates);
+    struct slice last = SLICE_NONE;
+    char quote[CONTROL_QUOTE_SIZE];
+    struct mp_reader reader;
+    enum status status;
+
+    if (!currency->given && !rates->given &&
+        (out->purpose != FOR_DUES || out->currency[0] != '\0'))
+        return OK;
+    if (!currency->given || !rates->given)
+        return request_error(request, USAGE, remedy, "dues need a currency and rates");
+    if ((status = form_currency(request, currency->text)) != OK)
+        return status;
+    if (!slice_is_text(currency->text, out->currency))
+        memset(out->rates, 0, sizeof out->rates);
+    (void)slice_copy_text(currency->text, out->currency, sizeof out->currency);
+    mp_reader_init(&reader, rates->text);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const enum member_kind kind = member_kind_of(name);
+        const int64_t rate = mp_read_int(&reader);
+
+        if (kind == KIND_NONE)
+            return request_error(
+                request, USAGE, remedy,
+                "\"%s\" is not a kind of member (individual, organization or affiliate)",
+                request_quote(name, quote));
+        if (reader.status != OK || rate < -DAY_RATE_MAX || rate > DAY_RATE_MAX)
+            return request_error(request, USAGE, remedy,
+                                 "a rate can have at most 15 digits, including its decimals");
+        out->rates[kind - 1] = rate;
+    }
+    if (out->purpose == FOR_NOTHING)
+        out->purpose = FOR_DUES;
+    return OK;
+}
+
+/* Keep the declared terms that the request omits, so that correcting a rate does not cancel an
+ * election. */
+static enum status read_terms(struct request *request, struct day_terms *terms)
+{
+    const struct argument *purpose = ARGUMENT(request, purpose);
+
+    if (purpose->given && (terms->purpose = day_purpose_of(purpose->text)) == FOR_COUNT)
+        return request_error(request, USAGE, "chapterctl help days declare",
+                             "the purpose of a count date must be dues, election or report");
+    return read_rates(request, terms);
+}
+
+/* R23.2: check a declaration that comes with less than the required notice.  To count, a chapter
+ * must know only the date and whether it is for an election. */
+static enum status check_late(struct request *request, const struct ledger_day *held,
+                              const struct day_terms *terms, int32_t earliest)
+{
+    struct node *node = request->node;
+    const bool was_election = held->day.result.terms.purpose == FOR_ELECTION;
+    const bool is_counted =
+        held->opened || (terms->date >= day_start_coming(node) &&
+                         calendar_is_count_date(node->calendar, terms->date));
+    char remedy[CONTROL_TEXT_SIZE];
+    char text[DATE_TEXT_SIZE];
+
+    if (is_counted && was_election)
+        return terms->purpose == FOR_ELECTION
+                   ? OK
+                   : request_error(request, REFUSED, "leave out --for to change only the rates",
+                                   "the purpose of an election can be changed only until %d "
+                                   "days before it",
+                                   DAY_NOTICE_DAYS);
+    if (is_counted && terms->purpose != FOR_ELECTION)
+        return OK;
+    (void)snprintf(remedy, sizeof remedy, "choose %s or a later date",
+                   date_format(earliest, text));
+    return request_error(request, REFUSED, remedy,
+                         "%s must be declared at least %d days in advance, so that a chapter "
+                         "that is offline for a week still learns of it",
+                         is_counted ? "an election" : "a count date", DAY_NOTICE_DAYS);
+}
+
+static enum status check_date(struct request *request, const struct ledger_day *held,
+                              int32_t today)
+{
+    const struct calendar *calendar = request->node->calendar;
+    const int32_t date = held->day.result.terms.date;
+    char text[DATE_TEXT_SIZE];
+
+    (void)date_format(date, text);
+    if (held->day.closed)
+        return request_error(request, REFUSED, "declare another count date",
+                             "%s is closed, so its purpose and its rates are final", text);
+    if (held->opened && days_await_surplus(request->node))
+        return request_error(
+            request, REFUSED, "try again in a minute",
+            "HQ has just recovered, and a chapter may still send back a result "
+            "of this count");
+    if (date > today + AHEAD_YEARS_MAX * 366)
+        return request_error(request, REFUSED, "check the year and this machine's clock",
+                             "%s is more than %d years in the future", text, AHEAD_YEARS_MAX);
+    if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, date) == NULL)
+        return request_error(
+            request, REFUSED, "use the first of a month, which is always a count date",
+            "no more count dates can be declared because there are already %zu",
+            calendar->count);
+    return OK;
+}
+
+/* Replace the terms, and record the rates that chapters may have relied on.  If the change is
+ * late, they may also have relied on there being no dues. */
+static void set_terms(struct day *day, const struct day_terms *terms, bool late)
+{
+    if (!day_rates_equal(&day->result.terms, terms) &&
+        (late || day->result.terms.currency[0] != '\0'))
+        day_keep_rates(day, clock_wall_s());
+    day->result.terms = *terms;
+}
+
+enum status control_days_declare(struct request *request, struct mp_writer *writer)
+{
+    struct day_terms terms;
+    struct ledger_day held;
+    int32_t today = 0;
+    bool late;
+    enum status status = day_await_ledger(request);
+
+    if (status != OK)
+        return status;
+    if ((status = ledger_get_day(request->node, (int32_t)ARGUMENT(request, date)->number,
+                                 &held)) != OK)
+        return request_store_error(request, status);
+    terms = held.day.result.terms;
+    if ((status = read_terms(request, &terms)) != OK || (status = day_may_act(request)) != OK ||
+        (status = get_today(request, &today)) != OK ||
+        (status = check_date(request, &held, today)) != OK)
+        return status;
+    late = terms.date < today + DAY_NOTICE_DAYS;
+    if (late && (status = check_late(request, &held, &terms, today + DAY_NOTICE_DAYS)) != OK)
+        return status;
+    set_terms(&held.day, &terms, late);
+    held.day.withdrawn = false;
+    return day_answer(request, result_declare(request->node, &held.day), writer);
+}
+
+/* --- withdrawing -------------------------------------------------------------------------- */
+
+/* R23.21 */
+enum status control_days_withdraw(struct request *request, struct mp_writer *writer)
+{
+    const struct day_terms none = { .date = (int32_t)ARGUMENT(request, date)->number };
+    char text[DATE_TEXT_SIZE];
+    struct ledger_day held;
+    int32_t today = 0;
+    enum status status;
+
+    if ((status = day_may_act(request)) != OK ||
+        (status = day_of_request(request, DAY_ANY, &held)) != OK ||
+        (status = get_today(request, &today)) != OK)
+        return status;
+    (void)date_format(none.date, text);
+    if (none.date <= today)
+        return request_error(request, REFUSED,
+                             held.day.closed ? "declare another count date"
+                                             : "if you do not need this count, do not close it",
+                             "%s has already begun and cannot be withdrawn", text);
+    if (calendar_find(request->node->calendar, none.date) == NULL)
+        return request_error(request, REFUSED, "chapterctl days list",
+                             "nothing is declared for %s. The first of each month is always a "
+                             "count date.",
+                             text);
+    set_terms(&held.day, &none, false);
+    held.day.withdrawn = true;
+    if ((status = result_declare(request->node, &held.day)) != OK)
+        return day_answer(request, status, writer);
+    const size_t map = mp_map_begin(writer);
+    day_write_date(writer, "date", none.date);
+    mp_write_key_bool(writer, "still_counted",
+                      calendar_is_count_date(calendar_of(request->node), none.date));
+    mp_map_end(writer, map);
+    return OK;
+}
