@@ -188,10 +188,13 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
     struct slice last = SLICE_NONE;
     struct slice name;
     struct mp_reader reader;
+    bool name_was_lost;
     size_t count;
 
     for (int tier = 0; tier < TIERS_ALL; tier++)
         take_old(scratch, (enum tier)tier);
+    /* A recovery can lose a member's name.  That member must still lapse and renew. */
+    name_was_lost = scratch->exists && !scratch->removed && !field_is(scratch, "name", &name);
     mp_reader_init(&reader, fields);
     count = mp_read_map(&reader, RECORD_FIELDS_MAX);
     for (size_t i = 0; i < count; i++) {
@@ -209,7 +212,7 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
         return fail(out_result, INVALID, SLICE_NONE, "the fields must be a map of text values");
     add_default(scratch, "kind", slice_of(individual, sizeof individual));
     add_default(scratch, "status", slice_of(active, sizeof active));
-    if (!field_is(scratch, "name", &name) || name.size == 0)
+    if (field_is(scratch, "name", &name) ? name.size == 0 : !name_was_lost)
         return fail(out_result, INVALID, slice_of_text("name"), "is required");
     give_tiers(scratch);
     return true;
