@@ -80,6 +80,7 @@
     X(PRIVATE_LOST, "tier chapter is not stored")                                              \
     X(COPY_NOT_SEEN, "a restored directory is not recognized as a copy")                       \
     X(CLOSED_TAKEN, "heads past the end of a closed epoch are accepted")                       \
+    X(FORGOTTEN_EPOCH_REUSED, "a restored HQ opens an epoch that it opened before")            \
     X(UNREAD_ROSTER_SIGNS, "a new chapter signs before it has read the roster")                \
     X(REFUSED_BATCH_OPEN, "a batch of refused changes stays open")                             \
     X(ERASED_HISTORY_KEPT, "an erased member's history is kept")                               \

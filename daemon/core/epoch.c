@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "proto/bug.h"
+
 const char *epoch_reason_name(enum epoch_reason reason)
 {
     static const char *const names[EPOCH_REASON_COUNT] = {
@@ -118,6 +120,15 @@ enum epoch_answer epoch_answer(const struct epoch_request *request,
         feed_compare(request->head_epoch, request->head_seq, held->epoch, held->seq) > 0)
         return EPOCH_WAITS_FOR_HEAD;
     return EPOCH_GRANTED;
+}
+
+uint64_t epoch_to_open(uint64_t known, uint64_t hq_epoch)
+{
+    const uint64_t skipped = hq_epoch > 1 ? (hq_epoch - 1) * EPOCHS_PER_HQ_EPOCH : 0;
+
+    if (skipped > known && skipped < EPOCH_MAX / 2 && !BUG(FORGOTTEN_EPOCH_REUSED))
+        return skipped + 1;
+    return known + 1;
 }
 
 /* Of two offers of the same version, the one with the hq tier ranks higher. HQ may offer a row

@@ -28,6 +28,10 @@
 
 #include "daemon/core/feed.h"
 
+/* How many epoch numbers of a chapter belong to one epoch of HQ. It is well below
+ * EPOCH_LEAP_MAX, so that a node with an old roster still believes the next range. */
+#define EPOCHS_PER_HQ_EPOCH 20
+
 /* Why a node may not sign. The numeric values are stored and must not change. */
 enum epoch_reason {
     EPOCH_SOUND = 0,
@@ -84,6 +88,12 @@ enum epoch_answer {
 };
 enum epoch_answer epoch_answer(const struct epoch_request *request,
                                const struct feed_term *term, const struct feed *feed);
+
+/* Return the number of the epoch that HQ opens for a chapter (R21.9). `known` is the chapter's
+ * highest epoch that HQ knows of, and hq_epoch is HQ's own epoch. A restored HQ may have
+ * forgotten epochs that it opened, so each of its own epochs has a separate range of
+ * numbers. */
+uint64_t epoch_to_open(uint64_t known, uint64_t hq_epoch);
 
 /* --- surplus ------------------------------------------------------------------------------ */
 

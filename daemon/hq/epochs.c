@@ -75,7 +75,7 @@ void epochs_close(const struct node *node, struct roster_entry *entry, uint64_t 
     }
     if (held->epoch > entry->epoch) /* a restored HQ may have forgotten epochs that it opened */
         entry->epoch = held->epoch;
-    entry->epoch++;
+    entry->epoch = epoch_to_open(entry->epoch, feeds_own_mark(node)->epoch);
     entry->instance = instance;
     entry->closed_seq = held->seq;
     memcpy(entry->closed_hash, held->hash, HASH_SIZE);

@@ -170,14 +170,17 @@ static enum status leave_former(struct rejoin *rejoin)
     return status;
 }
 
-/* R21.15: return true if HQ had more of tier hq than of tier federation when it closed the
- * epoch.  Records that did not change in between belong to the closed state. */
-static bool is_ahead(const struct feed *feed)
+/* R21.16: return true if tier hq belongs to the history that was closed.  It may be behind or
+ * ahead of the closed head (R21.15).  Records that did not change in between belong to the
+ * closed state. */
+static bool is_same_history(const struct feed *feed, const struct feed_term *term)
 {
-    const struct feed_mark *marks = feed->tier;
+    const struct feed_mark *hq = &feed->tier[TIER_HQ];
+    const struct feed_mark *closed = &feed->tier[TIER_FEDERATION];
 
-    return marks[TIER_HQ].epoch == marks[TIER_FEDERATION].epoch &&
-           marks[TIER_HQ].seq > marks[TIER_FEDERATION].seq && feed->freeze == FREEZE_NONE;
+    if (feed_on_line(feed, hq, term) || memcmp(hq->hash, closed->hash, HASH_SIZE) == 0)
+        return true;
+    return hq->epoch == closed->epoch && hq->seq != closed->seq && feed->freeze == FREEZE_NONE;
 }
 
 /* R21.16: put both tiers under one generation, at the closed head. */
@@ -191,7 +194,7 @@ static enum status unite(struct rejoin *rejoin)
     enum status status;
 
     roster_term_of(node, node->self->code, &term);
-    rejoin->same_history = feed_on_line(feed, &feed->tier[TIER_HQ], &term) || is_ahead(feed);
+    rejoin->same_history = is_same_history(feed, &term);
     if (rejoin->hq == rejoin->federation &&
         memcmp(feed->tier[TIER_HQ].hash, feed->tier[TIER_FEDERATION].hash, HASH_SIZE) == 0)
         return look_at_rows(rejoin); /* the generation already has both tiers */

@@ -362,6 +362,20 @@ static void test_hq_waits_for_no_head_of_a_later_epoch(void **state)
     assert_int_equal(epoch_answer(&request, &term, &held), EPOCH_GRANTED);
 }
 
+static void test_a_restored_hq_skips_epochs(void **state)
+{
+    (void)state;
+    assert_int_equal(epoch_to_open(1, 0), 2);
+    assert_int_equal(epoch_to_open(1, 1), 2);
+    assert_int_equal(epoch_to_open(1, 2), 21);
+    assert_int_equal(epoch_to_open(19, 2), 21);
+    assert_int_equal(epoch_to_open(20, 2), 21);
+    assert_int_equal(epoch_to_open(21, 2), 22);
+    assert_int_equal(epoch_to_open(22, 3), 41);
+    assert_int_equal(epoch_to_open(45, 3), 46);
+    assert_int_equal(epoch_to_open(1, EPOCH_MAX - 1), 2); /* the range would not be valid */
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -372,6 +386,7 @@ int main(void)
         cmocka_unit_test(test_what_is_issued_again),
         cmocka_unit_test(test_replacing_goes_on),
         cmocka_unit_test(test_hq_waits_for_no_head_of_a_later_epoch),
+        cmocka_unit_test(test_a_restored_hq_skips_epochs),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
