@@ -7,6 +7,7 @@
 #include "proto/bug.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_restores.h"
 
 #ifdef CHAPTERD_BUGS
 enum bug bug_made;
@@ -34,6 +35,7 @@ static int usage(void)
         "       sim --minimise S [--nodes N] [-o FILE] a failing one made small\n"
         "       sim --plan S [--nodes N]               prints what a seed draws\n"
         "       sim --case FILE... [--trace]           runs such files\n"
+        "       --restores                             a restore of HQ in every seed\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -277,6 +279,8 @@ static bool read_options(int argc, char **argv, struct options *options)
             options->trace = true;
         } else if (strcmp(argv[i], "--days") == 0) {
             sim_days_always = true;
+        } else if (strcmp(argv[i], "--restores") == 0) {
+            sim_restores_always = true;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {

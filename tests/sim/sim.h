@@ -9,6 +9,7 @@
  *   sim.c            Parse the command line.
  *   sim_workers.c    Run many seeds in several processes.
  *   sim_plan.c       Generate a plan from a seed.
+ *   sim_restores.c   Add a restore of HQ to a plan, with operators' actions around it.
  *   sim_plan_file.c  Read and write plans as files.
  *   sim_shrink.c     Minimize a failing plan.
  *   sim_world.c      Advance the clock, carry out the plan and record the trace.
@@ -214,6 +215,7 @@ struct world {
     bool rekeyed[SIM_NODES_MAX];               /* former directories of it are worth nothing */
     bool disk_is_gone[SIM_NODES_MAX];          /* it waits for HQ's operator */
     struct sign_key recovery;                  /* HQ's */
+    uint64_t hq_epoch_opened;                  /* the highest that this key has opened */
     struct sign_key former_key[SIM_NODES_MAX]; /* of those that made another */
     bool has_former_key[SIM_NODES_MAX];
     struct sim_choice {

@@ -37,7 +37,9 @@ static const struct sim_signed *signed_head_of(int origin, const struct feed_mar
  * that it has begun already. */
 static bool nobody_could_tell(int origin, uint64_t epoch)
 {
-    if (origin != 0 || world.hits[FAULT_HQ_TWICE] == 0 || epoch == 1)
+    if (origin != 0) /* HQ's epoch determines which numbers it gives to the chapters' epochs */
+        return epoch > 1 && world.tainted[0];
+    if (world.hits[FAULT_HQ_TWICE] == 0 || epoch == 1)
         return false;
     for (int i = 1; i < world.plan.nodes; i++)
         if (!sim_lies(i) && world.nodes[i].seen[0].mark[0].epoch >= epoch)

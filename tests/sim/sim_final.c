@@ -3,6 +3,9 @@
 #include <string.h>
 
 #include "daemon/core/freshness.h"
+#include "daemon/days/days.h"
+#include "daemon/records/calendar.h"
+#include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
 #include "daemon/sync/beats.h"
 #include "daemon/trust/roster.h"
@@ -125,6 +128,19 @@ static bool all_current(int index)
     return true;
 }
 
+/* A node signs its tally a minute after a recovery.  sim_days.c does not wait for the tally of
+ * an origin that may have forked, but the federation is not at rest before it is signed. */
+static bool is_about_to_sign(int index)
+{
+    struct node *node = world.nodes[index].node;
+    bool waits;
+
+    world.active = index;
+    waits = node->day_start->last < node->calendar->newest && days_await_surplus(node);
+    store_abort(&node->turn->txn);
+    return waits;
+}
+
 /* What is lacking; NULL: nothing. */
 static const char *unsettled(void)
 {
@@ -139,6 +155,8 @@ static const char *unsettled(void)
             return world.nodes[i].code;
         if (!sim_is_shut_out(i) && !all_current(i))
             return "not all are current";
+        if (!sim_is_shut_out(i) && is_about_to_sign(i))
+            return "a tally after a recovery";
     }
     if (!sim_transfers_settled())
         return "a member who moves";

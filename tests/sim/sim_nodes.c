@@ -139,6 +139,7 @@ void sim_start(int index)
 enum status sim_turn(struct sim_node *sim)
 {
     const bool crashed = sim->crashed;
+    const bool received = sim->inbox != NULL;
     const uint64_t seqs = sim_seqs_to_flush(sim->node);
     enum status status;
 
@@ -148,6 +149,10 @@ enum status sim_turn(struct sim_node *sim)
     if (status == OK) {
         sim->crashed = crashed;
         sim_check_logged(sim, seqs);
+        /* The time to wake was set before the messages were handled.  The daemon does not sleep
+         * on work that they left unfinished. */
+        if (received && sim->node->turn->more)
+            sim->wake_at_ms = world.now_ms;
     }
     return status;
 }

@@ -8,6 +8,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "proto/closure.h"
@@ -16,6 +17,7 @@
 
 #define SIM_TIERS 3 /* that a field may be in */
 #define LOOK_EVERY_MS 2000
+#define TELL_MS 1000       /* for the first messages on a link */
 #define WAIT_MS 5000       /* what goes on by itself is given that time */
 #define WAIT_KEYS_MS 20000 /* the same for a key that is just being changed */
 
@@ -328,7 +330,6 @@ static void lose_disk(int index)
     sim->restart_at_ms = 0;
     sim->crash_in = 0;
     world.disk_is_gone[index] = true;
-    world.tainted[index] |= world.restored[0]; /* HQ may not know any more which epoch it was */
     world.restored[index] = true;
     world.rekeyed[index] = true;
     world.has_backup[index] = false;
@@ -414,6 +415,22 @@ void sim_take_operators_reply(struct sim_request *request)
 
 /* --- what operators see to by themselves -------------------------------------------------- */
 
+/* Check whether an honest chapter that knows this epoch of HQ has had time to tell HQ. */
+static bool could_know(const struct node *hq, uint64_t epoch)
+{
+    for (size_t i = 0; i < hq->links->count && !(world.plan.faults & FAULTS_OF_PACKETS); i++) {
+        const struct link *link = &hq->links->list[i];
+        const int peer = link->greeted && link->peer != NO_PEER
+                             ? sim_node_of(hq->feeds->peers[link->peer]->code)
+                             : -1;
+
+        if (peer > 0 && !sim_lies(peer) && world.now_ms - link->since_ms > TELL_MS &&
+            world.nodes[peer].seen[0].mark[0].epoch >= epoch)
+            return true;
+    }
+    return false;
+}
+
 /* As chapterd recover does. */
 static void close_hqs_epoch(int index)
 {
@@ -425,6 +442,7 @@ static void close_hqs_epoch(int index)
     struct store *store = NULL;
     struct store_feed feed;
     struct head head;
+    const bool knows = could_know(node, world.hq_epoch_opened);
     uint64_t proven = 0;
 
     memcpy(closure.federation, node->self->federation, HASH_SIZE);
@@ -446,6 +464,11 @@ static void close_hqs_epoch(int index)
     if (store_get_meta_uint(&txn, META_PROVEN_EPOCH, &proven) == OK && proven > closure.epoch)
         closure.epoch = proven;
     closure.epoch++;
+    /* R21.35: after a second restore, only the chapters know that this epoch has been used. */
+    if (closure.epoch > world.hq_epoch_opened)
+        world.hq_epoch_opened = closure.epoch;
+    else if (!knows && world.hits[FAULT_HQ_COPY] > 1)
+        world.tainted[0] = true;
     closure_sign(&closure, &world.recovery, &envelope);
     sim_must(store_put_meta(&txn, META_CLOSURE, slice_of(envelope.bytes, envelope.size)),
              "closure");

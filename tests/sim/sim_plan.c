@@ -2,6 +2,7 @@
 /* sim_plan.c - drawing plans. */
 #include "tests/sim/sim_plan.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_restores.h"
 #include "tests/sim/sim_transfers.h"
 
 #include <stdlib.h>
@@ -21,6 +22,16 @@ uint64_t sim_mix(uint64_t a, uint64_t b)
     uint64_t state = a ^ b * 0xd6e8feb86659fd93ull;
 
     return sim_dice(&state);
+}
+
+void sim_plan_add(struct sim_plan *plan, struct sim_action action)
+{
+    if (action.at_ms < 0)
+        action.at_ms = 0;
+    if (plan->action_count < SIM_ACTIONS_MAX)
+        plan->actions[plan->action_count++] = action;
+    if (action.at_ms >= plan->load_ms)
+        plan->load_ms = action.at_ms + 1;
 }
 
 /* --- drawing ------------------------------------------------------------------------------ */
@@ -505,6 +516,7 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     draw_coincidences(&drawing);
     drawing.dice = sim_mix(seed, 4);
     draw_moves(&drawing, allowed);
+    sim_restores_draw(out_plan, allowed);
     sim_transfers_draw(out_plan, allowed);
     sim_days_draw(out_plan, allowed);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,

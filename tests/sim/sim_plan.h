@@ -165,6 +165,8 @@ extern const char *const sim_fault_names[FAULT_COUNT];
 
 /* Draws a plan; nodes 0: 2 to 12. */
 void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *out_plan);
+/* Append an action, and let the faults last until it has happened. */
+void sim_plan_add(struct sim_plan *plan, struct sim_action action);
 void sim_plan_write(const struct sim_plan *plan, FILE *file);
 /* False: line *out_line is wrong. */
 bool sim_plan_read(FILE *file, struct sim_plan *out_plan, int *out_line);
