@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "client/commands/arguments.h"
+#include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -34,12 +35,15 @@ enum exit_code answer_change(struct session *session, const char *command, json_
     const struct options *options = session_options(session);
     json_auto_t *result = NULL;
     const enum exit_code code = session_request(session, command, args, &result);
-    const json_t *object = key == NULL ? result : json_object_get(result, key);
+    json_t *object = key == NULL ? result : json_object_get(result, key);
 
     if (code != EXIT_OK)
         return code;
     if (json_object_get(result, "warning") != NULL)
         report_warning(options, "%s", json_text(result, "warning"));
+    written_warn(options, result, NULL);
+    if (key != NULL && json_object_get(result, "warnings") != NULL)
+        (void)json_object_set(object, "warnings", json_object_get(result, "warnings"));
     if (options->form == OUTPUT_JSON)
         print_json(stdout, object);
     else if (options->quiet)

@@ -12,6 +12,7 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -58,6 +59,7 @@ static void print_result(struct applying *applying, const json_t *line)
     if (!json_is_true(json_object_get(line, "ok")))
         applying->any_failed = true;
     print_json(stdout, line);
+    written_warn(session_options(applying->session), line, json_text(line, "id"));
 }
 
 static void print_failed(struct applying *applying, const json_t *operation, const char *error)
@@ -69,14 +71,15 @@ static void print_failed(struct applying *applying, const json_t *operation, con
     json_decref(line);
 }
 
-/* Print one result per line of the batch.  results is NULL if the daemon rejected the whole
+/* Print one result per line of the batch.  reply is NULL if the daemon rejected the whole
  * batch. */
-static void print_batch(struct applying *applying, struct batch *batch, const json_t *results)
+static void print_batch(struct applying *applying, struct batch *batch, const json_t *reply)
 {
+    const json_t *results = json_object_get(reply, "results");
     size_t next = 0;
 
     for (size_t i = 0; i < batch->count; i++) {
-        const json_t *line = batch->refused[i];
+        json_t *line = batch->refused[i];
         const json_t *operation;
 
         if (line != NULL) {
@@ -85,6 +88,7 @@ static void print_batch(struct applying *applying, struct batch *batch, const js
         }
         operation = json_array_get(batch->ops, next);
         line = json_array_get(results, next++);
+        written_explain_older(reply, operation, line);
         if (line != NULL)
             print_result(applying, line);
         else
@@ -114,7 +118,7 @@ static enum exit_code receive_batch(struct applying *applying)
         code = session_receive(applying->session, &result);
     if (code == EXIT_UNREACHABLE)
         return code;
-    print_batch(applying, batch, json_object_get(result, "results"));
+    print_batch(applying, batch, result);
     json_decref(result);
     clear_batch(batch);
     applying->first = (applying->first + 1) % BATCHES_MAX;
@@ -185,7 +189,8 @@ static const char *check_operation(const json_t *operation)
     const char *op = json_text(operation, "op");
     const json_t *id = json_object_get(operation, "id");
     const json_t *fields = json_object_get(operation, "fields");
-    const size_t known = 1 + (id != NULL) + (fields != NULL);
+    const json_t *expect = json_object_get(operation, "expect");
+    const size_t known = 1 + (id != NULL) + (fields != NULL) + (expect != NULL);
     const bool put = strcmp(op, "put") == 0;
     uint8_t bytes[ID_SIZE];
 
@@ -194,12 +199,14 @@ static const char *check_operation(const json_t *operation)
     if (!put && strcmp(op, "remove") != 0)
         return "\"op\" must be \"put\" or \"remove\"";
     if (json_object_size(operation) != known)
-        return "only the keys \"op\", \"id\" and \"fields\" are allowed";
+        return "only the keys \"op\", \"id\", \"fields\" and \"expect\" are allowed";
     if (id == NULL && !put)
         return "\"remove\" needs an \"id\"";
     if (id != NULL &&
         (!json_is_string(id) || !uuid_parse(slice_of_text(json_string_value(id)), bytes)))
         return "\"id\" is not a UUID";
+    if (expect != NULL && check_fields(expect) != NULL)
+        return "\"expect\" must be an object whose values are text or null";
     if (!put)
         return fields == NULL ? NULL : "\"remove\" takes no \"fields\"";
     return fields == NULL ? "\"put\" needs \"fields\"" : check_fields(fields);

@@ -114,6 +114,8 @@ static const char *form_name(enum argument_form form)
         return "a duration, such as 60, 90s, 5m, 72h or 7d";
     case ARGUMENT_TIME:
         return "a time, such as 2026-01-31, 2026-01-31T12:00:00Z or 24h (ago)";
+    case ARGUMENT_DATE:
+        return "a date, such as 2027-12-31";
     case ARGUMENT_FLAG:
     case ARGUMENT_TEXT:
     case ARGUMENT_CODE:
@@ -142,6 +144,7 @@ static json_t *parse_value(enum argument_form form, const char *text)
     uint64_t bytes;
     double seconds;
     int64_t moment;
+    int32_t date;
 
     switch (form) {
     case ARGUMENT_FLAG:
@@ -160,6 +163,8 @@ static json_t *parse_value(enum argument_form form, const char *text)
             return NULL;
         time_format(moment, formatted);
         return json_string(formatted);
+    case ARGUMENT_DATE:
+        return date_parse(slice_of_text(text), &date) ? json_string(text) : NULL;
     case ARGUMENT_TEXT:
     case ARGUMENT_CODE:
     case ARGUMENT_LIST:

@@ -21,6 +21,7 @@ enum argument_form {
     ARGUMENT_SECONDS,      /* 60, 90s, 5m, 72h or 7d, converted to seconds */
     ARGUMENT_MILLISECONDS, /* the same, converted to milliseconds */
     ARGUMENT_TIME,         /* a time, a date or a duration ago, converted to RFC 3339 in UTC */
+    ARGUMENT_DATE,         /* YYYY-MM-DD */
     ARGUMENT_LIST          /* text that may be repeated, collected in an array */
 };
 

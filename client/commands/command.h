@@ -34,7 +34,8 @@
  * most 80.  Shell completion parses the arguments (see usage.h). */
 #define COMMAND_TABLE(X)                                                                       \
     X(MEMBERS, command_members_list, "members", "list",                                        \
-      "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] [--limit N]",      \
+      "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "                  \
+      "[--expires-before DATE] [--limit N]",                                                   \
       "list or search members", COMMAND_READS,                                                 \
       "Lists the members of all chapters, with the fields that this node may see. At\n"        \
       "a chapter, its own members come first.\n"                                               \
@@ -47,6 +48,8 @@
       "  --search TEXT  find members that match every word of TEXT, in any order,\n"           \
       "                 ignoring case and accents. The search covers name, e-mail,\n"          \
       "                 city, phone and external id. A member's id also works.\n"              \
+      "  --expires-before DATE\n"                                                              \
+      "                 list only members whose expiry date is before DATE\n"                  \
       "  --limit N      list at most N members (default: 100, or all with --json)\n"           \
       "\n"                                                                                     \
       "Examples:\n"                                                                            \
@@ -65,17 +68,44 @@
       "country, city, language, phone, joined, expires, external_id and notes. Only\n"         \
       "name is required. Fields with other names stay in this chapter.\n"                      \
       "\n"                                                                                     \
+      "The command warns if this chapter has a member with the same e-mail address,\n"         \
+      "external id or name, or if the join date is in the future.\n"                           \
+      "\n"                                                                                     \
       "  --again  add the person even if this chapter erased them earlier\n"                   \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl members add name='Zoé Durand' country=FR email=zoe@example.fr\n")          \
-    X(MEMBERS, command_members_edit, "members", "edit", "ID FIELD=VALUE...",                   \
-      "change a member's details", 0,                                                          \
+    X(MEMBERS, command_members_edit, "members", "edit",                                        \
+      "ID FIELD=VALUE... [--expect FIELD=VALUE]", "change a member's details", 0,              \
       "Changes the fields that you name and keeps the others. To delete a field, give\n"       \
       "it no value (FIELD=). You can edit only the members of this chapter.\n"                 \
       "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members edit ID country=LU phone=\n")                                      \
+      "The status follows a new expiry date, unless you also name a status. A lapsed\n"        \
+      "member becomes active if the date has not passed, and an active member lapses if\n"     \
+      "it has.\n"                                                                              \
+      "\n"                                                                                     \
+      "  --expect FIELD=VALUE  change nothing unless the field still has this value.\n"        \
+      "                        FIELD= expects an empty field. You can repeat --expect.\n"      \
+      "\n"                                                                                     \
+      "Examples:\n"                                                                            \
+      "  chapterctl members edit ID country=LU phone=\n"                                       \
+      "  chapterctl members edit ID city=Lyon --expect city=Paris\n")                          \
+    X(MEMBERS, command_members_renew, "members", "renew",                                      \
+      "ID... [--until DATE] [--years N] [--again]",                                            \
+      "extend memberships and reactivate lapsed members", 0,                                   \
+      "Extends each membership by one year, counted from its expiry date. If the\n"            \
+      "membership has ended or has no expiry date, the year starts today. A lapsed\n"          \
+      "member becomes active. A renewal never shortens a membership, so it refuses an\n"       \
+      "active member who never expires.\n"                                                     \
+      "\n"                                                                                     \
+      "  --until DATE  renew until this date instead\n"                                        \
+      "  --years N     renew by N years instead\n"                                             \
+      "  --again       renew even if the member got the same renewal within the last\n"        \
+      "                24 hours. Without this option, repeating the command is safe.\n"        \
+      "\n"                                                                                     \
+      "Examples:\n"                                                                            \
+      "  chapterctl members renew ID\n"                                                        \
+      "  chapterctl members renew ID ID --until 2027-12-31\n")                                 \
     X(MEMBERS, command_members_remove, "members", "remove", "ID [--confirm]",                  \
       "remove a member (can be undone for 30 days)", 0,                                        \
       "Removes a member of this chapter. To undo this, use members restore. To delete\n"       \
@@ -152,6 +182,8 @@
       "Reads one change per line from standard input:\n"                                       \
       "  {\"op\":\"put\",\"id\":ID,\"fields\":{NAME:VALUE}}\n"                                 \
       "  {\"op\":\"remove\",\"id\":ID}\n"                                                      \
+      "\n"                                                                                     \
+      "With \"expect\":{NAME:VALUE}, a change fails unless the member has these values.\n"     \
       "\n"                                                                                     \
       "A put without an id adds a member. A null value deletes the field. The command\n"       \
       "prints one result per line, in order, once that change is safely on disk. The\n"        \

@@ -12,6 +12,7 @@
 #include "client/base/language.h"
 #include "client/csv/reader.h"
 #include "client/csv/write.h"
+#include "client/import/row_dates.h"
 #include "client/import/state.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -75,36 +76,47 @@ static void print_hidden_notices(const struct import_print *print)
                 print->codes[i].count - NOTICES_MAX, print->codes[i].code);
 }
 
-/* Print the object with an added "notices" key.  Every row may have a notice, so the notices
- * are streamed. */
-static void print_with_notices(struct import *import, const json_t *object)
+/* Print all notices, or only the warnings, as a list under key.  Every row may have a notice, so
+ * the notices are streamed rather than collected in memory. */
+static void print_notice_list(struct import *import, const char *key, bool warnings)
 {
-    char *text = json_dumps(object, JSON_COMPACT);
     const char *before = "";
     struct notice notice;
     uint64_t offset = 0;
 
-    if (text == NULL)
-        return;
-    text[strlen(text) - 1] = '\0'; /* the closing brace */
-    print_escaped(stdout, text);
-    free(text);
-    printf(",\"notices\":[");
+    printf(",\"%s\":[", key);
     while (notices_next(&import->notices, &offset, &notice) == OK) {
-        json_t *one =
-            json_pack("{s:I, s:s?, s:s, s:s}", "line", (json_int_t)notice.line, "column",
-                      notice.column, "code", notice.code, "text", notice.text);
+        json_auto_t *one = NULL;
+        char *text;
 
-        text = one == NULL ? NULL : json_dumps(one, JSON_COMPACT);
-        json_decref(one);
-        if (text == NULL)
+        if (warnings && !row_dates_is_warning(notice.code))
+            continue;
+        one = json_pack("{s:I, s:s?, s:s, s:s}", "line", (json_int_t)notice.line, "column",
+                        notice.column, "code", notice.code, "text", notice.text);
+        if (one == NULL || (text = json_dumps(one, JSON_COMPACT)) == NULL)
             continue;
         fputs(before, stdout);
         print_escaped(stdout, text);
         free(text);
         before = ",";
     }
-    puts("]}");
+    putchar(']');
+}
+
+/* Print the object with the added key "notices", and "warnings" if there are any. */
+static void print_with_notices(struct import *import, const json_t *object)
+{
+    char *text = json_dumps(object, JSON_COMPACT);
+
+    if (text == NULL)
+        return;
+    text[strlen(text) - 1] = '\0'; /* the closing brace */
+    print_escaped(stdout, text);
+    free(text);
+    print_notice_list(import, "notices", false);
+    if (import->counts.warnings != 0)
+        print_notice_list(import, "warnings", true);
+    puts("}");
 }
 
 /* --- rows --------------------------------------------------------------------------------- */

@@ -2,10 +2,13 @@
 /* members.c - Implement `members list`, `show`, `add`, `edit`, `remove` and `lapse`. */
 #include <limits.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 #include <strings.h>
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -32,9 +35,46 @@ static const char *const member_order[] = { "id",      "chapter",  "kind",    "s
 
 /* --- list ------------------------------------------------------------------------------ */
 
+/* Keep in `undated`, for each other chapter, the number of members examined if none of them
+ * showed an expiry date.  The value is null once one did. */
+static void note_dates_seen(const json_t *page, json_t *undated)
+{
+    const json_t *seen;
+    size_t at;
+
+    json_array_foreach(json_object_get(page, "dates_seen"), at, seen)
+    {
+        const char *chapter = json_text(seen, "chapter");
+        const bool shows =
+            json_count(seen, "dated") != 0 || json_is_null(json_object_get(undated, chapter));
+
+        (void)json_object_set_new(
+            undated, chapter,
+            shows ? json_null()
+                  : json_integer(json_count(undated, chapter) + json_count(seen, "undated")));
+    }
+}
+
+static void warn_of_undated(const struct options *options, json_t *undated)
+{
+    const char *chapter;
+    json_t *count;
+
+    json_object_foreach(undated, chapter, count)
+    {
+        if (json_is_integer(count))
+            report_warning(options,
+                           "this node sees no expiry date for %" JSON_INTEGER_FORMAT
+                           " %s of %s, so the list may be incomplete. That chapter may not "
+                           "share the field \"expires\" with this node.",
+                           json_integer_value(count),
+                           json_plural(undated, chapter, "member", "members"), chapter);
+    }
+}
+
 /* Request one page.  If there are more, put the next page's cursor in args. */
 static enum exit_code ask_page(struct session *session, json_t *args, json_int_t left,
-                               json_t **out_members, bool *out_more)
+                               json_t *undated, json_t **out_members, bool *out_more)
 {
     const json_int_t limit = left < CONTROL_PAGE_ROWS_MAX ? left : CONTROL_PAGE_ROWS_MAX;
     json_t *result = NULL;
@@ -45,6 +85,7 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
     if ((code = session_request(session, "members.list", args, &result)) != EXIT_OK)
         return code;
     *out_members = json_incref(json_object_get(result, "members"));
+    note_dates_seen(result, undated);
     cursor = json_object_get(result, "cursor");
     *out_more = cursor != NULL && !json_is_null(cursor);
     if (*out_more)
@@ -68,6 +109,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
                                  struct table *table, bool *out_more)
 {
     const bool json = session_options(session)->form == OUTPUT_JSON;
+    json_auto_t *undated = json_object();
     json_int_t left = limit;
     bool first = true;
     bool more = true;
@@ -75,8 +117,8 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
     while (more) {
         json_t *members = NULL;
         /* Request one extra member to find out whether there are more. */
-        const enum exit_code code =
-            ask_page(session, args, left == LLONG_MAX ? left : left + 1, &members, &more);
+        const enum exit_code code = ask_page(session, args, left == LLONG_MAX ? left : left + 1,
+                                             undated, &members, &more);
         size_t count = json_array_size(members);
 
         if (code != EXIT_OK)
@@ -93,16 +135,20 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
             table_row_of(table, json_array_get(members, i));
         json_decref(members);
     }
+    warn_of_undated(session_options(session), undated);
     return EXIT_OK;
 }
 
 enum exit_code command_members_list(struct session *session, int argc, char **argv)
 {
-    static const struct argument_rule rules[] = {
-        { "--chapter", "chapter", ARGUMENT_CODE }, { "--country", "country", ARGUMENT_TEXT },
-        { "--kind", "kind", ARGUMENT_TEXT },       { "--status", "status", ARGUMENT_TEXT },
-        { "--search", "search", ARGUMENT_TEXT },   { "--limit", "limit", ARGUMENT_COUNT }
-    };
+    static const struct argument_rule rules[] = { { "--chapter", "chapter", ARGUMENT_CODE },
+                                                  { "--country", "country", ARGUMENT_TEXT },
+                                                  { "--kind", "kind", ARGUMENT_TEXT },
+                                                  { "--status", "status", ARGUMENT_TEXT },
+                                                  { "--search", "search", ARGUMENT_TEXT },
+                                                  { "--limit", "limit", ARGUMENT_COUNT },
+                                                  { "--expires-before", "expires_before",
+                                                    ARGUMENT_DATE } };
     const struct options *options = session_options(session);
     const bool json = options->form == OUTPUT_JSON;
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
@@ -176,14 +222,41 @@ enum exit_code command_members_show(struct session *session, int argc, char **ar
 static const struct argument_rule confirm_rule[] = { { "--confirm", "confirm",
                                                        ARGUMENT_FLAG } };
 
+static enum exit_code report_refusal(const struct options *options, const json_t *line)
+{
+    const char *error = json_text(line, "error");
+    char remedy[64 + UUID_TEXT_SIZE] = "chapterctl help members";
+
+    if (json_object_get(line, "conflict") != NULL)
+        (void)snprintf(remedy, sizeof remedy, "chapterctl members show %s",
+                       json_text(line, "id"));
+    report_error(options, remedy, "nothing was changed: %s",
+                 error[0] == '\0' ? "the daemon refused it" : error);
+    return EXIT_FAILED;
+}
+
+static void print_applied(struct session *session, json_t *line, const char *done)
+{
+    const struct options *options = session_options(session);
+
+    if (strcmp(done, "added") == 0 && (options->form == OUTPUT_JSON || !options->quiet))
+        written_add_duplicates(session, line);
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, line);
+    else if (options->quiet)
+        print_line("%s", json_text(line, "id"));
+    else
+        print_line("%s %s", done, json_text(line, "id"));
+    written_report(options, line, NULL);
+}
+
 /* Send one operation and print its result.  Take ownership of operation.  args holds the
  * request's other arguments, and done is the word to print on success. */
 static enum exit_code apply_one(struct session *session, json_t *args, json_t *operation,
                                 const char *done)
 {
-    const struct options *options = session_options(session);
     json_t *result = NULL;
-    const json_t *line;
+    json_t *line;
     enum exit_code code;
 
     (void)json_object_set_new(args, "ops", json_pack("[o]", operation));
@@ -191,18 +264,11 @@ static enum exit_code apply_one(struct session *session, json_t *args, json_t *o
     if (code != EXIT_OK)
         return code;
     line = json_array_get(json_object_get(result, "results"), 0);
-    if (!json_is_true(json_object_get(line, "ok"))) {
-        const char *error = json_text(line, "error");
-
-        report_error(options, "chapterctl help members", "nothing was changed: %s",
-                     error[0] == '\0' ? "the daemon refused it" : error);
-        code = EXIT_FAILED;
-    } else if (options->form == OUTPUT_JSON)
-        print_json(stdout, line);
-    else if (options->quiet)
-        print_line("%s", json_text(line, "id"));
+    written_explain_older(result, operation, line);
+    if (json_is_true(json_object_get(line, "ok")))
+        print_applied(session, line, done);
     else
-        print_line("%s %s", done, json_text(line, "id"));
+        code = report_refusal(session_options(session), line);
     json_decref(result);
     return code;
 }
@@ -262,8 +328,32 @@ enum exit_code command_members_add(struct session *session, int argc, char **arg
     return apply_one(session, arguments.args, operation, "added");
 }
 
+/* Move the values of --expect from the request's arguments into the operation. */
+static bool take_expected(const struct options *options, json_t *args, json_t *operation)
+{
+    const json_t *word;
+    size_t at;
+
+    json_array_foreach(json_object_get(args, "expect"), at, word)
+    {
+        char *text = strdup(json_string_value(word));
+        bool valid;
+
+        if (at == 0)
+            (void)json_object_set_new(operation, "expect", json_object());
+        valid = text != NULL &&
+                arguments_fields(options, 1, &text, json_object_get(operation, "expect"));
+        free(text);
+        if (!valid)
+            return false;
+    }
+    (void)json_object_del(args, "expect");
+    return true;
+}
+
 enum exit_code command_members_edit(struct session *session, int argc, char **argv)
 {
+    static const struct argument_rule rules[] = { { "--expect", "expect", ARGUMENT_LIST } };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *operation;
@@ -271,13 +361,14 @@ enum exit_code command_members_edit(struct session *session, int argc, char **ar
     const char *id;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 2, INT_MAX, &arguments) ||
+    if (!arguments_parse(options, argc, argv, rules, 1, 2, INT_MAX, &arguments) ||
         !arguments_id(options, arguments.words[0]))
         return EXIT_USAGE;
     id = arguments.words[0];
     operation = json_pack("{s:s, s:s, s:{}}", "op", "put", "id", id, "fields");
     if (!arguments_fields(options, arguments.word_count - 1, arguments.words + 1,
-                          json_object_get(operation, "fields"))) {
+                          json_object_get(operation, "fields")) ||
+        !take_expected(options, arguments.args, operation)) {
         json_decref(operation);
         return EXIT_USAGE;
     }

@@ -8,6 +8,7 @@
 #include "client/base/language.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -164,6 +165,11 @@ static enum exit_code give_each(struct session *session, const json_t *review, v
         (void)json_object_set_new(answers->taken, member, json_true());
     }
     code = give(session, json_text(review, "id"), answers->answer, &result);
+    if (json_object_get(result, "status_change") != NULL &&
+        session_options(session)->form != OUTPUT_JSON && !session_options(session)->quiet)
+        print_line("%s %s", strcmp(answers->answer, "new") == 0 ? _("added") : _("changed"),
+                   json_text(result, "member"));
+    written_report(session_options(session), result, json_text(result, "member"));
     json_decref(result);
     answers->given += code == EXIT_OK;
     answers->refused += code == EXIT_FAILED;
@@ -203,6 +209,7 @@ static enum exit_code give_one(struct session *session, const char *id, const ch
     else
         print_line("%s %s", strcmp(answer, "new") == 0 ? _("added") : _("changed"),
                    json_text(result, "member"));
+    written_report(options, result, NULL);
     json_decref(result);
     return code;
 }

@@ -144,6 +144,7 @@ enum status columns_find(struct import_columns *columns, char out_reason[COLUMNS
     columns->external_id = find(columns, "external_id");
     columns->name = find(columns, "name");
     columns->email = find(columns, "email");
+    columns->joined = find(columns, "joined");
     columns->expires = find(columns, "expires");
     columns->status = find(columns, "status");
     if (columns->name != COLUMN_NONE)

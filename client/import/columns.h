@@ -35,10 +35,11 @@ struct import_column {
 #define COLUMN_NONE SIZE_MAX
 struct import_columns {
     size_t count;
-    size_t id; /* this and the next six are COLUMN_NONE if the file has no such column */
+    size_t id; /* this and the next seven are COLUMN_NONE if the file has no such column */
     size_t external_id;
     size_t name;
     size_t email;
+    size_t joined;
     size_t expires;
     size_t status;
     size_t reason; /* the column of a rejects file that says why the row was rejected */

@@ -12,6 +12,7 @@
 #include "client/csv/write.h"
 #include "client/import/match.h"
 #include "client/import/rejects.h"
+#include "client/import/row_dates.h"
 #include "client/import/rows.h"
 
 /* --- matching ----------------------------------------------------------------------------- */
@@ -239,6 +240,8 @@ static enum status stop_mail(struct import *import, const struct csv_row *row,
     if (!import->apply)
         return OK;
     plan->change_count = 1;
+    plan->status = SLICE_NONE;
+    plan->expires = SLICE_NONE;
     plan->changes[0] = (struct plan_change){ mail, import->values[mail], slice_of_text("no") };
     return requests_add(&import->requests, row->line, REQUEST_CHANGE, member.id,
                         &import->columns, plan);
@@ -270,7 +273,7 @@ static enum exit_code reject_and_ask(struct import *import, const struct csv_row
     return status == OK ? EXIT_OK : state_spool_failed(import, status);
 }
 
-/* Check whether the member is lapsed and the row gives no status. */
+/* Check whether the member is lapsed and the row gives neither a status nor a new end date. */
 static bool stays_lapsed(const struct import *import, const struct import_member *member)
 {
     const struct plan *plan = &import->plan;
@@ -281,7 +284,8 @@ static bool stays_lapsed(const struct import *import, const struct import_member
         !mp_map_get_text(member->fields, "status", &text) || !slice_is_text(text, "lapsed"))
         return false;
     for (size_t i = 0; i < plan->change_count; i++)
-        if (plan->changes[i].column == status)
+        if (plan->changes[i].column == status ||
+            plan->changes[i].column == import->columns.expires)
             return false;
     return status == COLUMN_NONE ||
            columns_cell(import->file_row, values_source(import->row_values, status)).size == 0;
@@ -313,6 +317,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
         counts->first_namesake = row->line;
     if (verdict.number != 0 && stays_lapsed(import, &member) && counts->lapsed_rows++ == 0)
         counts->first_lapsed = row->line;
+    row_dates_note_row(import, row->line, verdict.number != 0);
     import->doubtful = *action == PLAN_REJECT && verdict.review;
     if (import->view.planned != NULL)
         import->view.planned(import->view.context, import, row,

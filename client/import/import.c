@@ -5,7 +5,6 @@
 #include "client/import/import.h"
 
 #include <stdlib.h>
-#include <time.h>
 
 #include "client/base/interrupt.h"
 #include "client/base/language.h"
@@ -18,12 +17,11 @@
 #include "client/import/own.h"
 #include "client/import/rejects.h"
 #include "client/import/remember.h"
+#include "client/import/row_dates.h"
 #include "client/import/rows.h"
 #include "client/import/send.h"
 #include "client/import/wanted.h"
 #include "client/output/report.h"
-
-#define DAY_SECONDS 86400
 
 /* --- the members -------------------------------------------------------------------------- */
 
@@ -88,7 +86,7 @@ static enum exit_code load_members(struct import *import, bool all)
     if (columns_finish(&import->columns, reason) != OK)
         return rows_report_columns(import, reason);
     import->erased_unknown = own.erased_unknown;
-    return EXIT_OK;
+    return row_dates_ask(import);
 }
 
 /* --- the steps ---------------------------------------------------------------------------- */
@@ -241,7 +239,6 @@ enum exit_code import_run(struct session *session, const struct import_settings 
     import->encoding = settings->encoding;
     import->dates = settings->dates;
     import->map = settings->map;
-    import->plan.today = (int32_t)(time(NULL) / DAY_SECONDS);
     import->input = CSV_INPUT_NONE;
     exit_code = settings->compare ? compare(import) : run(import);
     rejects_done(&import->rejects);

@@ -121,49 +121,57 @@ static struct plan_change *find_change(struct plan *plan, size_t column)
     return NULL;
 }
 
-/* Check whether a new end date renews a lapsed member.  A status in the list takes
- * precedence. */
-static bool renews(const struct plan_change *expires, int32_t days, const struct plan *plan,
-                   struct slice had)
+/* Return the status that the row names, or the one that the mode promises to keep. */
+static struct slice given_status(const struct import_columns *columns, enum plan_mode mode,
+                                 const struct csv_row *row, struct slice had, struct plan *plan)
 {
-    return expires != NULL && days >= plan->today && slice_is_text(had, "lapsed");
+    const struct plan_change *status = find_change(plan, columns->status);
+
+    if (status != NULL)
+        return status->text;
+    return mode == PLAN_FILL || (!columns->column[columns->status].for_new &&
+                                 columns_cell(row, columns->status).size != 0)
+               ? had
+               : SLICE_NONE;
 }
 
-/* Adjust the status to the end date.  An expired member is not active, even if the list says
- * so.  Otherwise the member would be counted until the daemon's next daily job. */
-static void end_membership(const struct import_columns *columns, enum plan_mode mode,
-                           const struct slice *old, struct plan *plan)
+/* Show the status that the daemon will derive from the end date, and note what it needs for
+ * that. */
+static void foresee_status(const struct import_columns *columns, enum plan_mode mode,
+                           const struct csv_row *row, const struct slice *old,
+                           struct plan *plan)
 {
     struct plan_change *status = find_change(plan, columns->status);
     const struct plan_change *expires = find_change(plan, columns->expires);
     struct slice had = SLICE_NONE;
-    struct slice date;
-    int32_t days;
-    bool renewed;
-    bool ended;
+    enum member_status outcome;
+    int32_t date;
 
-    if (plan->today == 0 || columns->status == COLUMN_NONE || columns->expires == COLUMN_NONE ||
+    if (status != NULL)
+        plan->status = status->text;
+    if (columns->status == COLUMN_NONE || columns->expires == COLUMN_NONE ||
         (status == NULL && expires == NULL))
         return;
     if (old != NULL)
         had = old[columns->status];
-    date = expires != NULL ? expires->text : old != NULL ? old[columns->expires] : SLICE_NONE;
-    if (!date_parse(date, &days))
+    plan->status = given_status(columns, mode, row, had, plan);
+    plan->expires = expires != NULL ? expires->text
+                    : old != NULL   ? old[columns->expires]
+                                    : SLICE_NONE;
+    if (!date_parse(plan->expires, &date))
         return;
-    renewed = status == NULL && mode == PLAN_UPDATE && renews(expires, days, plan, had);
-    ended =
-        days < plan->today && (status != NULL ? slice_is_text(status->text, "active")
-                                              : had.size == 0 || slice_is_text(had, "active"));
-    if (!renewed && !ended)
-        return;
-    if (status == NULL &&
-        ((mode != PLAN_UPDATE && had.size > 0) || plan->change_count == PLAN_FIELDS_MAX))
+    outcome = statuses_find(&plan->statuses,
+                            (struct status_row){ .was = member_status_of(had),
+                                                 .given = member_status_of(plan->status),
+                                                 .date_changed = expires != NULL },
+                            date);
+    if (outcome == MEMBER_NONE)
         return;
     if (status == NULL) {
         status = &plan->changes[plan->change_count++];
         *status = (struct plan_change){ columns->status, had, SLICE_NONE };
     }
-    status->text = slice_of_text(renewed ? "active" : "lapsed");
+    status->text = slice_of_text(member_status_name(outcome));
     if (slice_equal(status->text, had))
         *status = plan->changes[--plan->change_count];
 }
@@ -203,6 +211,8 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
     plan->reason[0] = '\0';
     plan->change_count = 0;
     plan->texts_size = 0;
+    plan->status = SLICE_NONE;
+    plan->expires = SLICE_NONE;
     if (row->broken[0] != '\0') {
         reject(plan, "", row->broken);
         return;
@@ -224,7 +234,7 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
                        plan))
             return;
     }
-    end_membership(columns, old == NULL ? PLAN_UPDATE : mode, old, plan);
+    foresee_status(columns, old == NULL ? PLAN_UPDATE : mode, row, old, plan);
     if (old == NULL && columns_cell(row, columns->name).size == 0)
         reject(plan, "name", N_("is missing"));
     else if (!fits(columns, plan))

@@ -7,6 +7,7 @@
 #define CHAPTERCTL_PLAN_H
 
 #include "client/import/columns.h"
+#include "client/import/statuses.h"
 
 enum plan_mode {
     PLAN_UPDATE, /* non-empty cells overwrite fields */
@@ -30,11 +31,15 @@ struct plan_change {
 };
 
 struct plan {
-    int32_t today; /* days since 1970, set by the caller; 0: ignore end dates */
+    struct statuses statuses; /* set by the caller */
     enum plan_action action;
     char reason[PLAN_REASON_SIZE]; /* why the row is rejected */
     size_t change_count;           /* for a new member: the number of fields */
     struct plan_change changes[CSV_COLUMNS_MAX];
+    /* `changes` shows the status that the daemon will derive.  The daemon is sent these values
+     * instead, where they are not empty. */
+    struct slice status;
+    struct slice expires; /* even if it is unchanged */
     size_t texts_size;
     uint8_t texts[CSV_ROW_SIZE_MAX]; /* values that differ from their cells */
 };

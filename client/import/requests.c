@@ -65,18 +65,26 @@ static void end(struct mp_writer *writer, const uint8_t *id)
 static void write_fields(struct mp_writer *writer, const struct import_columns *columns,
                          const struct plan *plan)
 {
-    const struct plan_change *of_column[CSV_COLUMNS_MAX] = { NULL };
+    struct slice texts[CSV_COLUMNS_MAX];
+    size_t count = 0;
 
+    memset(texts, 0, columns->count * sizeof *texts);
     for (size_t i = 0; i < plan->change_count; i++)
-        of_column[plan->changes[i].column] = &plan->changes[i];
-    mp_write_map(writer, plan->change_count);
+        texts[plan->changes[i].column] = plan->changes[i].text;
+    if (columns->status != COLUMN_NONE)
+        texts[columns->status] = plan->status;
+    if (plan->expires.size != 0)
+        texts[columns->expires] = plan->expires;
+    for (size_t i = 0; i < columns->count; i++)
+        count += texts[i].size != 0;
+    mp_write_map(writer, count);
     for (size_t i = 0; i < columns->field_count; i++) {
         const size_t column = columns->by_name[i];
 
-        if (of_column[column] == NULL)
+        if (texts[column].size == 0)
             continue;
         mp_write_text(writer, columns->column[column].name);
-        mp_write_str(writer, of_column[column]->text);
+        mp_write_str(writer, texts[column]);
     }
 }
 

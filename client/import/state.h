@@ -32,6 +32,7 @@ struct import_counts {
     uint64_t first_namesake;
     uint64_t lapsed_rows; /* rows that match a lapsed member and give no status */
     uint64_t first_lapsed;
+    uint64_t warnings;                    /* notices that row_dates.h has added */
     uint64_t different[DIFFERENCE_KINDS]; /* only when comparing */
 };
 

@@ -28,11 +28,16 @@ void chapterd_changes_free(struct chapterd_changes *changes)
 }
 
 static void write_op(struct chapterd_changes *changes, const char *op, const char *id,
-                     const char *const *fields)
+                     const char *const *fields, const char *const *expected)
 {
     struct mp_writer *ops = &changes->ops;
 
-    mp_write_map(ops, 1 + (size_t)(id != NULL) + (size_t)(fields != NULL));
+    mp_write_map(ops, 1 + (size_t)(id != NULL) + (size_t)(fields != NULL) +
+                          (size_t)(expected != NULL));
+    if (expected != NULL) {
+        mp_write_text(ops, "expect");
+        questions_write_pairs(ops, expected);
+    }
     if (fields != NULL) {
         mp_write_text(ops, "fields");
         questions_write_pairs(ops, fields);
@@ -45,12 +50,18 @@ static void write_op(struct chapterd_changes *changes, const char *op, const cha
 
 void chapterd_put(struct chapterd_changes *changes, const char *id, const char *const *fields)
 {
-    write_op(changes, "put", id, fields);
+    write_op(changes, "put", id, fields, NULL);
+}
+
+void chapterd_put_if(struct chapterd_changes *changes, const char *id,
+                     const char *const *fields, const char *const *expected)
+{
+    write_op(changes, "put", id, fields, expected);
 }
 
 void chapterd_remove(struct chapterd_changes *changes, const char *id)
 {
-    write_op(changes, "remove", id, NULL);
+    write_op(changes, "remove", id, NULL, NULL);
 }
 
 void chapterd_confirm(struct chapterd_changes *changes)

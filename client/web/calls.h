@@ -33,6 +33,7 @@
     X("members.find", "search chapter status days limit", false)                               \
     X("members.get", "id", false)                                                              \
     X("members.restore", "id", true)                                                           \
+    X("members.similar", "id", false)                                                          \
     X("members.transfer", "id to", true)                                                       \
     X("members.who_sees", "id", false)                                                         \
     X("offices.add", "fields", true)                                                           \

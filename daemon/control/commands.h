@@ -34,13 +34,17 @@
       READS)                                                                                   \
     X("members.list", control_members_list,                                                    \
       TAKES(chapter) | TAKES(country) | TAKES(kind) | TAKES(status) | TAKES(search) |          \
-          TAKES(like) | TAKES(limit) | TAKES(cursor) | TAKES(private),                         \
+          TAKES(expires_before) | TAKES(like) | TAKES(limit) | TAKES(cursor) | TAKES(private), \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(chapter) | TAKES(days) | TAKES(limit) | TAKES(search) | TAKES(status) |            \
           TAKES(wait_ms),                                                                      \
       0, READS)                                                                                \
     X("members.get", control_members_get, TAKES(id), TAKES(id), READS)                         \
+    X("members.similar", control_members_similar, TAKES(id), TAKES(id), READS)                 \
+    X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
+    X("members.renew", control_members_renew,                                                  \
+      TAKES(confirm) | TAKES(date) | TAKES(ids) | TAKES(years), TAKES(ids), WRITES)            \
     X("members.apply", control_members_apply,                                                  \
       TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops), TAKES(ops), WRITES)          \
     X("members.erase", control_members_erase, TAKES(id), TAKES(id), WRITES)                    \

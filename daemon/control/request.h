@@ -56,11 +56,13 @@ enum argument_form {
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
     X(ends, FORM_TEXT)                                                                         \
+    X(expires_before, FORM_DATE)                                                               \
     X(expiring, FORM_UINT)                                                                     \
     X(fields, FORM_MAP)                                                                        \
     X(file, FORM_TEXT)                                                                         \
     X(header, FORM_TEXT)                                                                       \
     X(id, FORM_ID)                                                                             \
+    X(ids, FORM_LIST)                                                                          \
     X(import, FORM_UINT)                                                                       \
     X(invitation, FORM_TEXT)                                                                   \
     X(kind, FORM_TEXT)                                                                         \
@@ -91,7 +93,8 @@ enum argument_form {
     X(ttl_s, FORM_UINT)                                                                        \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)                                                                          \
-    X(without, FORM_LIST)
+    X(without, FORM_LIST)                                                                      \
+    X(years, FORM_UINT)
 
 #define ARGUMENT_ENUM(name, form) ARGUMENT_##name,
 enum argument_index { ARGUMENT_TABLE(ARGUMENT_ENUM) ARGUMENT_COUNT };

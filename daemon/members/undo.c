@@ -98,7 +98,7 @@ static enum status apply(struct node *node, struct undo *undo, const struct writ
 
 static struct write_op op_on(const uint8_t id[ID_SIZE])
 {
-    struct write_op op = { .has_id = true, .type = RECORD_MEMBER };
+    struct write_op op = { .exact = true, .has_id = true, .type = RECORD_MEMBER };
 
     memcpy(op.id, id, ID_SIZE);
     return op;

@@ -2,6 +2,7 @@
 /* fields.c - Merge new fields into a member's existing ones, and pack the value of each
  * tier. */
 #include "daemon/own/fields.h"
+#include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 
 #include <stdlib.h>
@@ -71,6 +72,7 @@ static void take_old(struct write_scratch *scratch, enum tier tier)
         field->raw = raw;
         field->tier = tier;
         field->dropped = false;
+        field->given = false;
         field->old_raw = field->raw;
         field->old_tier = tier;
     }
@@ -96,6 +98,55 @@ static bool text_of(struct slice raw, struct slice *out_text)
     return mp_reader_finish(&reader) == OK;
 }
 
+static bool is_nil(struct slice raw)
+{
+    return raw.size == 1 && raw.data[0] == 0xc0;
+}
+
+/* Return the text of a value, which is empty if the value is missing or nil. */
+static struct slice text_or_none(struct slice raw)
+{
+    struct slice text;
+
+    return raw.size != 0 && text_of(raw, &text) ? text : SLICE_NONE;
+}
+
+static bool is_supplied(struct slice name)
+{
+    return slice_is_text(name, "id") || slice_is_text(name, "chapter") ||
+           slice_is_text(name, "seq");
+}
+
+bool fields_expect(const struct write_scratch *scratch, struct slice expected,
+                   struct write_result *out_result)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+    size_t count;
+
+    mp_reader_init(&reader, expected);
+    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
+    for (size_t i = 0; i < count; i++) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+        struct slice text = SLICE_NONE;
+
+        if (reader.status != OK)
+            break;
+        if (is_supplied(name) || slice_is_text(name, "updated"))
+            return fail(out_result, INVALID, name,
+                        "is set automatically and cannot be expected");
+        if (!is_nil(raw) && !text_of(raw, &text))
+            return fail(out_result, INVALID, name, "the expected value must be text or null");
+        out_result->found = text_or_none(history_field(scratch->old, name));
+        out_result->conflict = !slice_equal(out_result->found, text);
+        if (out_result->conflict)
+            return fail(out_result, REFUSED, name, "does not have the expected value");
+    }
+    return mp_reader_finish(&reader) == OK ||
+           fail(out_result, INVALID, SLICE_NONE, "\"expect\" must be a map of text values");
+}
+
 /* Apply one new field on top of the old one.  nil deletes the field. */
 static bool take_new(struct write_scratch *scratch, struct slice name, struct slice raw,
                      struct write_result *result)
@@ -109,12 +160,11 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
         return fail(result, INVALID, name, "a field name must be 1 to 64 bytes long");
     if (rule != NULL && rule->form == FIELD_TIME)
         return fail(result, INVALID, name, "is set automatically and cannot be changed");
-    if (slice_is_text(name, "id") || slice_is_text(name, "chapter") ||
-        slice_is_text(name, "seq"))
+    if (is_supplied(name))
         return fail(result, INVALID, name, "cannot be changed");
-    if (raw.size == 1 && raw.data[0] == 0xc0) {
+    if (is_nil(raw)) {
         if (field != NULL)
-            field->dropped = true;
+            field->dropped = field->given = true;
         return true;
     }
     if (!text_of(raw, &text))
@@ -133,6 +183,7 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
     field->name = name;
     field->raw = raw;
     field->dropped = false;
+    field->given = true;
     return true;
 }
 
@@ -149,6 +200,29 @@ bool fields_new_text(struct write_scratch *scratch, const char *name, struct sli
 
     return field != NULL && !field->dropped && !slice_equal(field->raw, field->old_raw) &&
            text_of(field->raw, out_text) && out_text->size != 0;
+}
+
+struct field_edit fields_edit(struct write_scratch *scratch, const char *name)
+{
+    const struct write_field *field = find_field(scratch, slice_of_text(name));
+
+    if (field == NULL)
+        return (struct field_edit){ .old = SLICE_NONE, .text = SLICE_NONE };
+    return (struct field_edit){ .given = field->given,
+                                .old = text_or_none(field->old_raw),
+                                .text =
+                                    field->dropped ? SLICE_NONE : text_or_none(field->raw) };
+}
+
+void fields_set_status(struct write_scratch *scratch, enum member_status status)
+{
+    struct write_field *field = find_field(scratch, slice_of_text("status"));
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, scratch->status, sizeof scratch->status);
+    mp_write_text(&writer, member_status_name(status));
+    ASSERT(field != NULL && writer.status == OK);
+    field->raw = mp_writer_bytes(&writer);
 }
 
 static void add_default(struct write_scratch *scratch, const char *name, struct slice raw)

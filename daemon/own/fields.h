@@ -17,6 +17,15 @@ struct write_result {
     uint64_t seq;
     const char *error;              /* static message for the user if `status` is not OK */
     char field[FIELD_NAME_MAX + 1]; /* the field that the error is about, or "" */
+    /* Set if `field` does not have the expected value.  `found` is its text, which stays valid
+     * until the next write. */
+    bool conflict;
+    struct slice found;
+    /* The outcome of the rule in membership.h. */
+    enum member_status status_before; /* NONE for a new member */
+    enum member_status status_after;
+    bool status_followed; /* the expiry date decided the status */
+    unsigned warnings;    /* one bit for each enum membership_warning */
 };
 
 struct write_field {
@@ -25,6 +34,7 @@ struct write_field {
     struct slice raw;              /* the value as MessagePack */
     enum tier tier;
     bool dropped;
+    bool given;           /* the edit names this field */
     struct slice old_raw; /* the previous value; size 0 if there was none */
     enum tier old_tier;
 };
@@ -44,15 +54,31 @@ struct write_scratch {
     size_t field_count;
     uint8_t values[TIERS_ALL][RECORD_SIZE_MAX];
     size_t value_size[TIERS_ALL];
+    uint8_t status[16]; /* the value that fields_set_status() encoded */
+};
+
+/* A text field before and after the edit.  A missing value is empty. */
+struct field_edit {
+    bool given; /* the edit names the field, even if with the same value */
+    struct slice old;
+    struct slice text;
 };
 
 void fields_clear(struct write_scratch *scratch);
 /* Copy one tier's previous value out of the store's memory map. */
 void fields_keep(struct write_scratch *scratch, enum tier tier, struct slice value);
+/* Check the previous values against `expected`, a map of name -> text | nil.  If one differs or
+ * the map is invalid, returns false with the error in `out_result`. */
+bool fields_expect(const struct write_scratch *scratch, struct slice expected,
+                   struct write_result *out_result);
 /* Apply `fields` on top of the old ones.  If one is invalid, returns false with the error in
  * `out_result`. */
 bool fields_merge(struct write_scratch *scratch, struct slice fields,
                   struct write_result *out_result);
+/* Describe a field after fields_merge(). */
+struct field_edit fields_edit(struct write_scratch *scratch, const char *name);
+/* Replace the status after fields_merge(). */
+void fields_set_status(struct write_scratch *scratch, enum member_status status);
 /* Pack the three tiers' values.  Sets `*out_any` if anything has changed.  Sets
  * `*out_published` if a published tier has changed, in which case the field `updated` is set to
  * `now_s`. */

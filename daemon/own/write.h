@@ -17,10 +17,14 @@ struct write_op {
     bool again;     /* allow a put even if it matches an erased person */
     bool trial;     /* only validate the put, without making it */
     bool transfers; /* part of a transfer, so the id is prescribed */
+    bool exact;     /* put back an earlier state, without the rule in membership.h */
+    bool listed;    /* the put is a row of an imported list */
+    bool renews;    /* the put is a renewal, even if the expiry date stays the same */
     bool has_id;
     uint8_t id[ID_SIZE];
     enum record_type type;
     struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
+    struct slice expect; /* if not empty: such a map of the values that the member must have */
 };
 
 /* Add one change to the turn's batch.  Its result is final only once the turn is committed.

@@ -130,6 +130,10 @@ void chapterd_changes_free(struct chapterd_changes *changes);
  * value deletes the field.  This example sets the name and deletes the phone number:
  *     (const char *const[]){ "name", "Zoe", "phone", NULL, NULL } */
 void chapterd_put(struct chapterd_changes *changes, const char *id, const char *const *fields);
+/* Like chapterd_put(), but the change fails unless the member has the values in expected, which
+ * has the same form as fields.  A NULL value expects an empty field. */
+void chapterd_put_if(struct chapterd_changes *changes, const char *id,
+                     const char *const *fields, const char *const *expected);
 /* Add a change that removes the member with this id. */
 void chapterd_remove(struct chapterd_changes *changes, const char *id);
 /* Confirm the removals in this batch.  Without confirmation, they fail if they would remove

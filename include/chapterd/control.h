@@ -20,6 +20,7 @@
 #define CONTROL_SOCKET_NAME "control.sock"
 #define CONTROL_LIKE_MAX 1000     /* strings in each list of the "like" argument */
 #define CONTROL_LIKE_SIZE_MAX 512 /* bytes in each of those strings */
+#define CONTROL_RENEWALS_MAX 1000 /* members in one "members.renew" request */
 
 /* The commands: X(name, summary).  Each one must also be documented in proto/CONTROL.md. */
 #define CONTROL_TABLE(X)                                                                       \
@@ -41,6 +42,9 @@
     X("members.list", "list members, one page at a time")                                      \
     X("members.find", "search for members and return the first matches")                       \
     X("members.get", "return one member")                                                      \
+    X("members.similar", "list the likely duplicates of one member")                           \
+    X("members.status_rule", "list how expiry dates decide the status of imported rows")       \
+    X("members.renew", "extend memberships of this chapter")                                   \
     X("members.apply", "add, change or remove members of this chapter")                        \
     X("members.erase", "erase a member on every node, or report the progress of that")         \
     X("members.restore", "restore a member who was removed within the last 30 days")           \

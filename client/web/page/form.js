@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* form.js - a new member, or changes to one: only what was changed is sent, so that what others
- * change meanwhile stays. */
+ * change meanwhile stays.  The daemon refuses a change to a field that someone else has changed. */
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, kinds, statuses } from "./fields.js";
+import { fieldName, fieldsOf, fieldValue, kinds, statuses } from "./fields.js";
 import { _, countries } from "./language.js";
 import { say, trouble } from "./message.js";
-import { ask, change } from "./server.js";
+import { ask, change, Problem } from "./server.js";
+import { drawConsequences, drawDuplicates } from "./written.js";
 
 const choices = {
     kind: () => Object.entries(kinds),
@@ -55,6 +56,16 @@ function changesOf(form, member) {
     return fields;
 }
 
+/* Take over the other person's value as the expected one, so that saving again replaces it. */
+function explainConflict(member, { field, value }) {
+    member[field] = value;
+    return new Problem(409, {
+        error: fill(_("Nothing was saved, because someone else has changed “{field}” to “{value}”."),
+                    { field: fieldName(field), value: value === null ? "" : fieldValue(field, value) }),
+        remedy: _("To replace that value with yours, save again. To keep it, cancel."),
+    });
+}
+
 async function save(form, member) {
     const fields = changesOf(form, member);
 
@@ -66,11 +77,14 @@ async function save(form, member) {
         }
         return change({ op: "put", fields });
     }
-    if (Object.keys(fields).length > 0) {
-        await ask("members.get", { id: member.id }); /* a change of somebody removed makes them anew */
-        await change({ op: "put", id: member.id, fields });
+    if (Object.keys(fields).length === 0) {
+        return { id: member.id };
     }
-    return member.id;
+    const expect = Object.fromEntries(Object.keys(fields).map((field) => [field, member[field] ?? null]));
+
+    return change({ op: "put", id: member.id, fields, expect }).catch((error) => {
+        throw error.answer?.conflict ? explainConflict(member, error.answer.conflict) : error;
+    });
 }
 
 export async function showForm(main, page, id) {
@@ -87,11 +101,16 @@ export async function showForm(main, page, id) {
         event.preventDefault();
         problems.replaceChildren();
         try {
-            const saved = await busy(done, () => save(event.target, shown));
+            const [saved, duplicates] = await busy(done, async () => {
+                const result = await save(event.target, shown);
+
+                return [result, id === undefined ? await drawDuplicates(result.id) : []];
+            });
 
             say(fill(id === undefined ? _("{name} was added.") : _("{name} was saved."),
-                     { name: event.target.elements.name.value }));
-            location.hash = `#/member/${saved}`;
+                     { name: event.target.elements.name.value }),
+                ...drawConsequences(saved), ...duplicates);
+            location.hash = `#/member/${saved.id}`;
         } catch (error) {
             replace(problems, trouble(error));
             problems.scrollIntoView({ block: "center" });

@@ -14,6 +14,8 @@ const SIZE_MAX = 64 * 1024 * 1024;
 /* What the page says in a place of its own. */
 const quiet = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read",
                        "map-remembered", "reviews-wait", "erased-unknown"]);
+/* Notices that must be seen without a click. */
+const warns = new Set(["joins-later", "stays-lapsed", "older-daemon"]);
 
 /* --- changes ------------------------------------------------------------------------------ */
 
@@ -45,7 +47,7 @@ function drawChanges(picture, action, title, count, ...more) {
 function drawNotices(picture) {
     const notices = picture.notices.filter((notice) => !quiet.has(notice.code));
 
-    return notices.length > 0 && el("details", {},
+    return notices.length > 0 && el("details", { open: notices.some(({ code }) => warns.has(code)) },
         el("summary", {}, _("Good to know")),
         el("ul", {}, notices.map((notice) => el("li", {}, notice.line > 0
             ? fill(_("Row {line}: {text}"), { line: number(notice.line), text: notice.text })

@@ -7,6 +7,7 @@ import { _, n_, number, time } from "./language.js";
 import { say, trouble } from "./message.js";
 import { drawImport } from "./import.js";
 import { ask, pages } from "./server.js";
+import { drawConsequences } from "./written.js";
 
 /* --- who is who --------------------------------------------------------------------------- */
 
@@ -31,7 +32,11 @@ function drawReview(review, answered) {
     const name = review.fields.name ?? "";
     const answer = (text, word, look) => button(text, (event) => busy(event.target, async () => {
         try {
-            await ask("review.answer", { id: review.id, answer: word });
+            const notes = drawConsequences(await ask("review.answer", { id: review.id, answer: word }));
+
+            if (notes.length > 0) {
+                say(fill(_("{name} was saved."), { name }), ...notes);
+            }
             answered();
         } catch (error) {
             replace(problems, trouble(error));

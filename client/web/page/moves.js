@@ -6,6 +6,7 @@ import { _ } from "./language.js";
 import { action, say } from "./message.js";
 import { field, form } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
+import { drawConsequences } from "./written.js";
 
 function sentenceOf({ state, incoming, waits }) {
     if (waits) {
@@ -23,8 +24,9 @@ function sentenceOf({ state, incoming, waits }) {
 function drawMove(move, page, nameOf, redraw) {
     const name = move.name || _("A member");
     const answer = (text, word, look) => !page.readOnly && action(text, async () => {
-        await ask("transfers.answer", { id: move.id, answer: word });
-        say(fill(_("Your answer about {name} is being sent."), { name }));
+        const result = await ask("transfers.answer", { id: move.id, answer: word });
+
+        say(fill(_("Your answer about {name} is being sent."), { name }), ...drawConsequences(result));
         await redraw();
     }, look);
 

@@ -50,14 +50,19 @@ export function sendList(file, choices) {
     return post("import", new Blob([JSON.stringify(choices), "\n", file]));
 }
 
-/* One change of one member: its id. */
+/* One change of one member: the daemon's result for it. */
 export async function change(operation) {
-    const [result] = (await ask("members.apply", { ops: [operation] })).results;
+    const answer = await ask("members.apply", { ops: [operation] });
+    const [result] = answer.results;
 
-    if (!result.ok) {
-        throw new Problem(422, { error: result.error });
+    if (operation.expect && !answer.status_rule) {
+        throw new Problem(422, { error: _("Nothing was saved, because the running chapterd is older"
+          + " than this page."), remedy: _("Upgrade and restart chapterd.") });
     }
-    return result.id;
+    if (!result.ok) {
+        throw new Problem(422, result);
+    }
+    return result;
 }
 
 /* code -> name, of every chapter. */

@@ -4,6 +4,7 @@
 #include "daemon/control/members/members.h"
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/members/expiry_filter.h"
 #include "daemon/control/members/import_candidates.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/members/search_query.h"
@@ -28,6 +29,7 @@ struct filter {
     bool by_country;
     char country[2];
     struct search_query search;
+    struct expiry_filter expiry;
 };
 
 /* --- the filter --------------------------------------------------------------------------- */
@@ -76,6 +78,7 @@ static enum status read_filter(struct request *request, struct filter *filter)
                 (char)(country->text.data[i] >= 'a' ? country->text.data[i] & ~0x20
                                                     : country->text.data[i]);
     }
+    expiry_filter_read(request, &filter->expiry);
     return search_query_read(request, &filter->search);
 }
 
@@ -149,7 +152,8 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     status = record_view_init(&page->view, page->request->node, feed, page->txn, change, true);
     if (status != OK)
         return status;
-    if (!search_query_matches_member(&page->filter.search, &page->view))
+    if (!search_query_matches_member(&page->filter.search, &page->view) ||
+        !expiry_filter_passes(&page->filter.expiry, &page->view))
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;
@@ -260,6 +264,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
     const size_t map = mp_map_begin(writer);
     if (cursor[0] != '\0')
         mp_write_key_text(writer, "cursor", cursor);
+    expiry_filter_write(&page->filter.expiry, writer);
     mp_write_text(writer, "members");
     mp_write_array(writer, page->count);
     mp_write_raw(writer, mp_writer_bytes(page->rows));

@@ -3,6 +3,7 @@
  * member and need a person's decision. */
 #include "daemon/members/reviews.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/members/consequences.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
@@ -211,6 +212,8 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
         mp_write_nil(writer);
     else
         value_write_uuid(writer, result.id);
+    consequences_write_status(writer, &result);
+    consequences_write_warnings(writer, &result);
     mp_map_end(writer, map);
     return OK;
 }

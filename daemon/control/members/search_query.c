@@ -10,6 +10,7 @@
 /* Shorter texts, such as "Ada", occur in ids by chance. */
 #define ID_PART_SIZE_MIN 8
 
+enum { FIELD_AT_NAME, FIELD_AT_EMAIL, FIELD_AT_CITY, FIELD_AT_EXTERNAL_ID };
 static const char *const searched_fields[SEARCH_FIELDS] = { "name", "email", "city",
                                                             "external_id", "phone" };
 
@@ -59,6 +60,36 @@ size_t search_text_of(const struct record_view *member, char out_text[SEARCH_TEX
     }
     out_text[size] = '\0';
     return size;
+}
+
+static bool has_same_letters(const char *a, const char *b, size_t size)
+{
+    uint64_t difference = 0;
+
+    for (size_t i = 0; i < size; i++)
+        difference += ((uint64_t)1 << (uint8_t)a[i] % 61) - ((uint64_t)1 << (uint8_t)b[i] % 61);
+    return difference == 0;
+}
+
+enum search_likeness search_text_likeness(const char *a, const char *b)
+{
+    enum search_likeness likeness = SEARCH_UNLIKE;
+
+    for (int field = FIELD_AT_NAME; field <= FIELD_AT_EXTERNAL_ID; field++) {
+        const size_t size = strcspn(a, " ");
+        const size_t other_size = strcspn(b, " ");
+
+        if (size == other_size && size != 0) {
+            if (field == FIELD_AT_NAME && has_same_letters(a, b, size))
+                likeness = SEARCH_SAME_NAME;
+            if ((field == FIELD_AT_EMAIL || field == FIELD_AT_EXTERNAL_ID) &&
+                memcmp(a, b, size) == 0)
+                return SEARCH_SAME_IDENTIFIER;
+        }
+        a += size + 1;
+        b += other_size + 1;
+    }
+    return likeness;
 }
 
 bool search_query_matches_text(const struct search_query *query, const char *text)

@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/members/consequences.h"
 #include "daemon/control/values.h"
 #include "daemon/own/fields.h"
 #include "daemon/transfers/transfer_view.h"
@@ -139,7 +140,8 @@ static enum status explain(struct request *request, enum status status,
 
 /* On entry, *view is the transfer as it was before the command. */
 static void write_answer(struct mp_writer *writer, struct node *node,
-                         struct transfer_view *view, bool lost)
+                         struct transfer_view *view, bool lost,
+                         const struct write_result *written)
 {
     struct transfer_view now;
 
@@ -154,6 +156,8 @@ static void write_answer(struct mp_writer *writer, struct node *node,
         mp_write_key_text(writer, "warning",
                           "this node was restored from a backup and no longer has the member's "
                           "details. Enter them again with members add --again.");
+    if (written != NULL)
+        consequences_write_warnings(writer, written);
     mp_map_end(writer, map);
 }
 
@@ -185,7 +189,7 @@ enum status control_members_transfer(struct request *request, struct mp_writer *
     if ((status = transfers_offer(node, id, to, &result)) != OK)
         return explain(request, status, &result);
     memcpy(view.old.id, result.id, ID_SIZE);
-    write_answer(writer, node, &view, false);
+    write_answer(writer, node, &view, false, NULL);
     return OK;
 }
 
@@ -217,9 +221,8 @@ static enum status withdraw(struct request *request, const struct transfer_view 
 /* A chapter can refuse after accepting but cannot accept after refusing, because the old
  * chapter may already have taken the member back. */
 static enum status decide(struct request *request, const struct transfer_view *view,
-                          bool accepts)
+                          bool accepts, struct write_result *result)
 {
-    struct write_result result = { .status = OK };
     struct node *node = request->node;
     enum status status;
 
@@ -229,9 +232,9 @@ static enum status decide(struct request *request, const struct transfer_view *v
     if (!transfer_waits(view) && (view->new.state != TRANSFER_TAKEN || view->is_at_new))
         return request_error(request, REFUSED, LISTER,
                              "that transfer is no longer waiting for an answer");
-    status = accepts ? transfers_accept(node, view, ARGUMENT(request, confirm)->flag, &result)
+    status = accepts ? transfers_accept(node, view, ARGUMENT(request, confirm)->flag, result)
                      : transfers_refuse(node, view);
-    return explain(request, status, &result);
+    return explain(request, status, result);
 }
 
 struct search {
@@ -264,6 +267,7 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     const struct slice answer = ARGUMENT(request, answer)->text;
     const bool accepts = slice_is_text(answer, "accept");
     const bool withdraws = slice_is_text(answer, "withdraw");
+    struct write_result result = { .status = OK };
     struct transfer_view view;
     enum status status;
     bool lost;
@@ -277,8 +281,8 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
         return request_error(request, NOT_FOUND, LISTER,
                              "no transfer from or to this chapter has that id");
     lost = withdraws && transfers_is_lost(request->node, &view);
-    status = withdraws ? withdraw(request, &view) : decide(request, &view, accepts);
+    status = withdraws ? withdraw(request, &view) : decide(request, &view, accepts, &result);
     if (status == OK)
-        write_answer(writer, request->node, &view, lost);
+        write_answer(writer, request->node, &view, lost, &result);
     return status;
 }

@@ -3,6 +3,7 @@
  * turn that contains it has committed. */
 #include "daemon/own/write.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/members/consequences.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
@@ -47,11 +48,17 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
         out->op.fields = mp_read_raw(reader, CONTROL_SIZE_MAX);
         return NULL;
     }
+    if (slice_is_text(name, "expect")) {
+        if (mp_peek(reader) != MP_MAP)
+            return "\"expect\" must be a map";
+        out->op.expect = mp_read_raw(reader, CONTROL_SIZE_MAX);
+        return NULL;
+    }
     if (slice_is_text(name, "again"))
         return read_again(reader, out);
     if (mp_peek(reader) != MP_STR)
-        return "\"op\" and \"id\" must be strings, and the only other keys are \"fields\" and "
-               "\"again\"";
+        return "\"op\" and \"id\" must be strings, and the only other keys are \"fields\", "
+               "\"expect\" and \"again\"";
     if (slice_is_text(name, "id")) {
         out->op.has_id = true;
         return uuid_parse(mp_read_str(reader, CONTROL_SIZE_MAX), out->op.id)
@@ -66,7 +73,8 @@ static const char *read_op_field(struct slice name, struct mp_reader *reader,
         return out->op.remove || slice_is_text(text, "put") ? NULL
                                                             : "\"op\" must be put or remove";
     }
-    return "a change can have only the keys \"op\", \"id\", \"fields\" and \"again\"";
+    return "a change can have only the keys \"op\", \"id\", \"fields\", \"expect\" and "
+           "\"again\"";
 }
 
 static void read_op(struct slice raw, struct op_read *out)
@@ -98,6 +106,8 @@ static void read_op(struct slice raw, struct op_read *out)
         out->error = "a removal takes no \"fields\"";
     else if (out->op.remove && !out->op.has_id)
         out->error = "a removal needs an \"id\"";
+    else if (out->op.expect.size != 0 && !out->op.has_id)
+        out->error = "\"expect\" needs an \"id\"";
 }
 
 static void format_error(char out[CONTROL_TEXT_SIZE], const char *field, const char *error)
@@ -110,9 +120,26 @@ static void format_error(char out[CONTROL_TEXT_SIZE], const char *field, const c
 struct op_outcome {
     bool has_id;
     uint8_t id[ID_SIZE];
-    uint64_t seq;
+    struct write_result result;
     char error[CONTROL_TEXT_SIZE];
 };
+
+static void format_refusal(const struct write_result *result, char out[CONTROL_TEXT_SIZE])
+{
+    const char *mark = result->found.size == 0 ? "" : "\"";
+    char quote[CONTROL_QUOTE_SIZE];
+
+    if (result->conflict)
+        (void)snprintf(out, CONTROL_TEXT_SIZE,
+                       "%s: is %s%s%s, which is not the expected value. Someone else may have "
+                       "changed it.",
+                       result->field, mark,
+                       result->found.size == 0 ? "empty" : request_quote(result->found, quote),
+                       mark);
+    else
+        format_error(out, result->field,
+                     result->error != NULL ? result->error : status_text(result->status));
+}
 
 /* Apply one change.  A new member may be the corrected version of a row awaiting review, which
  * settles that review. */
@@ -132,13 +159,15 @@ static enum status apply_one(struct request *request, struct slice raw, const ch
                              struct op_outcome *out)
 {
     struct node *node = request->node;
-    struct write_result result;
+    const struct write_result *result = &out->result;
     struct op_read read;
     enum status status;
 
     out->has_id = false;
     out->error[0] = '\0';
+    out->result.conflict = false;
     read_op(raw, &read);
+    read.op.listed = request->import != NULL;
     if (read.error != NULL) {
         format_error(out->error, "", read.error);
         return OK;
@@ -152,15 +181,22 @@ static enum status apply_one(struct request *request, struct slice raw, const ch
                      "--confirm if this is intended");
         return OK;
     }
-    if ((status = write_one(request, &read.op, who, &result)) != OK)
+    if ((status = write_one(request, &read.op, who, &out->result)) != OK)
         return status;
-    out->has_id = result.status == OK || read.op.has_id;
-    memcpy(out->id, result.status == OK ? result.id : read.op.id, ID_SIZE);
-    out->seq = result.seq;
-    if (result.status != OK)
-        format_error(out->error, result.field,
-                     result.error != NULL ? result.error : status_text(result.status));
+    out->has_id = result->status == OK || read.op.has_id;
+    memcpy(out->id, result->status == OK ? result->id : read.op.id, ID_SIZE);
+    if (result->status != OK)
+        format_refusal(result, out->error);
     return OK;
+}
+
+static void write_conflict(struct mp_writer *writer, const struct write_result *result)
+{
+    mp_write_text(writer, "conflict");
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "field", result->field);
+    value_write_key_text(writer, "value", result->found);
+    mp_map_end(writer, map);
 }
 
 static void write_outcome(struct mp_writer *writer, const struct op_outcome *outcome)
@@ -168,6 +204,8 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
     const bool ok = outcome->error[0] == '\0';
 
     const size_t map = mp_map_begin(writer);
+    if (outcome->result.conflict)
+        write_conflict(writer, &outcome->result);
     if (!ok)
         mp_write_key_text(writer, "error", outcome->error);
     mp_write_text(writer, "id");
@@ -176,8 +214,11 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
     else
         mp_write_nil(writer);
     mp_write_key_bool(writer, "ok", ok);
-    if (ok)
-        mp_write_key_uint(writer, "seq", outcome->seq);
+    if (ok) {
+        mp_write_key_uint(writer, "seq", outcome->result.seq);
+        consequences_write_status(writer, &outcome->result);
+        consequences_write_warnings(writer, &outcome->result);
+    }
     mp_map_end(writer, map);
 }
 
@@ -197,6 +238,8 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
             return status; /* the turn has failed, and its requests get an error */
         write_outcome(writer, &outcome);
     }
+    /* Clients cannot otherwise tell this daemon from one that ignores expiry dates. */
+    mp_write_key_bool(writer, "status_rule", true);
     mp_map_end(writer, map);
     return OK;
 }
@@ -207,6 +250,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
 {
     CLEANUP(mp_writer_done) struct mp_writer failed = { 0 };
     struct op_outcome outcome;
+    struct consequence_counts counts = { 0 };
     size_t failed_count = 0;
     enum status status;
 
@@ -215,8 +259,10 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
         status = apply_one(request, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
         if (status != OK)
             return status;
-        if (outcome.error[0] == '\0')
+        if (outcome.error[0] == '\0') {
+            consequences_count(&counts, &outcome.result);
             continue;
+        }
         failed_count++;
         const size_t map = mp_map_begin(&failed);
         mp_write_key_uint(&failed, "at", i);
@@ -228,6 +274,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
     mp_write_text(writer, "failed");
     mp_write_array(writer, failed_count);
     mp_write_raw(writer, mp_writer_bytes(&failed));
+    consequences_write_counts(writer, &counts);
     mp_map_end(writer, reply);
     return OK;
 }

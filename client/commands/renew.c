@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* renew.c - Implement `members renew`.  The daemon computes the dates. */
+#include <limits.h>
+#include <stdio.h>
+
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/commands/written.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+
+static void print_result(const struct options *options, const json_t *result)
+{
+    const char *id = json_text(result, "id");
+    const char *until = json_text(result, "expires");
+    const char *before = json_text(result, "expires_before");
+
+    if (!json_is_true(json_object_get(result, "ok")))
+        report_error(options, NULL, "%s was not renewed: %s", id, json_text(result, "error"));
+    else if (options->quiet)
+        print_line("%s", id);
+    else if (json_is_true(json_object_get(result, "repeated")))
+        print_line("unchanged %s: already renewed until %s within the last 24 hours. To renew "
+                   "once more, add --again",
+                   id, until);
+    else if (!json_is_true(json_object_get(result, "changed")))
+        print_line("unchanged %s: already runs until %s", id, until);
+    else if (before[0] == '\0')
+        print_line("renewed %s until %s", id, until);
+    else
+        print_line("renewed %s until %s (was %s)", id, until, before);
+}
+
+/* Renew `count` members in one request, and add their results to `all`. */
+static enum exit_code renew_some(struct session *session, json_t *args, char **ids, int count,
+                                 json_t *all)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *reply = NULL;
+    json_t *list = json_array();
+    json_t *result;
+    enum exit_code code;
+    size_t at;
+
+    for (int i = 0; i < count; i++)
+        (void)json_array_append_new(list, json_string(ids[i]));
+    (void)json_object_set_new(args, "ids", list);
+    if ((code = session_request(session, "members.renew", args, &reply)) != EXIT_OK)
+        return code;
+    json_array_foreach(json_object_get(reply, "results"), at, result)
+    {
+        if (options->form != OUTPUT_JSON)
+            print_result(options, result);
+        written_report(options, result, json_text(result, "id"));
+        (void)json_array_append(all, result);
+    }
+    return EXIT_OK;
+}
+
+static enum exit_code exit_code_of(const json_t *results)
+{
+    size_t refused = 0;
+
+    for (size_t i = 0; i < json_array_size(results); i++)
+        refused += !json_is_true(json_object_get(json_array_get(results, i), "ok"));
+    if (refused == 0)
+        return EXIT_OK;
+    return refused == json_array_size(results) ? EXIT_FAILED : EXIT_DIFFERENCES;
+}
+
+enum exit_code command_members_renew(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--until", "date", ARGUMENT_DATE },
+                                                  { "--years", "years", ARGUMENT_COUNT },
+                                                  { "--again", "confirm", ARGUMENT_FLAG } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *results = json_array();
+    enum exit_code code = EXIT_OK;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, INT_MAX,
+                         &arguments))
+        return EXIT_USAGE;
+    for (int i = 0; i < arguments.word_count; i++)
+        if (!arguments_id(options, arguments.words[i]))
+            return EXIT_USAGE;
+    for (int at = 0; at < arguments.word_count && code == EXIT_OK; at += CONTROL_RENEWALS_MAX) {
+        const int left = arguments.word_count - at;
+
+        code = renew_some(session, arguments.args, arguments.words + at,
+                          left < CONTROL_RENEWALS_MAX ? left : CONTROL_RENEWALS_MAX, results);
+    }
+    if (options->form == OUTPUT_JSON && json_array_size(results) != 0)
+        print_json(stdout, results);
+    return code == EXIT_OK ? exit_code_of(results) : code;
+}

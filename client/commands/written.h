@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* written.h - Report what the daemon says about a member that it has written.
+ *
+ * The commands that add, edit or renew members call this module with the daemon's result for
+ * one member.  The daemon decides the status and the warnings. */
+#ifndef CHAPTERCTL_WRITTEN_H
+#define CHAPTERCTL_WRITTEN_H
+
+#include "client/session/session.h"
+
+/* Print the result's status change and warnings.  With `id`, each warning names that member. */
+void written_report(const struct options *options, const json_t *result, const char *id);
+/* Print only the warnings, on standard error. */
+void written_warn(const struct options *options, const json_t *result, const char *id);
+/* Add a warning to the result for each likely duplicate of its member. */
+void written_add_duplicates(struct session *session, json_t *result);
+/* Adapt the result of a members.apply operation if `reply` comes from an older daemon, which
+ * ignores dates and does not know "expect". */
+void written_explain_older(const json_t *reply, const json_t *operation, json_t *result);
+
+#endif

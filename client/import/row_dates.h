@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* row_dates.h - Ask the daemon what the dates in a list mean, and warn of surprising rows.
+ *
+ * import.c calls row_dates_ask() before the rows are planned, and decide.c calls row_dates_note_row()
+ * for each row.  The warnings are notices, so a preview shows them too. */
+#ifndef CHAPTERCTL_ROW_DATES_H
+#define CHAPTERCTL_ROW_DATES_H
+
+#include "client/import/state.h"
+
+/* Fill in import->plan.statuses, if the list has dates. */
+enum exit_code row_dates_ask(struct import *import) MUST_CHECK;
+/* Warn about the row in import->plan.  `known` says whether it matches a member. */
+void row_dates_note_row(struct import *import, uint64_t line, bool known);
+/* Check whether a notice's code is one of this module's warnings. */
+bool row_dates_is_warning(const char *code);
+
+#endif

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* written.js - Show what the daemon reports about a member that it has written: a status that
+ * followed the expiry date, warnings, and likely duplicates. */
+import { el, fill } from "./dom.js";
+import { fieldName, fieldValue } from "./fields.js";
+import { _ } from "./language.js";
+import { ask } from "./server.js";
+
+/* By the daemon's codes.  Its own texts name command-line fields and are not translated. */
+const warnings = {
+    "joins-later": _("The date in “Member since” (joined) is in the future. An active member is"
+      + " counted even before that date, because older nodes compare tallies with statuses. To"
+      + " prevent that, choose “Pending” until the date."),
+    "still-lapsed": _("The membership is still lapsed. To renew it, enter a date in “Paid until”"
+      + " that has not passed, or choose “Active”."),
+    "status-kept": _("The membership is still not active, because a new date reactivates only"
+      + " lapsed members. To count this member, choose “Active”."),
+    "overdue": _("The date in “Paid until” has passed, so the membership is due to lapse."),
+};
+
+function drawNote(...content) {
+    return el("p", { class: "note" }, content);
+}
+
+export function drawConsequences(result) {
+    return [result.status_change && drawNote(
+                fill(_("Because of the date in “Paid until”, the membership is now: {status}."),
+                     { status: fieldValue("status", result.status_change.to) })),
+            ...(result.warnings ?? []).map(({ code, text }) => drawNote(warnings[code] ?? text))]
+        .filter(Boolean);
+}
+
+/* The member is already saved, so a failed search must not look like a failed save. */
+export async function drawDuplicates(id) {
+    const { similar } = await ask("members.similar", { id }).catch(() => ({ similar: [] }));
+
+    return similar.map(({ field, member }) => drawNote(
+        fill(_("This may be a duplicate. Another member has the same value in “{field}”:"),
+             { field: fieldName(field) }),
+        " ", el("a", { href: `#/member/${member.id}` }, el("bdi", {}, member.name ?? ""))));
+}

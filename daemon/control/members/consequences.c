@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* consequences.c - Encode a write's status change and warnings for a reply. */
+#include "daemon/control/members/consequences.h"
+
+static const struct {
+    const char *code;
+    const char *field;
+    const char *text;
+} warnings[WARNING_COUNT] = {
+    [WARNING_JOINS_LATER] = { "joins-later", "joined",
+                              "the date in \"joined\" is in the future. An active member is "
+                              "counted, is billed and may vote even before that date, because "
+                              "older nodes compare tallies with statuses. To prevent that, set "
+                              "status=pending until the date." },
+    [WARNING_STILL_LAPSED] = { "still-lapsed", "expires",
+                               "the member stays lapsed and is not counted. To record a "
+                               "renewal, set \"expires\" to today or later without naming a "
+                               "status, or set status=active." },
+    [WARNING_STATUS_KEPT] = { "status-kept", "status",
+                              "the member is still not active, because a new date in "
+                              "\"expires\" reactivates only lapsed members. To count this "
+                              "member, set status=active." },
+    [WARNING_OVERDUE] = { "overdue", "expires",
+                          "the date in \"expires\" has passed. The member is active, but is "
+                          "due to lapse at the next check for expired memberships." },
+};
+
+/* `count` is 0 for the warning of a single write. */
+static void write_warning(struct mp_writer *writer, size_t warning, uint64_t count)
+{
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "code", warnings[warning].code);
+    if (count != 0)
+        mp_write_key_uint(writer, "count", count);
+    mp_write_key_text(writer, "field", warnings[warning].field);
+    mp_write_key_text(writer, "text", warnings[warning].text);
+    mp_map_end(writer, map);
+}
+
+void consequences_write_status(struct mp_writer *writer, const struct write_result *result)
+{
+    if (!result->status_followed || result->status_after == result->status_before)
+        return;
+    mp_write_text(writer, "status_change");
+    const size_t map = mp_map_begin(writer);
+    mp_write_text(writer, "from");
+    if (result->status_before == MEMBER_NONE)
+        mp_write_nil(writer);
+    else
+        mp_write_text(writer, member_status_name(result->status_before));
+    mp_write_key_text(writer, "to", member_status_name(result->status_after));
+    mp_map_end(writer, map);
+}
+
+void consequences_write_warnings(struct mp_writer *writer, const struct write_result *result)
+{
+    if (result->warnings == 0)
+        return;
+    mp_write_text(writer, "warnings");
+    mp_write_array(writer, (size_t)__builtin_popcount(result->warnings));
+    for (size_t i = 0; i < WARNING_COUNT; i++)
+        if (result->warnings & (1u << i))
+            write_warning(writer, i, 0);
+}
+
+void consequences_count(struct consequence_counts *counts, const struct write_result *result)
+{
+    counts->status_changes +=
+        result->status_followed && result->status_after != result->status_before;
+    for (size_t i = 0; i < WARNING_COUNT; i++)
+        counts->warnings[i] += result->warnings >> i & 1;
+}
+
+void consequences_write_counts(struct mp_writer *writer,
+                               const struct consequence_counts *counts)
+{
+    size_t kinds = 0;
+
+    if (counts->status_changes != 0)
+        mp_write_key_uint(writer, "status_changes", counts->status_changes);
+    for (size_t i = 0; i < WARNING_COUNT; i++)
+        kinds += counts->warnings[i] != 0;
+    if (kinds == 0)
+        return;
+    mp_write_text(writer, "warnings");
+    mp_write_array(writer, kinds);
+    for (size_t i = 0; i < WARNING_COUNT; i++)
+        if (counts->warnings[i] != 0)
+            write_warning(writer, i, counts->warnings[i]);
+}

@@ -1,0 +1,319 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* renew.c - Handle "members.renew".  own/membership.h computes the new expiry date and the
+ * status.  This file looks the members up, and recognizes a repeated renewal in the history. */
+#include "daemon/control/commands.h"
+#include "daemon/control/members/consequences.h"
+#include "daemon/control/members/members.h"
+#include "daemon/control/members/record.h"
+#include "daemon/control/server.h"
+#include "daemon/control/values.h"
+#include "daemon/own/history.h"
+#include "daemon/own/write.h"
+#include "daemon/records/today.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define CLOCK_RETRY_MS 100
+#define REPEAT_SECONDS DATE_SECONDS /* the same renewal within this time is a retry */
+
+struct renewal {
+    uint8_t id[ID_SIZE];
+    bool found;
+    bool repeated;
+    enum member_status status;
+    int32_t expires; /* before the renewal */
+};
+
+struct renewals {
+    struct membership_dates dates;
+    unsigned years; /* 0: renew until `until` */
+    int32_t until;
+    uint64_t since_s; /* the history from this time on may hold the same renewals */
+    size_t count;
+    struct renewal list[CONTROL_RENEWALS_MAX]; /* sorted by id, without duplicates */
+};
+
+/* --- the request -------------------------------------------------------------------------- */
+
+static enum status read_period(struct request *request, struct renewals *renewals)
+{
+    const struct argument *until = ARGUMENT(request, date);
+    const struct argument *years = ARGUMENT(request, years);
+    char text[DATE_TEXT_SIZE];
+
+    if (until->given && years->given)
+        return request_error(request, USAGE, "chapterctl help members renew",
+                             "give either an end date or a number of years, but not both");
+    if (years->given && (years->number == 0 || years->number > MEMBERSHIP_YEARS_MAX))
+        return request_error(request, USAGE, "chapterctl help members renew",
+                             "the number of years must be between 1 and %d",
+                             MEMBERSHIP_YEARS_MAX);
+    renewals->dates = membership_dates(request->node);
+    renewals->until = (int32_t)until->number;
+    renewals->years = until->given ? 0 : years->given ? (unsigned)years->number : 1;
+    if (until->given && renewals->until < renewals->dates.today)
+        return request_error(request, USAGE, "choose today or a later date",
+                             "%s has already passed. Nobody was renewed.",
+                             date_format(renewals->until, text));
+    if (!until->given && !renewals->dates.certain)
+        return request_error(
+            request, REFUSED, "chapterctl members renew ID --until DATE",
+            "nobody was renewed, because a renewal by years depends on today's date and %s",
+            today_doubt_text(request->node));
+    return OK;
+}
+
+static int compare_ids(const void *a, const void *b)
+{
+    return memcmp(a, b, ID_SIZE);
+}
+
+static struct renewal *find(struct renewals *renewals, const uint8_t id[ID_SIZE])
+{
+    return bsearch(id, renewals->list, renewals->count, sizeof *renewals->list, compare_ids);
+}
+
+static size_t open_ids(const struct request *request, struct mp_reader *out_ids)
+{
+    mp_reader_init_validated(out_ids, ARGUMENT(request, ids)->text);
+    return mp_read_array(out_ids, CONTROL_RENEWALS_MAX);
+}
+
+static bool next_id(struct mp_reader *ids, uint8_t out_id[ID_SIZE])
+{
+    return uuid_parse(mp_read_str(ids, UUID_TEXT_SIZE), out_id);
+}
+
+static enum status read_ids(struct request *request, struct renewals *renewals)
+{
+    struct renewal *list = renewals->list;
+    struct mp_reader ids;
+    const size_t count = open_ids(request, &ids);
+    bool valid = ids.status == OK;
+
+    for (size_t i = 0; i < count && valid; i++)
+        valid = next_id(&ids, list[i].id);
+    if (!valid)
+        return request_error(request, USAGE, "chapterctl help members renew",
+                             "\"ids\" must be a list of at most %d UUIDs",
+                             CONTROL_RENEWALS_MAX);
+    qsort(list, count, sizeof *list, compare_ids);
+    for (size_t i = 0; i < count; i++)
+        if (i == 0 || compare_ids(list[i].id, list[i - 1].id) != 0)
+            list[renewals->count++] = list[i];
+    return OK;
+}
+
+/* --- the members as they are -------------------------------------------------------------- */
+
+static enum status look_up(struct node *node, struct store_txn *txn, struct renewal *renewal)
+{
+    const struct node_feed *own = feeds_own(node);
+    struct record_view view;
+    struct store_row row;
+    struct change change;
+    struct slice text;
+    enum status status =
+        store_get_row(txn, own->stored.tier[TIER_FEDERATION].generation, renewal->id, &row);
+
+    if (status != OK || row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
+        value_is_removal(row.value[TIER_FEDERATION]))
+        return status == NOT_FOUND ? OK : status;
+    members_row_as_change(&row, &change);
+    if ((status = record_view_init(&view, node, own, txn, &change, true)) != OK)
+        return status;
+    renewal->found = true;
+    if (record_view_text(&view, "status", &text))
+        renewal->status = member_status_of(text);
+    if (!record_view_text(&view, "expires", &text) || !date_parse(text, &renewal->expires))
+        renewal->expires = MEMBERSHIP_NO_DATE;
+    return OK;
+}
+
+/* Mark the member if this edit is the one that the request would make again. */
+static enum status note_repeat(void *context, uint64_t number, uint64_t time_s,
+                               struct slice value)
+{
+    struct renewals *renewals = context;
+    struct membership_dates then = renewals->dates;
+    const int32_t days_ago = then.today - (int32_t)(time_s / DATE_SECONDS);
+    int32_t expires = MEMBERSHIP_NO_DATE;
+    struct history_entry entry;
+    struct renewal *renewal;
+    struct slice text;
+
+    (void)number;
+    if (time_s < renewals->since_s)
+        return AGAIN;
+    if (!history_read(value, &entry) || !slice_is_text(entry.op, "edit") ||
+        (renewal = find(renewals, entry.id)) == NULL || renewal->status == MEMBER_LAPSED)
+        return OK;
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        if (mp_map_get_text(entry.before[tier], "expires", &text) && date_parse(text, &expires))
+            break;
+    then.today -= days_ago;
+    then.ended_before -= days_ago;
+    renewal->repeated |=
+        membership_extended(expires, renewals->years, &then) == renewal->expires;
+    return OK;
+}
+
+static enum status look_up_all(struct request *request, struct renewals *renewals)
+{
+    struct store_txn *txn;
+    enum status status = request_read(request, &txn);
+
+    if (status != OK)
+        return status;
+    for (size_t i = 0; i < renewals->count && status == OK; i++)
+        status = look_up(request->node, txn, &renewals->list[i]);
+    renewals->since_s = today_stamp_s(request->node) - REPEAT_SECONDS;
+    if (status == OK && renewals->years != 0 && !ARGUMENT(request, confirm)->flag)
+        status = store_scan_history(txn, UINT64_MAX, note_repeat, renewals);
+    return status == OK ? OK : request_store_error(request, status);
+}
+
+/* --- renewing ----------------------------------------------------------------------------- */
+
+/* Return false, with the reason in `out_error`, if the member cannot be renewed to `until`. */
+static bool may_renew(const struct renewal *renewal, int32_t until,
+                      char out_error[CONTROL_TEXT_SIZE])
+{
+    char date[DATE_TEXT_SIZE];
+
+    if (!renewal->found)
+        (void)snprintf(out_error, CONTROL_TEXT_SIZE, "this chapter has no member with that id");
+    else if (membership_is_endless(renewal->status, renewal->expires))
+        (void)snprintf(out_error, CONTROL_TEXT_SIZE,
+                       "the membership never expires, so a renewal would shorten it. To give "
+                       "it an end, use chapterctl members edit ID expires=DATE");
+    else if (until < renewal->expires)
+        (void)snprintf(out_error, CONTROL_TEXT_SIZE,
+                       "the membership already runs until %s. To shorten it, use chapterctl "
+                       "members edit ID expires=DATE",
+                       date_format(renewal->expires, date));
+    else if (until > DATE_MAX)
+        (void)snprintf(out_error, CONTROL_TEXT_SIZE, "a membership cannot run beyond %s",
+                       date_format(DATE_MAX, date));
+    else
+        return true;
+    return false;
+}
+
+static enum status write_date(struct request *request, const uint8_t id[ID_SIZE], int32_t until,
+                              struct write_result *out_result)
+{
+    struct write_op op = { .has_id = true, .renews = true, .type = RECORD_MEMBER };
+    char date[DATE_TEXT_SIZE];
+    struct mp_writer fields;
+    uint8_t buffer[32];
+    char who[32];
+
+    mp_writer_init(&fields, buffer, sizeof buffer);
+    mp_write_map(&fields, 1);
+    mp_write_key_text(&fields, "expires", date_format(until, date));
+    op.fields = mp_writer_bytes(&fields);
+    memcpy(op.id, id, ID_SIZE);
+    request_name_writer(request, who, sizeof who);
+    return write_apply(request->node, &op, who, out_result);
+}
+
+static void write_refusal(struct mp_writer *writer, const uint8_t id[ID_SIZE],
+                          const char *error)
+{
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "error", error);
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, id);
+    mp_write_key_bool(writer, "ok", false);
+    mp_map_end(writer, map);
+}
+
+static void write_renewed(struct mp_writer *writer, const struct renewal *renewal,
+                          int32_t until, const struct write_result *result)
+{
+    char date[DATE_TEXT_SIZE];
+
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_bool(writer, "changed", until != renewal->expires || result->status_followed);
+    mp_write_key_text(writer, "expires", date_format(until, date));
+    mp_write_text(writer, "expires_before");
+    if (renewal->expires == MEMBERSHIP_NO_DATE)
+        mp_write_nil(writer);
+    else
+        mp_write_text(writer, date_format(renewal->expires, date));
+    mp_write_text(writer, "id");
+    value_write_uuid(writer, renewal->id);
+    mp_write_key_bool(writer, "ok", true);
+    mp_write_key_bool(writer, "repeated", renewal->repeated);
+    mp_write_key_uint(writer, "seq", result->seq);
+    consequences_write_status(writer, result);
+    consequences_write_warnings(writer, result);
+    mp_map_end(writer, map);
+}
+
+static enum status renew_one(struct request *request, const struct renewals *renewals,
+                             struct renewal *renewal, struct mp_writer *writer)
+{
+    const int32_t until =
+        renewal->repeated ? renewal->expires
+        : renewals->years == 0
+            ? renewals->until
+            : membership_extended(renewal->expires, renewals->years, &renewals->dates);
+    char error[CONTROL_TEXT_SIZE];
+    struct write_result result;
+    enum status status;
+
+    if (!may_renew(renewal, until, error)) {
+        write_refusal(writer, renewal->id, error);
+        return OK;
+    }
+    if ((status = write_date(request, renewal->id, until, &result)) != OK)
+        return status;
+    if (result.status != OK) {
+        write_refusal(writer, renewal->id, result.error);
+        return OK;
+    }
+    write_renewed(writer, renewal, until, &result);
+    /* The request may name the member again. */
+    renewal->expires = until;
+    renewal->repeated = renewals->years != 0;
+    return OK;
+}
+
+enum status control_members_renew(struct request *request, struct mp_writer *writer)
+{
+    struct renewals renewals = { .count = 0 };
+    struct mp_reader ids;
+    enum status status;
+
+    if ((status = read_ids(request, &renewals)) != OK ||
+        (status = server_may_write(request)) != OK)
+        return status;
+    if (!ARGUMENT(request, date)->given && today_is_pending(request->node)) {
+        request->due_ms = turn_now(request->node) + CLOCK_RETRY_MS;
+        return AGAIN;
+    }
+    if ((status = read_period(request, &renewals)) != OK ||
+        (status = look_up_all(request, &renewals)) != OK)
+        return status;
+    request->ops = open_ids(request, &ids);
+    const size_t map = mp_map_begin(writer);
+    mp_write_text(writer, "results");
+    mp_write_array(writer, request->ops);
+    for (size_t i = 0; i < request->ops; i++) {
+        uint8_t id[ID_SIZE];
+
+        (void)next_id(&ids, id);
+        if ((status = renew_one(request, &renewals, find(&renewals, id), writer)) != OK)
+            return status;
+    }
+    mp_map_end(writer, map);
+    return OK;
+}

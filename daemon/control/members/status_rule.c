@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* status_rule.c - Handle "members.status_rule", which lists what the rule in own/membership.h
+ * does to the rows of an import.  A preview looks its rows up in this list, so the client needs
+ * neither a copy of the rule nor a request for each row. */
+#include "daemon/control/commands.h"
+#include "daemon/control/listing.h"
+#include "daemon/own/membership.h"
+#include "proto/date.h"
+
+#define DATE_MIN (-25567) /* 1900-01-01 */
+
+static void write_status(struct mp_writer *writer, const char *key, enum member_status status)
+{
+    mp_write_text(writer, key);
+    if (status == MEMBER_NONE)
+        mp_write_nil(writer);
+    else
+        mp_write_text(writer, member_status_name(status));
+}
+
+/* List the change, for all expiry dates from its own to `until`, if the rule gives it another
+ * status than the row or the member has. */
+static void list_case(struct listing *cases, const struct membership_change *change,
+                      int32_t until, const struct membership_dates *dates)
+{
+    const enum member_status status = membership_status(change, dates);
+    char text[DATE_TEXT_SIZE];
+    struct mp_writer *writer;
+
+    if (status == (change->given != MEMBER_NONE ? change->given
+                   : change->was != MEMBER_NONE ? change->was
+                                                : MEMBER_ACTIVE))
+        return;
+    writer = listing_add(cases);
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_bool(writer, "date_changed", change->date_changed);
+    mp_write_key_text(writer, "from", date_format(change->expires, text));
+    write_status(writer, "given", change->given);
+    write_status(writer, "status", status);
+    mp_write_key_text(writer, "until", date_format(until, text));
+    write_status(writer, "was", change->was);
+    mp_map_end(writer, map);
+}
+
+static void list_period(struct listing *cases, int32_t from, int32_t until,
+                        const struct membership_dates *dates)
+{
+    if (from > until)
+        return;
+    for (int was = 0; was < MEMBER_STATUS_COUNT; was++)
+        for (int given = 0; given < MEMBER_STATUS_COUNT; given++)
+            for (int changed = 0; changed < 2; changed++)
+                list_case(cases,
+                          &(struct membership_change){ .was = (enum member_status)was,
+                                                       .given = (enum member_status)given,
+                                                       .expires = from,
+                                                       .date_changed = changed != 0,
+                                                       .listed = true },
+                          until, dates);
+}
+
+enum status control_members_status_rule(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing cases = { 0 };
+    const struct membership_dates dates = membership_dates(request->node);
+    char text[DATE_TEXT_SIZE];
+
+    listing_init(&cases);
+    list_period(&cases, DATE_MIN, dates.ended_before - 1, &dates);
+    list_period(&cases, dates.ended_before, dates.today - 1, &dates);
+    list_period(&cases, dates.today, DATE_MAX, &dates);
+    const size_t map = mp_map_begin(writer);
+    listing_write(writer, "cases", &cases);
+    if (dates.by_clock != 0)
+        mp_write_key_text(writer, "today", date_format(dates.by_clock, text));
+    mp_map_end(writer, map);
+    return OK;
+}

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* membership.c - Derive a member's status from a write, and compute the end of a renewal. */
+#include "daemon/own/membership.h"
+#include "daemon/own/fields.h"
+#include "daemon/records/today.h"
+#include "proto/date.h"
+
+struct membership_dates membership_dates(struct node *node)
+{
+    const int32_t begun = today_begun(node);
+
+    return (struct membership_dates){ .today = begun,
+                                      .ended_before = begun,
+                                      .by_clock = today_by_clock(),
+                                      .certain = today_trusted(node) != 0 };
+}
+
+static bool is_paid_up(int32_t expires, const struct membership_dates *dates)
+{
+    return expires != MEMBERSHIP_NO_DATE && expires >= dates->today;
+}
+
+static bool has_ended(int32_t expires, const struct membership_dates *dates)
+{
+    return expires != MEMBERSHIP_NO_DATE && expires < dates->ended_before;
+}
+
+/* --- the status --------------------------------------------------------------------------- */
+
+enum member_status membership_status(const struct membership_change *change,
+                                     const struct membership_dates *dates)
+{
+    const enum member_status chosen = change->given == MEMBER_NONE && change->was == MEMBER_NONE
+                                          ? MEMBER_ACTIVE
+                                          : change->given;
+    const enum member_status status = chosen != MEMBER_NONE ? chosen : change->was;
+
+    /* Lists from other programs call everybody who ever joined "active" or "current", so that
+     * word does not outweigh the date beside it. */
+    if (chosen != MEMBER_NONE && !(change->listed && chosen == MEMBER_ACTIVE))
+        return chosen;
+    if (!change->date_changed && status == change->was)
+        return status;
+    if (status == MEMBER_ACTIVE && has_ended(change->expires, dates))
+        return MEMBER_LAPSED;
+    if (status == MEMBER_LAPSED && is_paid_up(change->expires, dates))
+        return MEMBER_ACTIVE;
+    return status;
+}
+
+static int32_t date_of(struct slice text)
+{
+    int32_t date;
+
+    return date_parse(text, &date) ? date : MEMBERSHIP_NO_DATE;
+}
+
+/* `expires` is the member's expiry date, whether or not the write names it. */
+static unsigned expiry_warnings(const struct membership_change *change, bool date_given,
+                                int32_t expires, enum member_status status,
+                                const struct membership_dates *dates)
+{
+    if (status == MEMBER_ACTIVE)
+        return has_ended(expires, dates) && (date_given || status != change->was)
+                   ? 1u << WARNING_OVERDUE
+                   : 0;
+    if (!date_given || status != change->was)
+        return 0;
+    if (status == MEMBER_LAPSED)
+        return change->date_changed || is_paid_up(expires, dates) ? 1u << WARNING_STILL_LAPSED
+                                                                  : 0;
+    return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
+}
+
+void membership_apply(struct node *node, struct write_scratch *scratch, bool listed,
+                      bool renews, struct write_result *result)
+{
+    const struct field_edit status = fields_edit(scratch, "status");
+    const struct field_edit expires = fields_edit(scratch, "expires");
+    const struct field_edit joined = fields_edit(scratch, "joined");
+    const struct membership_dates dates = membership_dates(node);
+    const int32_t expiry = date_of(expires.text);
+    const struct membership_change change = {
+        .was = member_status_of(status.old),
+        .given = status.given ? member_status_of(status.text) : MEMBER_NONE,
+        .expires = expires.given ? expiry : MEMBERSHIP_NO_DATE,
+        .date_changed = renews || !slice_equal(expires.text, expires.old),
+        .listed = listed
+    };
+
+    result->status_before = change.was;
+    result->status_after = membership_status(&change, &dates);
+    /* A status from a later version is unknown here, and stays as it is. */
+    if (status.old.size != 0 && change.was == MEMBER_NONE && !status.given)
+        result->status_after = MEMBER_NONE;
+    result->status_followed = result->status_after != member_status_of(status.text);
+    if (result->status_followed)
+        fields_set_status(scratch, result->status_after);
+    result->warnings =
+        expiry_warnings(&change, expires.given, expiry, result->status_after, &dates);
+    if (joined.given && dates.by_clock != 0 && date_of(joined.text) > dates.by_clock)
+        result->warnings |= 1u << WARNING_JOINS_LATER;
+}
+
+/* --- renewals ----------------------------------------------------------------------------- */
+
+int32_t membership_extended(int32_t expires, unsigned years,
+                            const struct membership_dates *dates)
+{
+    const int32_t start =
+        expires == MEMBERSHIP_NO_DATE || has_ended(expires, dates) ? dates->today : expires;
+    const int32_t month = date_month(start) + 12 * (int32_t)years;
+    const int32_t same_day = date_of_month(month) + start - date_of_month(date_month(start));
+    const int32_t last_day = date_of_month(month + 1) - 1;
+
+    return same_day < last_day ? same_day : last_day; /* 29 February may become 28 February */
+}
+
+bool membership_is_endless(enum member_status status, int32_t expires)
+{
+    return expires == MEMBERSHIP_NO_DATE &&
+           (status == MEMBER_ACTIVE || status == MEMBER_SUSPENDED);
+}

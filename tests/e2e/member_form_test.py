@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The web UI's member form in a real browser: renewals, warnings, and two people editing."""
+
+from browser import MISSING, Browser, start_driver
+from dated import Dated
+from federation import check, main
+from page_server import page_of
+from skips import skip_all
+
+
+def set_date(driver, field, date):
+    """Typing into a date field depends on the browser's language."""
+    driver.execute_script("document.getElementById(arguments[0]).value = arguments[1]",
+                          "field-" + field, date)
+
+
+def test_member_form():
+    with Dated() as f, start_driver() as driver, page_of(f.hq) as page:
+        ann = f.hq.add(name="Ann Bee", city="Paris", status="lapsed", expires="2030-01-31")["id"]
+        browser = Browser(driver, page)
+        browser.type("#search", "Ann")
+        browser.press("Ann Bee", ".people a")
+        browser.press("Change")
+        browser.type("#field-city", "Lyon")
+        set_date(driver, "expires", "2032-01-31")
+        f.hq.ctl("members", "edit", ann, "city=Nice", "phone=123")
+        browser.press("Save")
+        browser.sees("[role=alert]", "someone else has changed “City” to “Nice”")
+        check(f.hq.ask("members.get", id=ann)["member"]["city"] == "Nice", "nothing was saved")
+        browser.press("Save")
+        browser.sees("#message", "the membership is now: Active")
+        found = f.hq.ask("members.get", id=ann)["member"]
+        check((found["status"], found["city"], found["phone"]) == ("active", "Lyon", "123"), found)
+
+        browser.press("Members")
+        browser.press("Add a member")
+        browser.type("#field-name", "BEE Ann")
+        set_date(driver, "joined", "2031-09-01")
+        browser.sees("#field-name").send_keys("\n")
+        browser.sees("#message", "is in the future")
+        browser.sees("#message a", "Ann Bee")
+        browser.fits("warnings")
+        browser.is_well()
+
+
+if __name__ == "__main__":
+    if MISSING:
+        skip_all("the packages chromium-driver and python3-selenium are not installed")
+    main(test_member_form)
