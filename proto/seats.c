@@ -151,6 +151,13 @@ const char *rule_name(enum rule_kind kind)
     return names[kind];
 }
 
+const struct rule *rule_at_age(const struct rules *rules, enum rule_kind kind, size_t age)
+{
+    if (!rules->rule[kind].set || age > rules->earlier_count[kind])
+        return NULL;
+    return age == 0 ? &rules->rule[kind] : &rules->earlier[kind][age - 1];
+}
+
 void rule_write(struct mp_writer *writer, const struct rules *rules, enum rule_kind kind)
 {
     const uint64_t number = rules->rule[kind].number;
@@ -176,6 +183,50 @@ void rule_read(struct mp_reader *reader, enum rule_kind kind, struct rules *rule
         mp_read_text(reader, rules->seats[i], sizeof rules->seats[i]);
 }
 
+/* Return the first day since which the rule has never been milder than it is today.  A node that
+ * ignores the rule's history applies the current value from this day on. */
+static int32_t never_milder_since(const struct rules *rules, enum rule_kind kind)
+{
+    const struct rule *rule = &rules->rule[kind];
+    const struct rule *before;
+    int32_t since = rule->since;
+
+    for (size_t i = 0; kind == RULE_OFFICES && i < rule->number; i++)
+        if (rules->seat_since[i] > since)
+            since = rules->seat_since[i];
+    for (size_t age = 1; (before = rule_at_age(rules, kind, age)) != NULL; age++) {
+        if (kind == RULE_MEMBERS_MIN ? before->number < rule->number
+                                     : before->number > rule->number)
+            break;
+        since = before->since;
+    }
+    return since;
+}
+
+static void write_history(struct mp_writer *writer, const struct rules *rules,
+                          enum rule_kind kind)
+{
+    const bool seats = kind == RULE_OFFICES;
+    const size_t count =
+        seats ? (size_t)rules->rule[kind].number : 1 + rules->earlier_count[kind];
+    char text[DATE_TEXT_SIZE];
+
+    mp_write_text(writer, "history");
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < count; i++) {
+        if (seats) {
+            mp_write_text(writer, date_format(rules->seat_since[i], text));
+        } else {
+            const struct rule *value =
+                i == 0 ? &rules->rule[kind] : &rules->earlier[kind][i - 1];
+
+            mp_write_array(writer, 2);
+            mp_write_text(writer, date_format(value->since, text));
+            mp_write_uint(writer, value->number);
+        }
+    }
+}
+
 void rules_write(struct mp_writer *writer, const struct rules *rules)
 {
     size_t count = 0;
@@ -183,27 +234,89 @@ void rules_write(struct mp_writer *writer, const struct rules *rules)
     for (int kind = 0; kind < RULE_KINDS; kind++)
         count += rules->rule[kind].set;
     mp_write_map(writer, count);
-    for (int kind = 0; kind < RULE_KINDS; kind++) {
+    for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++) {
+        const int32_t since = never_milder_since(rules, kind);
+        const bool changed =
+            rules->earlier_count[kind] != 0 || since != rules->rule[kind].since;
+
         if (!rules->rule[kind].set)
             continue;
-        mp_write_text(writer, rule_name((enum rule_kind)kind));
-        mp_write_map(writer, 2);
-        write_date(writer, "since", rules->rule[kind].since);
+        mp_write_text(writer, rule_name(kind));
+        mp_write_map(writer, 2u + changed);
+        if (changed)
+            write_history(writer, rules, kind);
+        write_date(writer, "since", since);
         mp_write_text(writer, "wanted");
-        rule_write(writer, rules, (enum rule_kind)kind);
+        rule_write(writer, rules, kind);
     }
+}
+
+static int32_t read_date(struct mp_reader *reader)
+{
+    int32_t date = 0;
+
+    if (!date_parse(mp_read_str(reader, DATE_TEXT_SIZE), &date))
+        mp_fail(reader, INVALID);
+    return date;
+}
+
+/* Read the day from which each seat is required.  Without a valid list, it is the rule's day. */
+static void read_seat_history(struct slice history, struct rules *rules)
+{
+    struct rule *rule = &rules->rule[RULE_OFFICES];
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, history);
+    mp_read_array_exact(&reader, (size_t)rule->number);
+    for (size_t i = 0; i < rule->number; i++)
+        rules->seat_since[i] = read_date(&reader);
+    for (size_t i = 0; i < rule->number; i++) {
+        if (reader.status != OK)
+            rules->seat_since[i] = rule->since;
+        if (rules->seat_since[i] < rule->since)
+            rule->since = rules->seat_since[i];
+    }
+}
+
+/* Read a rule's values.  Ignore a list that is malformed or does not start with the current
+ * value. */
+static void read_history(struct slice history, enum rule_kind kind, struct rules *rules)
+{
+    struct rule values[1 + RULE_EARLIER_MAX];
+    struct mp_reader reader;
+    size_t count;
+
+    mp_reader_init(&reader, history);
+    count = mp_read_array(&reader, 1 + RULE_EARLIER_MAX);
+    for (size_t i = 0; i < count; i++) {
+        mp_read_array_exact(&reader, 2);
+        values[i].set = true;
+        values[i].since = read_date(&reader);
+        values[i].number = mp_read_uint(&reader, RULE_NUMBER_MAX);
+        if (i > 0 && values[i].since >= values[i - 1].since)
+            mp_fail(&reader, INVALID);
+    }
+    if (count == 0 || reader.status != OK || values[0].number != rules->rule[kind].number)
+        return;
+    rules->rule[kind] = values[0];
+    rules->earlier_count[kind] = count - 1;
+    memcpy(rules->earlier[kind], values + 1, (count - 1) * sizeof *values);
 }
 
 void rules_read(struct slice value, struct rules *out_rules)
 {
     memset(out_rules, 0, sizeof *out_rules);
-    for (int kind = 0; kind < RULE_KINDS; kind++) {
-        const struct slice map = mp_map_get(value, rule_name((enum rule_kind)kind));
+    for (enum rule_kind kind = 0; kind < RULE_KINDS; kind++) {
+        const struct slice map = mp_map_get(value, rule_name(kind));
         struct rule *rule = &out_rules->rule[kind];
         struct mp_reader reader;
 
         mp_reader_init(&reader, mp_map_get(map, "wanted"));
-        rule_read(&reader, (enum rule_kind)kind, out_rules);
+        rule_read(&reader, kind, out_rules);
         rule->set = reader.status == OK && get_date(map, "since", &rule->since);
+        if (rule->set && kind == RULE_OFFICES)
+            read_seat_history(mp_map_get(map, "history"), out_rules);
+        else if (rule->set)
+            read_history(mp_map_get(map, "history"), kind, out_rules);
     }
 }

@@ -57,16 +57,26 @@ enum rule_kind { RULE_DAYS_MISSED_MAX, RULE_GRACE_DAYS, RULE_MEMBERS_MIN, RULE_O
 #define RULE_SEATS_MAX 12
 #define RULE_GRACE_DAYS_DEFAULT 90
 
+#define RULE_EARLIER_MAX 32
+
 struct rule {
     bool set;
-    int32_t since;   /* the day on which the rule got its current value */
+    /* The day on which the rule got its current value.  For RULE_OFFICES, the day from which its
+     * oldest seat is required. */
+    int32_t since;
     uint64_t number; /* for RULE_OFFICES, the number of seats */
 };
 struct rules {
     struct rule rule[RULE_KINDS];
+    /* The values that each rule had before, newest first.  RULE_OFFICES has none. */
+    struct rule earlier[RULE_KINDS][RULE_EARLIER_MAX];
+    size_t earlier_count[RULE_KINDS];
     char seats[RULE_SEATS_MAX][SEAT_TEXT_MAX + 1];
+    int32_t seat_since[RULE_SEATS_MAX]; /* the day from which each seat is required */
 };
 
+/* Return a rule's value `age` changes ago, or NULL if it had none.  Age 0 is the current value. */
+const struct rule *rule_at_age(const struct rules *rules, enum rule_kind kind, size_t age);
 const char *rule_name(enum rule_kind kind);
 /* Encode or decode the value that one rule requires: a number, or a list of seats. */
 void rule_write(struct mp_writer *writer, const struct rules *rules, enum rule_kind kind);

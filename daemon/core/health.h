@@ -4,13 +4,16 @@
  * The rules set a minimum number of members, a limit on how many member counts a chapter may
  * miss, and offices that must be filled. control/federation/health.c gathers the facts and
  * calls health_judge(). The check is pure and uses only data that every node holds, so a
- * chapter and headquarters get the same result. Dates are days since 1970. */
+ * chapter and headquarters get the same result. Dates are days since 1970.
+ *
+ * Each past day is judged by the value that the rule had on that day. Changing a rule therefore
+ * neither restarts a violation that continues nor backdates a new one. */
 #ifndef CHAPTERD_CORE_HEALTH_H
 #define CHAPTERD_CORE_HEALTH_H
 
 #include "proto/seats.h"
 
-#define HEALTH_DAYS_MAX 40 /* three years of count dates */
+#define HEALTH_DAYS_MAX 4096 /* every count date that a node can hold */
 #define HEALTH_NOT_COUNTED UINT64_MAX
 
 struct health_facts {

@@ -9,6 +9,8 @@
 #include "daemon/records/census.h"
 #include "daemon/turn/feeds.h"
 
+_Static_assert(HEALTH_DAYS_MAX >= CALENDAR_DAYS_MAX, "the facts can hold every count date");
+
 void rules_get(struct node *node, struct rules *out_rules)
 {
     struct change record = { .seq = 0 };
@@ -30,6 +32,82 @@ enum status rules_put(struct node *node, const struct rules *rules)
     rules_write(&writer, rules);
     return typed_records_put(node, RECORD_RULES, id, mp_writer_bytes(&writer), SLICE_NONE);
 }
+
+/* --- changing a rule ---------------------------------------------------------------------- */
+
+/* Make room for one more value.  The two oldest become one, with the milder number, so that no
+ * chapter is blamed for a time in which it met the rule. */
+static void merge_oldest(struct rules *rules, enum rule_kind kind)
+{
+    const struct rule *oldest = &rules->earlier[kind][--rules->earlier_count[kind]];
+    struct rule *next = &rules->earlier[kind][rules->earlier_count[kind] - 1];
+
+    if ((oldest->number < next->number) == (kind == RULE_MEMBERS_MIN))
+        next->number = oldest->number;
+    next->since = oldest->since;
+}
+
+void rules_set_number(struct rules *rules, enum rule_kind kind, uint64_t number, int32_t today)
+{
+    struct rule *rule = &rules->rule[kind];
+    struct rule *earlier = rules->earlier[kind];
+    size_t *count = &rules->earlier_count[kind];
+
+    if (kind == RULE_GRACE_DAYS && !rule->set) /* the default has always applied */
+        *rule = (struct rule){ true, 0, RULE_GRACE_DAYS_DEFAULT };
+    /* A value that is replaced on its first day was a mistake, and leaves no trace. */
+    while (rule->set && rule->since >= today) {
+        rule->set = *count != 0;
+        if (rule->set) {
+            *rule = earlier[0];
+            memmove(earlier, earlier + 1, --*count * sizeof *earlier);
+        }
+    }
+    if (rule->set && rule->number == number)
+        return;
+    if (rule->set) {
+        if (*count == RULE_EARLIER_MAX)
+            merge_oldest(rules, kind);
+        memmove(earlier + 1, earlier, (*count)++ * sizeof *earlier);
+        earlier[0] = *rule;
+    }
+    *rule = (struct rule){ true, today, number };
+}
+
+static int32_t required_since(const struct rules *rules, const char *seat, int32_t today)
+{
+    for (size_t i = 0; rules->rule[RULE_OFFICES].set && i < rules->rule[RULE_OFFICES].number;
+         i++)
+        if (offices_same_name(slice_of_text(rules->seats[i]), slice_of_text(seat)) &&
+            rules->seat_since[i] < today)
+            return rules->seat_since[i];
+    return today;
+}
+
+void rules_set_seats(struct rules *rules, const struct rules *wanted, int32_t today)
+{
+    struct rule rule = { true, today, wanted->rule[RULE_OFFICES].number };
+    int32_t since[RULE_SEATS_MAX] = { 0 };
+
+    for (size_t i = 0; i < rule.number; i++) {
+        since[i] = required_since(rules, wanted->seats[i], today);
+        if (since[i] < rule.since)
+            rule.since = since[i];
+    }
+    rules->rule[RULE_OFFICES] = rule;
+    memcpy(rules->seats, wanted->seats, sizeof rules->seats);
+    memcpy(rules->seat_since, since, sizeof since);
+}
+
+void rules_drop(struct rules *rules, enum rule_kind kind, int32_t today)
+{
+    if (kind == RULE_GRACE_DAYS)
+        rules_set_number(rules, kind, RULE_GRACE_DAYS_DEFAULT, today);
+    else
+        rules->rule[kind].set = false;
+}
+
+/* --- the facts ---------------------------------------------------------------------------- */
 
 static struct health_seat look_at_seat(const struct offices *offices, const char *name,
                                        int32_t today)
@@ -79,15 +157,31 @@ static enum status add_day(struct node *node, int32_t date, const char *code,
     return status == NOT_FOUND ? OK : status;
 }
 
+static bool meets_every_minimum(const struct rules *rules, uint64_t members)
+{
+    const struct rule *rule;
+
+    for (size_t age = 0; (rule = rule_at_age(rules, RULE_MEMBERS_MIN, age)) != NULL; age++)
+        if (members == HEALTH_NOT_COUNTED || members < rule->number)
+            return false;
+    return true;
+}
+
 /* Return true if older count dates cannot affect the result.  The newest one usually
  * suffices. */
 static bool has_enough_days(const struct rules *rules, const struct health_facts *facts)
 {
+    const struct health_day *oldest;
+
+    if (facts->day_count == 0)
+        return false;
+    oldest = &facts->days[facts->day_count - 1];
     for (size_t i = 0; i < rules->rule[RULE_OFFICES].number; i++)
-        if (!facts->seats[i].held)
+        if (!facts->seats[i].held && facts->seats[i].vacated == 0 &&
+            oldest->date > rules->seat_since[i])
             return false;
-    return facts->members >= rules->rule[RULE_MEMBERS_MIN].number && facts->day_count != 0 &&
-           !facts->days[facts->day_count - 1].missed;
+    return !oldest->missed && (facts->members >= rules->rule[RULE_MEMBERS_MIN].number ||
+                               meets_every_minimum(rules, oldest->members));
 }
 
 static enum status add_days(struct node *node, const struct rules *rules, const char *code,
@@ -95,11 +189,10 @@ static enum status add_days(struct node *node, const struct rules *rules, const 
 {
     const struct calendar *calendar = calendar_of(node);
     enum status status = OK;
-    size_t opened = 0;
 
     for (size_t i = calendar->count; i > 0 && status == OK && !has_enough_days(rules, facts);
          i--)
-        if (calendar->list[i - 1].opened && opened++ < HEALTH_DAYS_MAX)
+        if (calendar->list[i - 1].opened)
             status = add_day(node, calendar->list[i - 1].date, code, facts);
     return status;
 }

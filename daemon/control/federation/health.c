@@ -6,14 +6,16 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
 #include "daemon/governance/rules.h"
-#include "daemon/io/clock.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
 #include "proto/words.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define REMEDY_SIZE (RULE_SEATS_MAX * (SEAT_TEXT_MAX + 2) + 128)
+#define DAYS_MISSED_LIMIT 40 /* older nodes look at no more count dates than this */
 
 /* --- the rules ---------------------------------------------------------------------------- */
 
@@ -46,31 +48,32 @@ static bool are_seats_valid(const struct rules *rules)
     return true;
 }
 
-/* Set one rule.  An unchanged rule keeps its date, so the dates of violations stay the same. */
 static enum status set_rule(struct request *request, enum rule_kind kind, struct rules *rules)
 {
     const struct slice raw = mp_map_get(ARGUMENT(request, fields)->text, rule_name(kind));
-    const struct rules before = *rules;
-    struct rule *rule = &rules->rule[kind];
+    const int32_t today = (int32_t)(today_stamp_s(request->node) / DATE_SECONDS);
+    struct rules wanted = { .seats = { "" } };
     struct mp_reader reader;
 
     if (raw.size == 0)
         return OK;
     mp_reader_init(&reader, raw);
-    rule->set = !mp_take_nil(&reader);
-    if (!rule->set)
+    if (mp_take_nil(&reader)) {
+        rules_drop(rules, kind, today);
         return OK;
-    rule_read(&reader, kind, rules);
-    if (kind == RULE_OFFICES && (reader.status != OK || !are_seats_valid(rules)))
+    }
+    rule_read(&reader, kind, &wanted);
+    if (kind == RULE_OFFICES && (reader.status != OK || !are_seats_valid(&wanted)))
         return form_wrong(request, rule_name(kind), "must be a list of up to 12 seats");
     if (kind == RULE_DAYS_MISSED_MAX &&
-        (reader.status != OK || rule->number >= HEALTH_DAYS_MAX))
+        (reader.status != OK || wanted.rule[kind].number >= DAYS_MISSED_LIMIT))
         return form_wrong(request, rule_name(kind), "must be a whole number below 40");
     if (reader.status != OK)
         return form_wrong(request, rule_name(kind), "must be a whole number up to a million");
-    if (!before.rule[kind].set || before.rule[kind].number != rule->number ||
-        memcmp(before.seats, rules->seats, sizeof before.seats) != 0)
-        rule->since = clock_wall_day();
+    if (kind == RULE_OFFICES)
+        rules_set_seats(rules, &wanted, today);
+    else
+        rules_set_number(rules, kind, wanted.rule[kind].number, today);
     return OK;
 }
 
@@ -100,6 +103,11 @@ struct verdict {
     struct health_facts facts;
     struct health health;
 };
+
+static void verdict_free(struct verdict **verdict)
+{
+    free(*verdict);
+}
 
 static void say_remedy(const struct verdict *verdict, enum rule_kind kind,
                        char out[REMEDY_SIZE])
@@ -187,23 +195,25 @@ enum status control_health(struct request *request, struct mp_writer *writer)
     CLEANUP(listing_done) struct listing chapters = { 0 };
     const struct argument *only = ARGUMENT(request, chapter);
     struct node *node = request->node;
-    struct verdict verdict;
+    CLEANUP(verdict_free) struct verdict *verdict = NULL;
     enum status status;
 
     if (only->given && roster_find(node, only->code) == NULL)
         return request_unknown_chapter(request, only->code);
+    if ((verdict = malloc(sizeof *verdict)) == NULL)
+        return NO_MEMORY;
     listing_init(&chapters);
-    rules_get(node, &verdict.rules);
+    rules_get(node, &verdict->rules);
     for (size_t i = 0; i < node->roster->count; i++) {
         const struct roster_entry *entry = &node->roster->list[i]->entry;
 
         if (strcmp(entry->code, "hq") == 0 || entry->state == CHAPTER_REVOKED ||
             (only->given && strcmp(entry->code, only->code) != 0))
             continue;
-        if ((status = rules_facts(node, &verdict.rules, entry->code, &verdict.facts)) != OK)
+        if ((status = rules_facts(node, &verdict->rules, entry->code, &verdict->facts)) != OK)
             return request_store_error(request, status);
-        health_judge(&verdict.rules, &verdict.facts, &verdict.health);
-        write_chapter(listing_add(&chapters), entry, &verdict);
+        health_judge(&verdict->rules, &verdict->facts, &verdict->health);
+        write_chapter(listing_add(&chapters), entry, verdict);
     }
     if (only->given && chapters.count == 0)
         return request_error(request, REFUSED, "chapterctl health",
