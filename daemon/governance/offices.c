@@ -79,6 +79,14 @@ static bool is_same_seat(const struct office *a, const struct office *b)
             offices_same_name(a->appointed_by, b->appointed_by));
 }
 
+bool offices_overlap(const struct office *a, const struct office *b)
+{
+    const int32_t first = a->begins > b->begins ? a->begins : b->begins;
+
+    return memcmp(a->id, b->id, ID_SIZE) != 0 && office_is_held(a, first) &&
+           office_is_held(b, first) && is_same_seat(a, b);
+}
+
 /* Several seats may share a name, such as "trustee".  Each departing holder then needs a
  * separate successor. */
 bool offices_needs_successor(const struct offices *offices, const struct office *office,

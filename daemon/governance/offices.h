@@ -25,6 +25,8 @@ enum status offices_put(struct node *node, const struct office *office) MUST_CHE
 
 /* Compare the names of two seats or bodies, ignoring case, because many people type them. */
 bool offices_same_name(struct slice a, struct slice b);
+/* Return true if two different terms in the same seat have a day in common. */
+bool offices_overlap(const struct office *a, const struct office *b);
 /* Return true if the term ends within OFFICE_NOTICE_DAYS of today and no successor is
  * recorded. */
 bool offices_needs_successor(const struct offices *offices, const struct office *office,

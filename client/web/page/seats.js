@@ -44,10 +44,19 @@ export function drawSeats(seats, more = false) {
         ], seats)];
 }
 
+function sayOverlap(office) {
+    return office.overlaps?.length > 0 && _("This term overlaps another term in the same seat. If the"
+      + " seat has only one holder at a time, check the dates of both terms.");
+}
+
 function drawEnd(seat, redraw) {
     return el("span", { id: seat.id }, action(_("End now"), async () => {
         if (confirm(fillText(_("End the term of {name} now?"), { name: seat.holder }))) {
-            await ask("offices.end", { id: seat.id });
+            const overlap = sayOverlap((await ask("offices.end", { id: seat.id })).office);
+
+            if (overlap) {
+                say(overlap);
+            }
             await redraw();
         }
     }, "quiet"));
@@ -62,8 +71,9 @@ function drawForm(redraw) {
         field("begins", _("From"), { type: "date" }),
         field("ends", _("Until"), { type: "date" }),
     ], _("Add"), async (fields) => {
-        await ask("offices.add", { fields });
-        say(fill(_("{name} was added."), { name: fields.holder }));
+        const { office } = await ask("offices.add", { fields });
+
+        say([fill(_("{name} was added."), { name: fields.holder }), " ", sayOverlap(office)]);
         await redraw();
     }));
 }

@@ -9,11 +9,16 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
+#include "proto/words.h"
+
+#include <stdio.h>
 
 #define LISTER "chapterctl offices list --all"
+#define WARNING_SIZE (HOLDER_TEXT_MAX + 512)
 
+/* overlaps is NULL in a list, and otherwise holds the ids of the terms that overlap this one. */
 static void write_office(struct mp_writer *writer, const char *chapter,
-                         const struct office *office)
+                         const struct office *office, const struct listing *overlaps)
 {
     const int32_t today = clock_wall_day();
 
@@ -31,6 +36,8 @@ static void write_office(struct mp_writer *writer, const char *chapter,
     value_write_key_text(writer, "holder", office->holder);
     mp_write_text(writer, "id");
     value_write_uuid(writer, office->id);
+    if (overlaps != NULL)
+        listing_write(writer, "overlaps", overlaps);
     value_write_key_text(writer, "seat", office->seat);
     mp_write_key_text(writer, "state",
                       office_has_ended(office, today) ? "ended"
@@ -61,7 +68,7 @@ static enum status list_feed(struct request *request, uint32_t feed, struct list
         if (is_wanted(request, &offices.list[i]))
             write_office(listing_add(listing),
                          request->node->feeds->list[feed]->replica.feed.origin,
-                         &offices.list[i]);
+                         &offices.list[i], NULL);
     return status;
 }
 
@@ -104,13 +111,53 @@ enum status control_offices_list(struct request *request, struct mp_writer *writ
     return status;
 }
 
+static void write_warning(struct mp_writer *writer, const struct office *other, size_t count)
+{
+    const struct slice holder =
+        other->holder.size != 0 ? other->holder : slice_of_text("an unknown holder");
+    char text[WARNING_SIZE];
+    char begins[DATE_TEXT_SIZE];
+    char ends[DATE_TEXT_SIZE];
+    char id[UUID_TEXT_SIZE];
+    char more[64] = "";
+
+    uuid_format(other->id, id);
+    if (count > 1)
+        (void)snprintf(more, sizeof more, " and %zu other %s", count - 1,
+                       words_plural(count - 1, "term", "terms"));
+    (void)snprintf(
+        text, sizeof text,
+        "this term overlaps the term of %.*s (%s to %s)%s in the same seat. Your "
+        "change is saved. If the seat has only one holder at a time, end the earlier "
+        "term: chapterctl offices end ID --on DATE. The other term has the id %s.",
+        (int)holder.size, (const char *)holder.data, date_format(other->begins, begins),
+        other->ends == OFFICE_OPEN_END ? "no end date" : date_format(other->ends, ends), more,
+        id);
+    mp_write_key_text(writer, "warning", text);
+}
+
 /* Store an office.  The reply is written first, because the office may point into the store. */
 static enum status put(struct request *request, const struct office *office,
                        struct mp_writer *writer)
 {
+    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    CLEANUP(listing_done) struct listing overlaps = { 0 };
+    const struct office *other = NULL;
+    const enum status status = offices_load(request->node, request->node->feeds->own, &offices);
+
+    if (status != OK)
+        return status;
+    listing_init(&overlaps);
+    for (size_t i = 0; i < offices.count; i++)
+        if (offices_overlap(office, &offices.list[i])) {
+            other = &offices.list[i];
+            value_write_uuid(listing_add(&overlaps), other->id);
+        }
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "office");
-    write_office(writer, request->node->self->code, office);
+    write_office(writer, request->node->self->code, office, &overlaps);
+    if (other != NULL)
+        write_warning(writer, other, overlaps.count);
     mp_map_end(writer, map);
     return form_written(request, offices_put(request->node, office));
 }
