@@ -9,7 +9,7 @@
 
 #include "client/pg/row.h"
 #include "client/session/json_mp.h"
-#include "proto/tally.h"
+#include "proto/day.h"
 
 /* --- taking fields from a record ---------------------------------------------------------- */
 
@@ -216,11 +216,27 @@ static void take_unsubscribed(struct fields *fields)
     row_boolean(fields->rows, no);
 }
 
+/* Write the country and the date of joining as the node counts them, from tier federation alone. */
+static void write_shared(struct mp_writer *rows, struct slice value)
+{
+    struct slice text;
+    int32_t days = 0;
+
+    if (mp_map_get_text(value, "country", &text) && is_country(text))
+        row_bytes(rows, text);
+    else
+        row_null(rows);
+    if (mp_map_get_text(value, "joined", &text) && date_parse(text, &days))
+        row_date(rows, days);
+    else
+        row_null(rows);
+}
+
 static void write_member(struct mp_writer *rows, const struct record *record)
 {
     struct fields fields;
 
-    begin_fields(&fields, rows, record, 16);
+    begin_fields(&fields, rows, record, 18);
     (void)take_text(&fields, "kind", is_kind);
     (void)take_text(&fields, "status", is_status);
     (void)take_text(&fields, "name", NULL);
@@ -236,6 +252,7 @@ static void write_member(struct mp_writer *rows, const struct record *record)
     (void)take_text(&fields, "notes", NULL);
     take_time(&fields, "updated");
     take_others(&fields);
+    write_shared(rows, record->open->value[TIER_FEDERATION]);
 }
 
 /* --- the others --------------------------------------------------------------------------- */
@@ -310,12 +327,14 @@ static void write_countries(struct mp_writer *rows, const struct figures *figure
 /* Only HQ may publish a tally for another chapter. */
 static void write_tally(struct mp_writer *rows, const struct record *record)
 {
+    char mark[2 * DAY_MARK_SIZE + 1];
+    uint8_t hash[HASH_SIZE];
     struct tally_record read;
 
     if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
         (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
         return;
-    begin_row(rows, record->chapter, record, 4 + KINDS);
+    begin_row(rows, record->chapter, record, 5 + KINDS);
     row_date(rows, read.tally.date);
     row_text(rows, read.tally.code);
     if (read.tally.at == 0)
@@ -325,12 +344,39 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     for (size_t kind = 0; kind < KINDS; kind++)
         row_bigint(rows, read.tally.active[kind]);
     write_countries(rows, &read.figures);
+    crypto_hash_sha256(hash, read.envelope.data, read.envelope.size);
+    hex_format(hash, DAY_MARK_SIZE, mark);
+    row_text(rows, mark);
+}
+
+/* Write a row for a count date that HQ has closed. */
+static void write_result(struct mp_writer *rows, const struct record *record)
+{
+    json_auto_t *marks = json_object();
+    struct day day;
+
+    if (strcmp(record->chapter, "hq") != 0 ||
+        day_read(record->open->value[TIER_FEDERATION], &day) != OK || !day.closed)
+        return;
+    for (size_t i = 0; i < day.result.count; i++) {
+        char mark[2 * DAY_MARK_SIZE + 1];
+
+        hex_format(day.tallies[i].mark, DAY_MARK_SIZE, mark);
+        if (json_object_set_new(marks, day.tallies[i].code, json_string(mark)) != 0)
+            rows->status = NO_MEMORY;
+    }
+    begin_row(rows, record->chapter, record, 3 + KINDS);
+    row_date(rows, day.result.terms.date);
+    row_text(rows, day_purpose_name(day.result.terms.purpose));
+    for (size_t kind = 0; kind < KINDS; kind++)
+        row_bigint(rows, day.result.active[kind]);
+    row_jsonb(rows, marks);
 }
 
 const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
-      " city, phone, external_id, notes, updated, other",
+      " city, phone, external_id, notes, updated, other, shared_country, shared_joined",
       "chapter", write_member },
     { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
@@ -338,6 +384,8 @@ const struct derived_table tables[TABLE_COUNT] = {
     { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter",
       write_income },
     { "tally", RECORD_TALLY,
-      "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
-      write_tally },
+      "date, counted, counted_at, individuals, organizations, affiliates, countries, mark",
+      "chapter", write_tally },
+    { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
+      "chapter", write_result },
 };

@@ -26,7 +26,7 @@ struct derived_table {
     void (*write)(struct mp_writer *rows, const struct record *record);
 };
 
-#define TABLE_COUNT 5
+#define TABLE_COUNT 6
 extern const struct derived_table tables[TABLE_COUNT];
 
 #endif

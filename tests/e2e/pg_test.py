@@ -309,7 +309,7 @@ def of_version_1(server, name, like):
     db = server.database(name, like.node, init=False)
     for script in ("1.sql", "rights.sql"):
         server.tool("psql", "-X1", "-vON_ERROR_STOP=1", "-f", os.path.join(SCHEMA, script), name)
-    db.psql(server.tool("pg_dump", "-at", "chapterd.(record|position|member|chapter)", like.name).stdout)
+    db.copy_rows(like, "record", "position", "member", "chapter")
     db.psql("UPDATE about SET node = 'hq', federation = '%s'" % like.node.status()["node"]["federation"])
     return db
 

@@ -131,6 +131,15 @@ class Database:
     def column(self, query):
         return [next(iter(row.values())) for row in self.rows(query)]
 
+    def copy_rows(self, source, *tables):
+        """Fill tables of an older schema from a newer database, without the newer columns."""
+        for table in tables:
+            columns = self.psql("SELECT string_agg(attname, ', ') FROM pg_attribute WHERE attnum > 0"
+                                " AND attrelid = 'chapterd.%s'::regclass" % table).stdout.strip()
+            copy = "COPY chapterd.%s (%s)" % (table, columns)
+            rows = source.psql(copy + " TO STDOUT").stdout
+            self.psql("%s FROM STDIN;\n%s\\.\n" % (copy, rows))
+
     def pg(self, *args, code=0, **env):
         run = subprocess.run([PROGRAM, "-s", self.node.socket, *args], env={**self.env, **env},
                              capture_output=True, encoding="utf-8", timeout=300 * SLOW)
