@@ -215,8 +215,8 @@ static void look(struct check *check, const json_t *status)
     measure(check, "current", (json_int_t)current, "");
     measure(check, "store", json_count(counters, "store_used_bytes"), "B");
     (void)snprintf(text, sizeof text, "%s is %s, %zu of %zu %s %s current",
-                   json_text(node, "chapter"), json_text(node, "state"), current,
-                   json_array_size(feeds),
+                   json_text(node, "chapter"), json_text_or(node, "state_detail", "state"),
+                   current, json_array_size(feeds),
                    words_plural(json_array_size(feeds), "feed", "feeds"),
                    words_plural(current, "is", "are"));
     find(check, STATE_OK, text, "");

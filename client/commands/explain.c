@@ -216,7 +216,7 @@ static enum exit_code print_explanation(const struct options *options, const jso
 {
     const char *state = json_text(result, "state");
     char *remedy = report_remedy_here(options, json_text(result, "remedy"));
-    const char *cause = json_text(result, "cause");
+    const char *cause = json_text_or(result, "cause_detail", "cause");
     const bool well = strcmp(cause, "none") == 0;
     enum exit_code code;
 

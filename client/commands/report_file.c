@@ -45,10 +45,11 @@ static const char without[] =
 /* The keys whose text may be included.  None holds member data.  The addresses are those of
  * nodes. */
 static const char *const texts[] = {
-    "address",   "advertise",   "cause",  "chapter",   "digest",       "events",  "federation",
-    "head_hash", "hold_reason", "kind",   "head_time", "hq_address",   "listen",  "libsodium",
-    "libzmq",    "lmdb",        "remedy", "msgpack-c", "libunistring", "role",    "sandbox",
-    "setting",   "since",       "state",  "text",      "time",         "version",
+    "address",      "advertise", "cause",       "chapter",      "digest",       "events",
+    "federation",   "head_hash", "hold_reason", "kind",         "head_time",    "hq_address",
+    "listen",       "libsodium", "libzmq",      "lmdb",         "remedy",       "msgpack-c",
+    "libunistring", "role",      "sandbox",     "setting",      "since",        "state",
+    "text",         "time",      "version",     "state_detail", "cause_detail",
 };
 
 /* --- removing private data ------------------------------------------------------------- */

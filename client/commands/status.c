@@ -31,7 +31,10 @@ static const struct table_column feed_columns[] = {
       "current, behind (changes are missing), stale (no recent news), forked (conflicting "
       "histories) or revoked",
       0, 0 },
-    { "MEMBERS", "members", "members in this node's copy, of any status", COLUMN_RIGHT, 4 },
+    { "MEMBERS", "members",
+      "members in this node's copy, of any status; if some are not active, the number that "
+      "counts reports follows in parentheses",
+      COLUMN_RIGHT, 4 },
     { "SEQ", "seq", "sequence number of the newest verified change on this node", COLUMN_RIGHT,
       5 },
     { "BEHIND", "behind_changes", "changes that are known to exist but have not arrived yet",
@@ -78,11 +81,12 @@ static enum cell_color color_of(const char *state)
     static const struct {
         const char *state;
         enum cell_color color;
-    } colors[] = { { "ok", CELL_GOOD },     { "current", CELL_GOOD },
-                   { "up", CELL_GOOD },     { "connected", CELL_GOOD },
-                   { "forked", CELL_BAD },  { "diverged", CELL_BAD },
-                   { "revoked", CELL_BAD }, { "quarantined", CELL_BAD },
-                   { "refused", CELL_BAD }, { "denied", CELL_BAD } };
+    } colors[] = { { "ok", CELL_GOOD },       { "current", CELL_GOOD },
+                   { "up", CELL_GOOD },       { "connected", CELL_GOOD },
+                   { "forked", CELL_BAD },    { "diverged", CELL_BAD },
+                   { "revoked", CELL_BAD },   { "quarantined", CELL_BAD },
+                   { "suspended", CELL_BAD }, { "refused", CELL_BAD },
+                   { "denied", CELL_BAD } };
 
     for (size_t i = 0; i < COUNT_OF(colors); i++)
         if (strcmp(colors[i].state, state) == 0)
@@ -111,9 +115,17 @@ static void cell_span(struct table *table, const json_t *object, const char *key
 
 static void add_feed(struct table *table, const json_t *feed)
 {
+    const json_t *active = json_object_get(feed, "active");
     char age[SPAN_TEXT_SIZE];
+    char members[64];
 
     table_row_of(table, feed);
+    if (active != NULL && json_integer_value(active) != json_count(feed, "members")) {
+        (void)snprintf(members, sizeof members,
+                       "%" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " active)",
+                       json_count(feed, "members"), json_integer_value(active));
+        table_cell(table, "members", members);
+    }
     table_color(table, "state", color_of(json_text(feed, "state")));
     cell_hash(table, "digest", json_text(feed, "digest"));
     if (json_count(feed, "behind_changes") == 0)
@@ -295,7 +307,7 @@ static void print_colored(const struct options *options, enum cell_color color,
 /* Print the node's heading.  The name is shortened so that the state fits on the line. */
 static void print_node(const struct options *options, const json_t *node)
 {
-    const char *state = json_text(node, "state");
+    const char *state = json_text_or(node, "state_detail", "state");
     const size_t taken =
         strlen("node , : ") + strlen(json_text(node, "chapter")) + strlen(state);
     const size_t width = terminal_width() > taken + 1 ? terminal_width() - taken : 0;

@@ -18,7 +18,8 @@ static const struct table_column columns[] = { { "ID", "id", NULL, 0, 0 },
                                                { "THERE", "op", NULL, 0, 0 },
                                                { "HERE", "here", NULL, 0, 0 },
                                                { "EPOCH", "epoch", NULL, COLUMN_RIGHT, 5 },
-                                               { "CHANGE", "seq", NULL, COLUMN_RIGHT, 5 } };
+                                               { "CHANGE", "seq", NULL, COLUMN_RIGHT, 5 },
+                                               { "TYPE", "type", NULL, 0, 4 } };
 
 enum exit_code command_surplus_list(struct session *session, int argc, char **argv)
 {

@@ -364,10 +364,25 @@ static json_t *quorum_of(const struct electorate *electorate, const json_t *day,
                      (json_int_t)expired);
 }
 
+static json_t *rolls_in_doubt(const json_t *day)
+{
+    const json_t *chapters = json_object_get(day, "chapters");
+    json_t *codes = json_array();
+
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
+        const json_t *chapter = json_array_get(chapters, i);
+
+        if (json_is_true(json_object_get(chapter, "roll_in_doubt")))
+            (void)json_array_append(codes, json_object_get(chapter, "chapter"));
+    }
+    return codes;
+}
+
 static void print_quorum(const struct options *options, const struct electorate *electorate,
                          const json_t *day, const json_t *result)
 {
     const json_t *without = json_object_get(result, "without_roll");
+    const json_t *doubted = json_object_get(result, "roll_in_doubt");
 
     print_line("the quorum is %" JSON_INTEGER_FORMAT " of the %" JSON_INTEGER_FORMAT
                " %s counted on %s",
@@ -382,8 +397,13 @@ static void print_quorum(const struct options *options, const struct electorate 
         print_line("%s is included in this figure but has no voter roll, so its members cannot "
                    "get proofs",
                    json_string_value(json_array_get(without, i)));
+    for (size_t i = 0; i < json_array_size(doubted); i++)
+        print_line("%s may have lost its voter roll in a recovery after the count, but is "
+                   "included in this figure. Only that node can tell, with chapterctl status.",
+                   json_string_value(json_array_get(doubted, i)));
     report_notice(options,
-                  "A member of two chapters is counted twice. At each chapter, chapterctl roll "
+                  "A member of two chapters is counted twice. This node cannot check that "
+                  "other chapters still have their rolls. At each chapter, chapterctl roll "
                   "export %s --for belenios reports the voters who would get no ballot.",
                   json_text(result, "date"));
 }
@@ -431,6 +451,7 @@ enum exit_code command_roll_quorum(struct session *session, int argc, char **arg
         return EXIT_FAILED;
     }
     result = quorum_of(&electorate, day, share);
+    (void)json_object_set_new(result, "roll_in_doubt", rolls_in_doubt(day));
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else

@@ -76,8 +76,10 @@ static void say(const char *dir, const struct backup_header *header)
         (void)strftime(when, sizeof when, "%Y-%m-%d %H:%M UTC", &parts);
     command_print("Restored %s as node %s, from the backup of %s.", dir, header->code, when);
     command_print("%s", "");
-    command_print("Changes made after the backup will come back from the other nodes. You can "
-                  "read the data,");
+    command_print("Changes made after the backup will come back if another node has them.");
+    command_print("Data that only this node held will not, such as a newer voter roll.");
+    command_print("After the recovery, chapterctl status lists what is missing. You can read "
+                  "the data,");
     command_print("but the node accepts no edits until HQ has confirmed the restore by opening "
                   "a new epoch.");
     if (strcmp(header->code, "hq") == 0)

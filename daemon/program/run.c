@@ -163,7 +163,7 @@ static enum status give_memory_back(const struct node *node)
     if (!owed && changes - changes_then < GIVE_BACK_CHANGES)
         return OK;
     changes_then = changes;
-    if (quiet && !backup_runs(node) && node->turn->full_told_ms == 0)
+    if (quiet && !backup_runs(node) && node->turn->full_last_failure_ms == 0)
         status = store_give_memory_back(node->turn->store);
     owed = status == AGAIN;
     (void)malloc_trim(0);

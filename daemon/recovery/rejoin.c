@@ -33,7 +33,7 @@ static const uint8_t nil[] = { 0xc0 };
 
 /* What the operator needs to know about a recovery.  Stored under META_RECOVERED. */
 struct report {
-    uint64_t refilled; /* records whose current tier hq value was lost */
+    uint64_t refilled; /* members whose current tier hq value was lost */
     uint8_t refilled_ids[RECOVERED_IDS_MAX][ID_SIZE]; /* the first few of those */
     uint64_t maybe_older; /* members changed since the copy; tier chapter may be stale */
     uint8_t ids[RECOVERED_IDS_MAX][ID_SIZE]; /* the first few of those */
@@ -211,10 +211,11 @@ static enum status unite(struct rejoin *rejoin)
     return store_put_sum(&node->turn->txn, rejoin->fresh, TIER_HQ, &rejoin->hq_sum);
 }
 
-/* Only members, offices and income have a value in tier hq, and only until they are removed. */
+/* Offices and income are not reported, because their values in tier hq never change.  Any value
+ * that is found is current, and a missing one shows in the record itself. */
 static void note_refilled(struct report *report, const struct change *change)
 {
-    if (change->type >= RECORD_CHAPTER || value_is_removal(change->value[TIER_FEDERATION]))
+    if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION]))
         return;
     if (report->refilled < RECOVERED_IDS_MAX)
         memcpy(report->refilled_ids[report->refilled], change->id, ID_SIZE);

@@ -45,7 +45,8 @@ enum status signing_ready(struct node *node, const char **out_error, const char 
         return REFUSED;
     }
     if (place != NULL && place->entry.state != CHAPTER_ENROLLED) {
-        *out_error = "HQ has suspended or revoked this chapter";
+        *out_error = place->entry.state == CHAPTER_REVOKED ? "HQ has revoked this chapter"
+                                                           : "HQ has suspended this chapter";
         *out_remedy = "contact HQ (you can still read this chapter's members here)";
         return REFUSED;
     }

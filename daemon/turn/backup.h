@@ -25,6 +25,7 @@ struct backup_job {
     struct backup_header header;
     char path[BACKUP_PATH_SIZE];
     const void *asker; /* the request that started the backup */
+    int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
     uint64_t size;
     enum status status;
     atomic_bool done;

@@ -14,7 +14,7 @@ static void check_cause(struct node *node)
 {
     struct turn *turn = node->turn;
 
-    turn->full_persists = turn->full_cause == FULL_DAMAGED || !store_has_room(turn->store);
+    turn->full_persists = turn->full_damaged || !store_has_room(turn->store);
     turn->full_checked_ms = turn_now(node);
 }
 
@@ -22,15 +22,17 @@ void full_note(struct node *node, enum status status)
 {
     const enum full_cause cause =
         status == STORE_DAMAGED ? FULL_DAMAGED : store_full_cause(node->turn->store);
+    const bool new_damage = cause == FULL_DAMAGED && !node->turn->full_damaged;
 
     node->turn->full_cause = cause;
+    node->turn->full_damaged |= new_damage;
     /* Small commits may succeed between large ones that fail. Log that as one incident. */
-    if (node->turn->full_told_ms == 0)
+    if (node->turn->full_last_failure_ms == 0 || new_damage)
         log_event(LOG_ERROR, "event=%s used=%llu dir=\"%s\" error=\"%s\" remedy=\"%s\"",
                   status == STORE_DAMAGED ? "store_damaged" : "store_full",
                   (unsigned long long)store_used_bytes(node->turn->store), node->self->dir,
                   full_text(cause), full_remedy(cause));
-    node->turn->full_since_ms = node->turn->full_told_ms = turn_now(node);
+    node->turn->full_since_ms = node->turn->full_last_failure_ms = turn_now(node);
     check_cause(node);
 }
 
@@ -39,10 +41,10 @@ void full_note_commit(struct node *node)
     node->turn->full_since_ms = 0;
     if (node->turn->full_persists)
         check_cause(node);
-    if (node->turn->full_persists || node->turn->full_told_ms == 0 ||
-        turn_now(node) - node->turn->full_told_ms < FULL_OVER_MS)
+    if (node->turn->full_persists || node->turn->full_last_failure_ms == 0 ||
+        turn_now(node) - node->turn->full_last_failure_ms < FULL_OVER_MS)
         return;
-    node->turn->full_told_ms = 0;
+    node->turn->full_last_failure_ms = 0;
     log_event(LOG_NOTICE, "event=store_has_room used=%llu",
               (unsigned long long)store_used_bytes(node->turn->store));
 }
@@ -56,6 +58,11 @@ void full_turn(struct node *node)
     check_cause(node);
     if (!turn->full_persists)
         turn->full_since_ms = 0;
+}
+
+enum full_cause full_worst_cause(const struct node *node)
+{
+    return node->turn->full_damaged ? FULL_DAMAGED : node->turn->full_cause;
 }
 
 const char *full_effect(const struct node *node)

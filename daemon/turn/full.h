@@ -10,6 +10,7 @@
 #define CHAPTERD_TURN_FULL_H
 
 #include "chapterd/status.h"
+#include "daemon/io/full.h"
 #include "daemon/turn/state.h"
 
 #include <stdbool.h>
@@ -23,6 +24,8 @@ void full_note(struct node *node, enum status status);
 void full_note_commit(struct node *node);
 /* Notice that space has been freed, even if nothing is written. No write may be open. */
 void full_turn(struct node *node);
+/* Return the cause to report in an alarm. Damage outranks a later lack of space. */
+enum full_cause full_worst_cause(const struct node *node);
 /* Return a sentence about what this node cannot save, or NULL if it can save everything. */
 const char *full_effect(const struct node *node);
 bool full_has_paused(const struct node *node);

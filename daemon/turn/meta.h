@@ -33,6 +33,7 @@
 #define META_TALLY "tally."            /* prefix: days/ledger.c */
 #define META_DAY "day."                /* prefix: days/ledger.c */
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
+#define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */
 
 #define META_CLOCK_TRUSTED "clock_trusted" /* the last trusted time, in seconds */
 #define META_CLOCK_OFFSET "clock_offset"   /* that time minus the boot clock */

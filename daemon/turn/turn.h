@@ -51,13 +51,14 @@ struct turn {
     struct id_set *id_set;   /* scratch: the ids in one list of changes */
     struct change *changes;  /* scratch: one list of up to EVENT_CHANGES_MAX changes */
     int64_t full_since_ms; /* when a write last found the store full; 0: one succeeded since */
-    int64_t full_told_ms;  /* the last such failure since it was logged; 0: none */
-    int64_t full_checked_ms; /* when full_persists was last updated */
-    bool full_persists;      /* the cause is still there, even if small writes succeed */
-    enum full_cause full_cause;
-    size_t writes_of_events;  /* how many of store_writes() came from other nodes' events */
-    bool has_signed;          /* the data file holds a head signed by this node */
-    int64_t checkpoint_at_ms; /* 0: the redo log is empty */
+    int64_t full_last_failure_ms; /* like full_since_ms, but 0 only once the incident is over */
+    int64_t full_checked_ms;      /* when full_persists was last updated */
+    bool full_persists;           /* the cause is still there, even if small writes succeed */
+    enum full_cause full_cause;   /* of the last failure */
+    bool full_damaged;            /* a failure since startup was caused by damage */
+    size_t writes_of_events;      /* how many of store_writes() came from other nodes' events */
+    bool has_signed;              /* the data file holds a head signed by this node */
+    int64_t checkpoint_at_ms;     /* 0: the redo log is empty */
     struct counters counters;
 };
 

@@ -156,14 +156,16 @@
 
 /* The causes that `explain` can report for the state of a chapter's data: X(name, word,
  * meaning).  It reports the first cause that applies.  The words are stable, but later versions
- * may add more. */
+ * may add more.  The key `cause_detail` has the word.  The key `cause` has it too, except that it
+ * says "quarantined" for "suspended". */
 #define CAUSE_TABLE(X)                                                                         \
     X(NONE, "none", "no problem was found")                                                    \
     X(RECOVERING, "recovering", "the node was restored or copied and cannot write yet")        \
     X(FORKED, "forked", "two daemons signed with the same key, so updates are frozen")         \
     X(DIVERGED, "diverged", "the chapter's data is inconsistent, so updates are frozen")       \
     X(REVOKED, "revoked", "HQ has revoked the chapter")                                        \
-    X(QUARANTINED, "quarantined", "HQ suspended the chapter or chose another daemon for it")   \
+    X(SUSPENDED, "suspended", "HQ has suspended the chapter")                                  \
+    X(QUARANTINED, "quarantined", "HQ chose another daemon that has the same keys")            \
     X(SURPLUS, "surplus", "a recovery left out changes that need the operator's decision")     \
     X(FULL_DISK, "full-disk", "this node's store or disk is full")                             \
     X(OVER_LIMIT, "over-limit", "the chapter exceeds its size limit, so updates are paused")   \

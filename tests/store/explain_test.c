@@ -179,6 +179,12 @@ static void test_a_damaged_part(void **state)
     enrol(hq, "lu", CHAPTER_ENROLLED);
     turns(hq, 1);
     assert_cause(hq, "hq", "full-disk", "current", "damaged. This node can save only some");
+    /* Neither does a later lack of space that ends. */
+    full_note(hq->node, NO_SPACE);
+    assert_cause(hq, "hq", "full-disk", "current", "part of the store is damaged");
+    monotonic_ms += FULL_PAUSE_MS;
+    turns(hq, 1);
+    assert_cause(hq, "hq", "full-disk", "current", "part of the store is damaged");
 }
 
 static void test_alone(void **state)

@@ -9,6 +9,7 @@
 #include "daemon/control/values.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/ledger.h"
+#include "daemon/days/roll_custody.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
@@ -251,6 +252,8 @@ static void write_line(struct request *request, const struct line *line, const c
     write_text(writer, "problem", problem);
     write_removed(request, line, writer);
     write_text(writer, "roll", roll);
+    mp_write_key_bool(writer, "roll_in_doubt",
+                      line->held && roll_custody_in_doubt(request->node, tally));
     mp_write_key_uint(writer, "seq", tally->seq);
     mp_write_key_bool(writer, "signed_two", line->has_second);
     mp_map_end(writer, map);

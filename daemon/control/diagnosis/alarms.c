@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
+#include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
@@ -199,12 +200,12 @@ static void about_recovered(struct request *request, struct alarms *alarms)
         const size_t count = list_ids(report, "refilled_ids", ids);
 
         alarm_add(alarms,
-                  "chapterctl members show ID   (check each record, and enter any missing "
+                  "chapterctl members show ID   (check each member, and enter any missing "
                   "details again)",
                   "the recovery could not find the latest name, e-mail and language (the "
-                  "fields shared only with HQ) of %llu %s. The last known values were "
+                  "fields shared only with HQ) of %llu %s. The last known values, if any, were "
                   "restored. Affected: %s%s",
-                  (unsigned long long)refilled, words_plural(refilled, "record", "records"),
+                  (unsigned long long)refilled, words_plural(refilled, "member", "members"),
                   ids, refilled > count ? " ..." : "");
     }
     if (store_get_meta_uint(txn, META_PRESUMED, &presumed) == OK && presumed != 0)
@@ -262,7 +263,7 @@ static void about_surplus(struct node *node, struct alarms *alarms)
     if (reissue_waits(node))
         alarm_add(alarms,
                   "chapterctl surplus list   (then use surplus adopt or surplus discard)",
-                  "a recovery left out some member records, and you must decide whether to "
+                  "a recovery left out some records, and you must decide whether to "
                   "keep them. They are missing or different here because they were later "
                   "erased or changed, or never reached another node.");
 }
@@ -386,7 +387,7 @@ static void about_store(const struct node *node, struct alarms *alarms)
     const uint64_t size =
         node->self->config.store_size != 0 ? node->self->config.store_size : STORE_SIZE_DEFAULT;
     const uint64_t used = store_used_bytes(node->turn->store);
-    const enum full_cause cause = node->turn->full_cause;
+    const enum full_cause cause = full_worst_cause(node);
     const char *effect = full_effect(node);
 
     if (effect != NULL)
@@ -436,8 +437,11 @@ static void about_trouble(const struct node *node, const struct link *link,
 
 static void about_links(const struct node *node, struct alarms *alarms)
 {
+    const struct roster_node *place = roster_find(node, node->self->code);
     const int64_t now = turn_now(node);
 
+    if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
+        return; /* peers refuse this node for that reason, which has its own alarm */
     for (size_t i = 0; i < node->links->count; i++) {
         const struct link *link = &node->links->list[i];
         char remedy[EXPLAIN_COMMAND_SIZE];
@@ -578,6 +582,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_own_feed(request->node, &alarms);
     about_tokens(request->node, &alarms);
     about_recovered(request, &alarms);
+    alarms.count += losses_write_alarms(request->node, &alarms.list);
     about_followed(node, &alarms);
     about_surplus(request->node, &alarms);
     about_days(request->node, &alarms);

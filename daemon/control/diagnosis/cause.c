@@ -50,7 +50,7 @@ static bool by_roster(const struct subject *subject, struct finding *out)
                           "HQ has revoked %s, so its changes are no longer accepted",
                           subject->code);
     return finding_is(
-        out, CAUSE_QUARANTINED,
+        out, CAUSE_SUSPENDED,
         "HQ has suspended %s, so its changes are not accepted until HQ ends the suspension",
         subject->code);
 }
@@ -131,6 +131,9 @@ static bool by_refusal(const struct subject *subject, struct finding *out)
 
     if (link == NULL || link->up || !link->denied)
         return false;
+    if (cause_own_shut_out(subject->node, out))
+        return finding_is(out, CAUSE_REFUSED, " That is why %s refuses this node's key.",
+                          subject->code);
     if (strcmp(subject->code, "hq") == 0)
         finding_remedy(out,
                        "at hq: chapterctl chapters show %s   (check whether it was suspended "

@@ -26,7 +26,7 @@
 bool by_full_disk(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
-    const enum full_cause cause = node->turn->full_cause;
+    const enum full_cause cause = full_worst_cause(node);
     const char *effect = full_effect(node);
     char span[SPAN_SIZE];
 
@@ -34,7 +34,8 @@ bool by_full_disk(const struct subject *subject, struct finding *out)
         return false;
     finding_remedy(out, "df -h %s   (%s)", node->self->dir, full_remedy(cause));
     return finding_is(out, CAUSE_FULL_DISK, "%s. %s (last failure %s ago).", full_text(cause),
-                      effect, finding_span(subject->now_ms - node->turn->full_told_ms, span));
+                      effect,
+                      finding_span(subject->now_ms - node->turn->full_last_failure_ms, span));
 }
 
 /* --- clock -------------------------------------------------------------------------------- */
@@ -326,22 +327,29 @@ static bool by_own_surplus(const struct subject *subject, struct finding *out)
         out, "chapterctl surplus list   (then use surplus adopt ID or surplus discard ID)");
     return finding_is(
         out, CAUSE_SURPLUS,
-        "a recovery of %s left out some member records, and you must decide whether to keep "
+        "a recovery of %s left out some records, and you must decide whether to keep "
         "them. They are missing or different here because they were later erased or changed, "
         "or never reached another node. Everything else works normally.",
         subject->code);
 }
 
-static bool by_own_place(const struct subject *subject, struct finding *out)
+bool cause_own_shut_out(const struct node *node, struct finding *out)
 {
-    if (subject->place == NULL || subject->place->entry.state == CHAPTER_ENROLLED)
+    const struct roster_node *place = roster_find(node, node->self->code);
+
+    if (place == NULL || place->entry.state == CHAPTER_ENROLLED)
         return false;
-    finding_remedy(out, "at hq: chapterctl chapters show %s", subject->code);
+    finding_remedy(out, "at hq: chapterctl chapters show %s", node->self->code);
     return finding_is(
-        out, subject->place->entry.state == CHAPTER_REVOKED ? CAUSE_REVOKED : CAUSE_QUARANTINED,
+        out, place->entry.state == CHAPTER_REVOKED ? CAUSE_REVOKED : CAUSE_SUSPENDED,
         "HQ has %s this chapter. You can still view its members here, but other nodes do not "
         "accept its changes.",
-        subject->place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
+        place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
+}
+
+static bool by_own_place(const struct subject *subject, struct finding *out)
+{
+    return cause_own_shut_out(subject->node, out);
 }
 
 /* Report that all is well, and how many connected peers have this node's latest change. */

@@ -22,4 +22,8 @@ void cause_own_alone(const struct node *node, struct finding *out);
 /* Find the cause of the state of this node's own feed, for `explain`. */
 void cause_own_find(const struct subject *subject, struct finding *out);
 
+/* Report that HQ has suspended or revoked this chapter, which is why peers refuse it.  Returns
+ * false if the chapter is enrolled. */
+bool cause_own_shut_out(const struct node *node, struct finding *out);
+
 #endif

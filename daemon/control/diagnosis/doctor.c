@@ -189,8 +189,11 @@ static void look_links(struct diagnosis *diagnosis)
     const struct node *node = diagnosis->node;
     size_t dialled = 0;
     size_t names = 0;
-    size_t ports = 0;
+    struct finding shut_out = { .cause = CAUSE_NONE };
+    size_t ports = cause_own_shut_out(node, &shut_out);
 
+    if (ports != 0)
+        tell(diagnosis, "ports", shut_out.remedy, "%s", shut_out.text);
     for (size_t i = 0; i < node->links->count; i++) {
         const struct path_trouble trouble = path_trouble_of(node, &node->links->list[i]);
         const bool name =
@@ -199,7 +202,8 @@ static void look_links(struct diagnosis *diagnosis)
         char remedy[TROUBLE_TEXT_SIZE];
 
         dialled += node->links->list[i].dialled;
-        if (trouble.kind == TROUBLE_NONE || node->links->list[i].probe)
+        if (trouble.kind == TROUBLE_NONE || node->links->list[i].probe ||
+            (trouble.kind == TROUBLE_REFUSED && shut_out.cause != CAUSE_NONE))
             continue;
         trouble_explain(trouble.kind, &trouble.place, text, remedy);
         tell(diagnosis, name ? "names" : "ports", remedy, "%s", text);

@@ -115,7 +115,11 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     feed = node->feeds->list[index];
     const size_t map = mp_map_begin(writer);
     in_sync_write_behind(writer, node, feed);
-    mp_write_key_text(writer, "cause", finding_cause_word(finding.cause));
+    /* Programs rely on the cause "quarantined" for a suspended chapter. */
+    mp_write_key_text(writer, "cause",
+                      finding_cause_word(finding.cause == CAUSE_SUSPENDED ? CAUSE_QUARANTINED
+                                                                          : finding.cause));
+    mp_write_key_text(writer, "cause_detail", finding_cause_word(finding.cause));
     mp_write_key_text(writer, "chapter", code);
     write_fresh(writer, node, feed);
     mp_write_text(writer, "head");

@@ -63,6 +63,16 @@ static const char *node_state(const struct node *node)
     return in_sync_met_anybody(node) && links_any_up(node) ? "ok" : "alone";
 }
 
+/* Programs rely on the state "quarantined" for a suspended or revoked chapter. */
+static const char *node_state_detail(const struct node *node)
+{
+    const struct roster_node *place = roster_find(node, node->self->code);
+
+    if (place == NULL || place->entry.state == CHAPTER_ENROLLED)
+        return node_state(node);
+    return place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended";
+}
+
 static void write_node(struct mp_writer *writer, struct node *node)
 {
     const size_t map = mp_map_begin(writer);
@@ -78,6 +88,7 @@ static void write_node(struct mp_writer *writer, struct node *node)
     mp_write_key_text(writer, "sandbox",
                       node->self->config.sandbox != NULL ? node->self->config.sandbox : "off");
     mp_write_key_text(writer, "state", node_state(node));
+    mp_write_key_text(writer, "state_detail", node_state_detail(node));
     mp_write_key_uint(writer, "uptime_seconds",
                       (uint64_t)(turn_now(node) - node->self->started_ms) / 1000);
     mp_write_key_text(writer, "version", CHAPTERD_VERSION);
@@ -157,6 +168,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     const uint64_t records = known ? head.count[TIER_FEDERATION] : 0;
 
     const size_t map = mp_map_begin(writer);
+    mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     write_hash_or_empty(writer, "digest", known, head.digest[TIER_FEDERATION]);

@@ -5,7 +5,9 @@
 #include "daemon/turn/backup.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
+#include "daemon/days/roll_custody.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/turn/full.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/state.h"
@@ -28,6 +30,7 @@ static enum status begin(struct request *request)
         return request_error(request, NO_MEMORY, "try again later",
                              "the daemon is out of memory");
     job->asker = request;
+    job->roll = roll_custody_unsaved(node);
     if (!slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) ||
         job->path[0] != '/') {
         free(job);
@@ -62,6 +65,7 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     struct backup_job *job = node->jobs->backup;
     enum status status;
     uint64_t size;
+    int32_t roll;
 
     if (!request_is_parked(request))
         return AGAIN;
@@ -81,9 +85,14 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     }
     status = job->status;
     size = job->size;
+    roll = job->roll;
     backup_end(node);
     if (status != OK)
         return refuse(request, status);
+    /* A full store must not make a finished backup look like a failure. */
+    if (roll != 0 && full_effect(node) == NULL &&
+        (status = roll_custody_note_backup(node, roll)) != OK)
+        return status;
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "bytes", size);
     mp_write_text(writer, "file");

@@ -46,6 +46,7 @@ static enum status list_one(void *context, const struct surplus_item *item)
     };
     struct listing *listing = context;
     struct mp_writer *writer = &listing->list;
+    const char *type = record_type_name(item->row->type);
     const bool removal = value_is_removal(item->row->value[TIER_FEDERATION]);
 
     if (listing->count == ITEMS_MAX) {
@@ -63,6 +64,7 @@ static enum status list_one(void *context, const struct surplus_item *item)
     write_text_of(writer, item->row, "name");
     mp_write_key_text(writer, "op", removal ? "remove" : "put");
     mp_write_key_uint(writer, "seq", item->row->seq);
+    value_write_key_text(writer, "type", slice_of_text(type != NULL ? type : ""));
     mp_map_end(writer, map);
     return OK;
 }

@@ -1,0 +1,76 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* roll_custody.c - Compare the rolls in the store with the tallies that this node signed. */
+#include "daemon/days/roll_custody.h"
+#include "daemon/days/ledger.h"
+#include "daemon/days/rolls.h"
+#include "daemon/records/calendar.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+/* Get this node's tally that counts for the date.  Returns false if there is none. */
+static bool get_own_tally(struct node *node, int32_t date, struct ledger_entry *out)
+{
+    struct ledger_day held;
+    enum ledger_slot slot;
+
+    if (ledger_get_day(node, date, &held) != OK)
+        return false;
+    for (size_t i = 0; i < held.day.result.count; i++)
+        if (strcmp(held.day.tallies[i].code, node->self->code) == 0)
+            return ledger_get_counting(node, &held.day, i, out, &slot) == OK;
+    return false;
+}
+
+enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *day)
+{
+    const int32_t date = day->date;
+    struct ledger_entry own;
+    struct roll_line line;
+    uint64_t saved = 0;
+
+    if (day->purpose != FOR_ELECTION || date <= node->calendar->newest - ROLL_KEPT_DAYS ||
+        !get_own_tally(node, date, &own) || !own.record.tally.has_roll ||
+        kinds_sum(own.record.tally.active) == 0)
+        return ROLL_NONE;
+    if (rolls_prove(node, &own.record.tally, NULL, &line) == MISMATCH)
+        return ROLL_LOST;
+    return store_get_meta_uint(&node->turn->txn, META_ROLLS_SAVED, &saved) == OK &&
+                   saved >= (uint64_t)date
+               ? ROLL_SAVED
+               : ROLL_UNSAVED;
+}
+
+bool roll_custody_in_doubt(struct node *node, const struct tally *tally)
+{
+    const struct calendar_day *day = calendar_find(node->calendar, tally->date);
+    const struct roster_node *place = roster_find(node, tally->code);
+
+    if (day == NULL || !tally->has_roll || kinds_sum(tally->active) == 0)
+        return false;
+    if (strcmp(tally->code, node->self->code) == 0)
+        return roll_custody_of(node, day) == ROLL_LOST;
+    return place != NULL && place->entry.epoch > tally->epoch;
+}
+
+int32_t roll_custody_unsaved(struct node *node)
+{
+    const struct calendar *calendar = calendar_of(node);
+
+    for (size_t i = calendar->count; i > 0; i--)
+        if (roll_custody_of(node, &calendar->list[i - 1]) == ROLL_UNSAVED)
+            return calendar->list[i - 1].date;
+    return 0;
+}
+
+enum status roll_custody_note_backup(struct node *node, int32_t date)
+{
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    return turn_check(node,
+                      store_put_meta_uint(&node->turn->txn, META_ROLLS_SAVED, (uint64_t)date));
+}
