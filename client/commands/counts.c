@@ -44,7 +44,7 @@ static void print_totals(const json_t *counts)
                    json_plural(counts, "persons", "person", "people"));
     if (json_count(counts, "revoked") != 0)
         print_line("%" JSON_INTEGER_FORMAT
-                   " of the memberships %s, which count dates leave out",
+                   " of the memberships %s, which count dates and --trend leave out",
                    json_count(counts, "revoked"),
                    json_plural(counts, "revoked", "is in a revoked chapter",
                                "are in revoked chapters"));
@@ -55,6 +55,13 @@ static void print_totals(const json_t *counts)
             json_text(counts, "as_of"));
         return;
     }
+    if (json_count(counts, "missing") != 0)
+        print_line("These figures leave out %" JSON_INTEGER_FORMAT
+                   " %s. To see why: chapterctl days show %.10s",
+                   json_count(counts, "missing"),
+                   json_plural(counts, "missing", "chapter whose tally this node lacks",
+                               "chapters whose tallies this node lacks"),
+                   json_text(counts, "as_of"));
     print_line("as of %s, %" JSON_INTEGER_FORMAT " of %" JSON_INTEGER_FORMAT " %s %s",
                json_text(counts, "as_of"), json_count(counts, "chapters_current"),
                json_count(counts, "chapters_total"),
@@ -82,6 +89,7 @@ static enum exit_code print_counts(const struct options *options, const json_t *
 
         (void)json_object_del(totals, "rows");
         (void)json_object_del(totals, "by");
+        (void)json_object_del(totals, "missing"); /* scripts rely on the order of columns */
         code = table_print_object(options, order, totals);
         json_decref(totals);
         return code;

@@ -109,12 +109,13 @@ static void add_growth(struct table *table, const char *key, const struct line *
                        size_t point, int32_t days)
 {
     const size_t before = point_of(line, date_at(line, point) - days);
+    double percent;
     char text[32];
 
     if (date_at(line, point) - date_at(line, before) < days || value_at(line, before) < 1)
         return;
-    (void)snprintf(text, sizeof text, "%+.1f %%",
-                   100 * (value_at(line, point) / value_at(line, before) - 1));
+    percent = 100 * (value_at(line, point) / value_at(line, before) - 1);
+    (void)snprintf(text, sizeof text, "%+.1f %%", fabs(percent) < 0.05 ? 0.0 : percent);
     table_cell(table, key, text);
 }
 
@@ -214,6 +215,10 @@ static void print_pace(const json_t *trend, const struct line *line)
             " %s",
             json_text(trend, "doubling_since"), json_count(trend, "doubling_months"),
             json_plural(trend, "doubling_months", "month", "months"));
+    if (json_count(json_array_get(line->points, line->last), "missing") != 0)
+        print_line("Not every chapter's tally for %s has arrived. Such a chapter is shown with "
+                   "its previous tally, if it has one.",
+                   text_at(line, line->last, "date"));
     while (strcmp(text_at(line, estimated, "source"), "joined") == 0)
         estimated++;
     if (estimated != 0)

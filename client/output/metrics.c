@@ -95,6 +95,8 @@ static const struct {
 } feed_metrics[] = {
     { "feed_members", "members",
       "Members in this node's copy of the chapter's data, of any status." },
+    { "feed_active_members", "active",
+      "Active members in this node's copy of the chapter's data, as in chapterctl counts." },
     { "feed_sequence", "seq", "Sequence number of the chapter's newest change on this node." },
     { "feed_behind_changes", "behind_changes",
       "Changes that are known to exist but have not arrived here." },
@@ -122,8 +124,9 @@ static void write_feeds(FILE *stream, const json_t *feeds)
         for (size_t j = 0; j < json_array_size(feeds); j++) {
             const json_t *feed = json_array_get(feeds, j);
 
-            write_of_feed(stream, feed_metrics[i].name, feed,
-                          json_count(feed, feed_metrics[i].key));
+            if (json_object_get(feed, feed_metrics[i].key) != NULL) /* not an older daemon */
+                write_of_feed(stream, feed_metrics[i].name, feed,
+                              json_count(feed, feed_metrics[i].key));
         }
     }
     begin(stream, "feed_heard_timestamp_seconds", "gauge",

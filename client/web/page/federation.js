@@ -2,9 +2,9 @@
 /* federation.js - the federation at one glance: how many, where, how it grows, who is in step. */
 import { makeChanges } from "./changes.js";
 import { askChapters, drawChapters, inStep } from "./chapters.js";
-import { el, replace, update } from "./dom.js";
+import { el, fill, replace, update } from "./dom.js";
 import { drawGrowth } from "./growth.js";
-import { _ } from "./language.js";
+import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { makeMap } from "./map.js";
 import { trouble } from "./message.js";
@@ -14,10 +14,17 @@ import { ask } from "./server.js";
 
 const CHAPTERS_SHOWN = 6;
 
+function sayRevoked({ revoked }) {
+    return revoked > 0 && el("p", { class: "small" }, fill(n_(
+        "One of them is in a revoked chapter. Count dates and the growth chart leave such members out.",
+        "{count} of them are in revoked chapters. Count dates and the growth chart leave such members out.",
+        revoked), { count: number(revoked) }));
+}
+
 function drawState(place, { counts, status }) {
     update(place,
            el("div", { class: "apart" },
-              el("div", {}, headline(counts.memberships), inStep(counts)),
+              el("div", {}, headline(counts.memberships), inStep(counts), sayRevoked(counts)),
               figures([_("Persons"), counts.persons], [_("Organizations"), counts.organizations],
                       [_("Countries"), counts.countries], [_("Chapters"), counts.chapters_total])),
            drawAlarms(status.alarms));

@@ -47,6 +47,9 @@ export function drawGrowth(place, { points, doubling_months: months }) {
                points.some((point) => point.source === "joined") && el("p", { class: "small" },
                    _("Figures before the first count date are based on the dates on which today's"
                      + " members joined.")),
+               points.at(-1).missing > 0 && el("p", { class: "small" },
+                   _("Some chapters have not signed the latest count yet. They are shown with their"
+                     + " previous figures.")),
                el("details", {}, el("summary", {}, _("Year by year")),
                   table(_("Growth"), [[_("Date"), (point) => date(point.date)],
                                       [_("Members"), (point) => number(point.memberships), "figure"]],

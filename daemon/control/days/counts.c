@@ -278,6 +278,7 @@ struct counts {
     uint64_t persons;
     uint64_t chapters_total;
     uint64_t chapters_current;
+    uint64_t missing; /* chapters that the figures of a past date leave out */
     uint64_t revoked; /* memberships of revoked chapters */
     uint64_t as_of;
     const char *source;
@@ -364,6 +365,7 @@ static enum status gather_past(struct request *request, struct counts *counts)
     counts->source = past.estimated ? "joined" : "tallies";
     counts->chapters_current = past.chapters_signed;
     counts->chapters_total = past.chapters;
+    counts->missing = past.missing;
     if (past.estimated)
         count_chapters(request->node, counts);
     return OK;
@@ -438,6 +440,7 @@ static void write_counts(struct mp_writer *writer, const struct counts *counts)
     mp_write_key_uint(writer, "countries", counts->countries);
     mp_write_key_uint(writer, "individuals", active->kind[KIND_INDIVIDUAL]);
     mp_write_key_uint(writer, "memberships", sum_of(active));
+    mp_write_key_uint(writer, "missing", counts->missing);
     mp_write_key_uint(writer, "organizations", active->kind[KIND_ORGANIZATION]);
     mp_write_text(writer, "persons");
     if (counts->persons_known)

@@ -59,8 +59,10 @@ static enum status visit_day(struct node *node, const struct day *day,
         enum status status = ledger_get_counting(node, day, i, &entry, &slot);
 
         out->chapters += is_chapter;
-        if (status == NOT_FOUND || feed == NO_PEER)
+        if (status == NOT_FOUND || feed == NO_PEER) {
+            out->missing++;
             continue;
+        }
         out->chapters_signed += is_chapter && !ledger_is_hqs(slot);
         for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
             status = visit_kind(walk, feed, &entry.record.figures, kind);

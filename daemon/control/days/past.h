@@ -14,6 +14,7 @@ struct past {
     uint64_t as_of; /* an estimate is as of the first of the month */
     bool estimated;
     uint64_t chapters, chapters_signed; /* on a count date, excluding HQ */
+    uint64_t missing;                   /* chapters for which this node has no figures */
 };
 
 /* Visit each group of members on the request's date.  Only active members have a country. */

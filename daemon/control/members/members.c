@@ -115,7 +115,20 @@ static bool passes(const struct filter *filter, const struct change *change)
     member_facts_of(change->value[TIER_FEDERATION], &facts);
     return (filter->kind == KIND_NONE || facts.kind == filter->kind) &&
            (filter->status == MEMBER_NONE || facts.status == filter->status) &&
-           (!filter->by_country || memcmp(facts.country, filter->country, 2) == 0);
+           (!filter->by_country || facts.country[0] == '\0' ||
+            memcmp(facts.country, filter->country, 2) == 0);
+}
+
+/* Filter by the country that the list shows, which a chapter may keep in a narrower tier. */
+static bool is_in_country(const struct filter *filter, const struct record_view *view)
+{
+    struct slice country;
+
+    if (!filter->by_country)
+        return true;
+    if (!record_view_text(view, "country", &country) || country.size != 2)
+        return filter->country[0] == '\0';
+    return memcmp(country.data, filter->country, 2) == 0;
 }
 
 /* --- a page ------------------------------------------------------------------------------- */
@@ -154,6 +167,8 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
         return status;
     if (!search_query_matches_member(&page->filter.search, &page->view) ||
         !expiry_filter_passes(&page->filter.expiry, &page->view))
+        return OK;
+    if (!is_in_country(&page->filter, &page->view))
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
         return OK;
