@@ -5,6 +5,7 @@
  * snapshot, or before or after HQ opened the count date. */
 #include "daemon/days/collect.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/expired.h"
 #include "daemon/days/ledger.h"
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
@@ -120,9 +121,9 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
                : OK;
 }
 
-/* R23.14: make HQ's own count of a chapter, in the turn that opens the count date.  An HQ that
- * has been restored since then counts as soon as it can. */
-static enum status count_at_hq(struct node *node, const char *code, int32_t date)
+/* R23.14: make HQ's own count of a chapter, starting in the turn that opens the count date.  An HQ that has been restored since then counts as soon as it can. */
+static enum status count_at_hq(struct node *node, const char *code, int32_t date,
+                               uint64_t *work)
 {
     const uint32_t feed = feeds_find(node, code);
     uint8_t value[RECORD_SIZE_MAX];
@@ -135,6 +136,10 @@ static enum status count_at_hq(struct node *node, const char *code, int32_t date
     if (feed == NO_PEER || node->signing->recovering)
         return OK;
     if ((status = compare_count(node, feed, date, &entry.record)) != OK)
+        return status;
+    /* A damaged row must not fail the turn, because the event loop has to repair it. */
+    status = expired_count(node, feed, date, work, &entry.record.waiting);
+    if (status != OK && status != STORE_DAMAGED)
         return status;
     entry.record.tally.at = clock_wall_s();
     mp_writer_init(&writer, value, sizeof value);
@@ -160,8 +165,8 @@ static enum status collect_day(struct node *node, int32_t date, uint64_t *work)
             continue;
         if (held.day.closed)
             status = collect_tally(node, "hq", code, date, work);
-        else if (node->self->is_hq)
-            status = count_at_hq(node, code, date);
+        else if (node->self->is_hq && *work < WORK_MAX)
+            status = count_at_hq(node, code, date, work);
     }
     return status;
 }
@@ -181,7 +186,7 @@ static enum status collect_feed(struct node *node, uint32_t feed, uint64_t *work
             strcmp(origin, "hq") == 0)
             status = collect_day(node, day->date, work);
     }
-    node->pending_work->tallies[feed] = false;
+    node->pending_work->tallies[feed] = *work >= WORK_MAX;
     return status;
 }
 

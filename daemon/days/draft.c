@@ -99,6 +99,12 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     struct comparison now;
     enum status status;
 
+    /* R23.21: the election was withdrawn, but the first of a month is still counted. */
+    if (record->tally.has_roll && calendar_is_withdrawn(node, record->tally.date)) {
+        record->tally.has_roll = false;
+        return turn_write(node) == NULL ? node->turn->error
+                                        : rolls_forget(node, record->tally.date);
+    }
     if (record->tally.has_roll || day == NULL || day->purpose != FOR_ELECTION)
         return OK;
     if ((status = compare_tally(node, node->feeds->own, record, &now)) != OK ||
@@ -225,19 +231,25 @@ enum status draft_sweep(struct node *node, bool *out_left)
     while ((status = store_next_meta(&node->turn->txn, META_DRAFT, name, name, &value)) == OK) {
         if (!date_parse(slice_of_text(name + strlen(META_DRAFT)), &date))
             return STORE_DAMAGED;
-        if (date > node->day_start->last && !was_early(node, date) &&
+        const bool withdrawn = !calendar_is_count_date(calendar_of(node), date) &&
+                               calendar_is_withdrawn(node, date);
+
+        if (date > node->day_start->last && !withdrawn && !was_early(node, date) &&
             !counted_another_history(node)) {
             *out_left = true;
             continue;
         }
-        if (was_early(node, date))
+        if (withdrawn)
+            log_event(LOG_NOTICE, "event=count_withdrawn date=%s", name + strlen(META_DRAFT));
+        else if (was_early(node, date))
             log_event(LOG_NOTICE,
                       "event=count_was_early date=%s remedy=\"check this computer's clock; the "
                       "members will be counted again when HQ opens that count date\"",
                       name + strlen(META_DRAFT));
         if (turn_write(node) == NULL)
             return node->turn->error;
-        if ((status = store_delete_meta(&node->turn->txn, name)) != OK)
+        if ((status = store_delete_meta(&node->turn->txn, name)) != OK ||
+            (withdrawn && (status = rolls_forget(node, date)) != OK))
             return status;
     }
     return status == NOT_FOUND ? OK : status;

@@ -89,6 +89,11 @@ static enum status forget_between(struct node *node, int32_t first, int32_t last
     return status == NOT_FOUND ? OK : status;
 }
 
+enum status rolls_forget(struct node *node, int32_t date)
+{
+    return forget_between(node, date, date);
+}
+
 enum status rolls_forget_old(struct node *node, int32_t today)
 {
     return forget_between(node, 0, today - ROLL_KEPT_DAYS);
@@ -182,7 +187,7 @@ static enum status put_blocks(struct node *node, int32_t date, const struct draw
     char name[META_NAME_SIZE];
     struct roll_block block;
     /* left by a count that ran too early */
-    enum status status = forget_between(node, date, date);
+    enum status status = rolls_forget(node, date);
 
     for (size_t index = 0, next = 0; next < size && status == OK; index++) {
         for (block.count = 0; block.count < ROLL_BLOCK && next < size; next++) {

@@ -10,6 +10,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/state.h"
 #include "proto/date.h"
 #include "proto/day.h"
@@ -195,6 +196,11 @@ enum status control_days_withdraw(struct request *request, struct mp_writer *wri
         (status = day_of_request(request, DAY_ANY, &held)) != OK ||
         (status = get_today(request, &today)) != OK)
         return status;
+    if (today_doubt_text(request->node) != NULL)
+        return request_error(
+            request, REFUSED, "chapterctl status",
+            "HQ cannot tell whether that date has begun, because %s. Nothing was changed.",
+            today_doubt_text(request->node));
     (void)date_format(none.date, text);
     if (none.date <= today)
         return request_error(request, REFUSED,

@@ -1,0 +1,48 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Test withdrawing, changing rates and the warning of expired members in a real browser."""
+
+from browser import MISSING, Browser, start_driver
+from dated import Dated
+from days_test import equal, fill
+from federation import main
+from page_server import page_of
+from skips import skip_all
+
+VOTE, JULY = "2031-06-28", "2031-07-01"
+
+
+def test_corrections():
+    with Dated() as f, start_driver() as driver, page_of(f.hq) as page:
+        fill(f.join("fr"), 20, expires="2031-06-30")
+        f.hq.ctl("days", "declare", VOTE, "--for", "election")
+        f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=1250")
+        f.agree()
+        browser = Browser(driver, page)
+        browser.press("Count dates")
+        browser.press("Jun 28, 2031")
+        browser.press("Withdraw this count date")
+        driver.switch_to.alert.accept()
+        browser.sees("h1", "Count dates")
+        f.pass_to(JULY)
+        equal(f.hq.json("days", "list")[0]["date"], JULY)
+        f.signed(JULY)
+        browser.press("Jul 1, 2031")
+        browser.sees(".expired", "includes 20 memberships that had expired")
+        browser.press("Change the rates")
+        browser.type("#field-currency", "iqd")
+        browser.type("#field-individual", "25,000\n")
+        browser.sees("[role=alert]", "is not a valid amount")
+        browser.type("#field-individual", "25,000,000\n")
+        browser.sees(".dues", "25,000,000.000")
+        browser.sees(".former-rates", "1,250.00")
+        browser.fits("day-rates")
+        browser.press("Count dates")
+        browser.sees("tr", "Rates changed")
+        browser.is_well()
+        driver.get("about:blank")
+
+
+if __name__ == "__main__":
+    if MISSING:
+        skip_all("the packages chromium-driver and python3-selenium are not installed")
+    main(test_corrections)

@@ -1,0 +1,259 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Test corrections of count dates and rates, amounts of money, quorums and voter lists."""
+
+import json
+import os
+import uuid
+
+from dated import Dated
+from days_test import bytes_of, column, equal, fill, refused
+from federation import HEARD, check, main, wait_until
+
+VOTE, JULY = "2031-06-28", "2031-07-01"
+ISO_4217 = "/usr/share/iso-codes/json/iso_4217.json"
+
+
+def has(text, *parts):
+    text = " ".join(text.split())
+    check(all(part in text for part in parts), "%r is not in %r" % (parts, text))
+
+
+def invalid(node, words, part):
+    code, out, err = node.ctl(*words, check=False)
+    check(code == 2 and part in err, "%s: exit %d: %s%s" % (words, code, out, err))
+
+
+def rates(currency, amount):
+    return ["--currency", currency, "--rate", "individual=" + amount]
+
+
+def dates(node):
+    return {day["date"]: day["for"] for day in node.json("days", "list")}
+
+
+def close(f, date, *words):
+    f.pass_to(date)
+    f.signed(date)
+    return f.hq.ctl("days", "close", date, *words)
+
+
+def test_withdrawing():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        refused(hq, ["days", "withdraw", JULY], "nothing is declared")
+        refused(hq, ["days", "withdraw", VOTE], "not a count date")
+        hq.ctl("days", "declare", VOTE, "--for", "election", *rates("EUR", "5"))
+        hq.ctl("days", "declare", JULY, *rates("EUR", "5"))
+        f.agree()
+        refused(fr, ["days", "withdraw", VOTE], "only HQ")
+        equal(hq.json("days", "withdraw", VOTE), {"date": VOTE, "still_counted": False})
+        has(hq.ctl("days", "withdraw", JULY)[1], "remains a count date")
+        f.agree()
+        equal(dates(fr), {JULY: None})
+        refused(fr, ["days", "show", VOTE], "HQ has withdrawn it")
+        day = hq.json("days", "declare", VOTE, "--for", "report")
+        equal((day["for"], day["rates"]), ("report", None))
+        f.agree()
+        equal(dates(fr), {VOTE: "report"})
+
+        f.pass_to("2031-06-27")
+        hq.ctl("days", "withdraw", VOTE)
+        refused(hq, ["days", "declare", VOTE], "at least 7 days")
+        f.pass_to(JULY)
+        equal(f.signed(JULY)["rates"], None)
+        equal(dates(hq), {JULY: None, "2031-08-01": None})
+        refused(hq, ["days", "withdraw", JULY], "already begun")
+        f.check_logs()
+
+
+def test_an_offline_chapter_forgets_the_rolls_of_withdrawn_dates():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        member, = fill(fr, 1)
+        for date in (VOTE, JULY):
+            hq.ctl("days", "declare", date, "--for", "election")
+        f.agree()
+        fr.stop()
+        for date in (VOTE, JULY):
+            hq.ctl("days", "withdraw", date)
+        hq.stop()
+        f.pass_to(JULY)
+        fill(fr.start(), 1)  # counts both dates first
+        place = b"\x01" + uuid.UUID(member).bytes
+
+        def rolls():
+            fr.ctl("compact")
+            data = bytes_of(os.path.join(fr.dir, "db", "data.mdb"))
+            return [date for date in (VOTE, JULY)
+                    if place in data.partition(b"roll.%s." % date.encode())[2][:200]]
+
+        equal(rolls(), [VOTE, JULY])
+        hq.start()
+        day = f.signed(JULY)
+        equal((day["memberships"], column(day, "roll")["fr"]), (1, None))
+        equal(rolls(), [])
+        check(not f.files_contain("fr", "event=count_was_early"), "the log blames the clock")
+
+
+def test_changing_rates():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        fill(fr, 10)
+        hq.ctl("days", "declare", VOTE, "--for", "election", *rates("EUR", "1250"))
+        f.pass_to("2031-06-26")
+        hq.ctl("days", "declare", VOTE, *rates("EUR", "12.50"))
+        refused(hq, ["days", "declare", VOTE, "--for", "dues"], "purpose of an election")
+        refused(hq, ["days", "declare", JULY, "--for", "election"], "at least 7 days")
+        refused(hq, ["days", "declare", "2031-06-01", *rates("EUR", "1")], "at least 7 days")
+        f.agree()
+        f.pass_to(VOTE)
+        f.signed(VOTE)
+        for _ in range(2):
+            hq.ctl("days", "declare", VOTE, *rates("IDR", "25,000,000"))
+        hq.ctl("days", "close", VOTE)
+        refused(hq, ["days", "declare", VOTE, *rates("EUR", "1")], "is closed")
+        f.agree()
+        day = fr.json("days", "show", VOTE)
+        equal((day["for"], day["rates"]["individual"]), ("election", 2500000000))
+        equal([(x["until"][:10], x["currency"], x["rates"]["individual"])
+               for x in day["former_rates"]], [("2031-06-26", "EUR", 125000), (VOTE, "EUR", 1250)])
+        for words in (["days", "show", VOTE], ["dues", VOTE, "fr"]):
+            has(fr.ctl(*words)[1], "HQ changed the rates on 2031-06-26", "1250.00 per individual")
+        has(fr.ctl("dues", VOTE)[1], "HQ is owed 250000000.00 IDR")
+        equal(fr.ctl("--csv", "days", "list")[1].splitlines()[1].split(",")[-1], VOTE)
+
+        f.pass_to(JULY)
+        f.signed(JULY)
+        has(hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 15))[1], "there were no dues")
+        refused(hq, ["days", "close", JULY], "too large")
+        hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 14))
+        hq.ctl("days", "close", JULY)
+        equal(hq.json("dues", JULY)["total"], 10 * int("9" * 14))
+        f.check_logs()
+
+
+def test_expired_members_are_reported():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        fill(fr, 20, expires="2031-06-30")
+        fill(lu, 2, expires="2031-06-30")
+        fill(lu, 1, expires=JULY)
+        fill(lu, 1, expires="2031-06-30", status="lapsed")
+        hq.ctl("days", "declare", JULY, "--for", "election", *rates("EUR", "10"))
+        f.agree()
+        lu.stop()
+        f.pass_to(JULY)
+        f.signed(JULY, missing=["lu"])
+        notes = ["fr: the count includes 20 memberships that had expired",
+                 "lu: the count includes 2 memberships that had expired"]
+        has(hq.ctl("days", "close", JULY, "--without", "lu")[1], *notes)
+        f.agree()
+        for node in (hq, fr):
+            for words in (["days", "show", JULY], ["dues", JULY], ["roll", "quorum", JULY, "50"]):
+                has(node.ctl(*words)[1], *notes)
+                _, out, err = node.ctl("--csv", *words)
+                has(err, *notes)
+                check("expired" not in out, out)
+            has(node.ctl("dues", JULY, "lu")[1], notes[1], "that HQ had received")
+            equal([row["lapses_waiting"] for row in node.json("dues", JULY)["rows"]], [20, 2])
+            equal(node.json("days", "show", JULY)["lapses_waiting"], 22)
+            equal(node.json("roll", "quorum", JULY, "50")["lapses_waiting"], 22)
+        has(fr.ctl("roll", "export", JULY)[2], notes[0])
+
+
+def test_voters_and_quorum():
+    spellings = [["ann@example.org", "Ann@EXAMPLE.org", "ann@example.org\u00a0"],
+                 ["zo\u00e9@example.org", "ZOE\u0301@example.org"],
+                 ["b@b\u00fccher.example", "b@xn--bcher-kva.example", "b@BU\u0308CHER.example."],
+                 ["b@bucher.example"], ["ann+vote@example.org"], ["ann@-invalid-.example"]]
+    with Dated() as f:
+        hq = f.hq
+        for email in sum(spellings, []):
+            fill(hq, 1, email=email)
+        fill(hq, 36)
+        gone = fill(hq, 1, email="gone@example.org") + fill(hq, 1, kind="affiliate")
+        fill(hq, 1, kind="organization", email="club@example.org")
+        hq.ctl("days", "declare", VOTE, "--for", "election")
+        close(f, VOTE)
+        for member in gone:
+            hq.ctl("members", "remove", member)
+
+        def quorum(*words):
+            return hq.json("roll", "quorum", VOTE, *words)["quorum"]
+
+        equal([quorum(share) for share in ("1/3", "2/3", "1/7", "1/1", "33.34%", "25")],
+              [16, 32, 7, 48, 17, 12])
+        equal(quorum("1/1", "--kind", "individual", "--kind", "organization"), 49)
+        for share in ("0/3", "4/3", "1/0", "0/0", "1/", "/3", "1/3%", "1/3/3", "1/" + "9" * 30):
+            invalid(hq, ["roll", "quorum", VOTE, share], "is not a share")
+        invalid(hq, ["roll", "quorum", VOTE, "1/3", "--kind", "club"], "not a kind")
+
+        export = ["roll", "export", VOTE, "--for", "belenios"]
+        code, out, err = hq.ctl(*export, check=False)
+        equal(code, 4)
+        equal(len(out.splitlines()), len(spellings))
+        for group in spellings:
+            equal(sum(line in group for line in out.splitlines()), 1)
+        has(err, "leaves out 1 organization", "counts 48 voters", "has 6 addresses",
+            "1 voter has been removed", "36 voters have no usable", "5 voters have the same")
+        reasons = [member.get("left_out") for member in hq.json(*export)]
+        equal([reasons.count(x) for x in (None, "kind", "removed", "no-address", "shared-mailbox")],
+              [6, 1, 2, 36, 5])
+        equal(hq.ctl(*export, "--kind", "organization"), (0, "club@example.org\n", ""))
+        _, out, err = hq.ctl("roll", "export", VOTE)
+        equal(len(out.splitlines()), 1 + 50)
+        has(err, "includes 1 organization")
+
+
+def test_money():
+    with Dated() as f:
+        hq = f.hq
+
+        def income(amount, currency, source="grant"):
+            return ["funding", "add", "source=" + source, "year=2031", "amount=" + amount,
+                    "currency=" + currency]
+
+        invalid(hq, income("1", "ERU"), "not a currency code")
+        invalid(hq, ["days", "declare", JULY, *rates("YEN", "900")], "not a currency code")
+        invalid(hq, ["days", "declare", JULY, *rates("EUR", "9" * 14)], "15 digits")
+        for amount, currency in (("25,000", "IDR"), ("25.000", "IDR"), ("25.000.000", "IDR"),
+                                 ("1,250", "KWD"), ("12,50", "EUR"), ("1.250,50", "EUR"),
+                                 ("25 000", "JPY"), ("2,50,000", "INR"), ("1,000,00", "EUR"),
+                                 ("0,100.5", "EUR"), ("1,250.", "EUR")):
+            invalid(hq, income(amount, currency), "not a valid amount")
+        has(hq.ctl(*income("1.250", "KWD"))[2], "read as a decimal point")
+        equal(hq.ctl(*income("25,000,000", "IDR"))[2], "")
+        hq.ctl(*income("-1,250.50", "EUR", source="-5"))
+        equal([line.split(",", 2)[2] for line in hq.ctl("--csv", "funding", "list")[1].split()[1:]],
+              ["\"'-5\",EUR,-1250.50", "grant,IDR,25000000.00", "grant,KWD,1.250"])
+        with open(ISO_4217, encoding="utf-8") as file:
+            for currency in json.load(file)["4217"]:
+                day = hq.ask("days.declare", date=JULY, currency=currency["alpha_3"],
+                             rates={"individual": 1})
+                equal(day["currency"], currency["alpha_3"])
+
+
+def test_a_restored_hq_gets_its_corrections_back():
+    with Dated() as f:
+        hq = f.hq
+        f.join("fr")
+        backup = os.path.join(f.dir, "backup")
+        hq.ctl("days", "declare", VOTE, "--for", "election")
+        hq.ctl("days", "declare", JULY, *rates("EUR", "1250"))
+        hq.ctl("backup", backup)
+        hq.ctl("days", "withdraw", VOTE)
+        hq.ctl("days", "declare", JULY, *rates("EUR", "12.50"))
+        f.agree()
+        hq.stop()
+        os.rename(hq.dir, hq.dir + ".lost")
+        f.daemon("restore", backup, "--dir", hq.dir)
+        hq.start()
+        wait_until(lambda: [(day["date"], day["rates"] and day["rates"]["individual"])
+                            for day in hq.ask("days.list")["days"]] == [(JULY, 1250)],
+                   HEARD, "the corrections")
+
+
+if __name__ == "__main__":
+    main(test_withdrawing, test_an_offline_chapter_forgets_the_rolls_of_withdrawn_dates,
+         test_changing_rates, test_expired_members_are_reported, test_voters_and_quorum,
+         test_money, test_a_restored_hq_gets_its_corrections_back)

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_rates_test.c - Test currencies, large and former rates, and withdrawn count dates. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "proto/currency.h"
+#include "tests/unit/day_samples.h"
+
+static uint8_t bytes[RECORD_SIZE_MAX];
+static struct sample_day made;
+static struct day read_back;
+
+static struct slice write_day(const struct day *day)
+{
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    day_write(&writer, day, &sample_get()->hq);
+    assert_int_equal(writer.status, OK);
+    return mp_writer_bytes(&writer);
+}
+
+static void test_currencies(void **state)
+{
+    (void)state;
+    assert_true(currency_valid(slice_of_text("AED")));
+    assert_true(currency_valid(slice_of_text("ZWL")));
+    assert_false(currency_valid(slice_of_text("YEN")));
+    assert_false(currency_valid(slice_of_text("eur")));
+    assert_false(currency_valid(slice_of_text("EURO")));
+}
+
+static void test_an_unknown_currency_is_read(void **state)
+{
+    const struct day day = { .result.terms = { SAMPLE_DATE, FOR_DUES, "YEN", { 900 } } };
+
+    (void)state;
+    assert_int_equal(day_read(write_day(&day), &read_back), OK);
+    assert_true(day_rates_equal(&read_back.result.terms, &day.result.terms));
+}
+
+static void test_older_nodes_see_no_large_rates(void **state)
+{
+    struct day_result signed_result;
+
+    (void)state;
+    for (int closed = 0; closed < 2; closed++) {
+        sample_day_init(&made);
+        made.day.closed = closed;
+        made.day.result.terms.rates[1] = INT32_MAX;
+        assert_int_equal(mp_map_get(write_day(&made.day), "large_rates").size, 0);
+        made.day.result.terms.rates[1] = INT32_MIN;
+        assert_true(value_is_removal(mp_map_get(write_day(&made.day), "rates")));
+        assert_int_equal(day_read(write_day(&made.day), &read_back), OK);
+        assert_true(day_rates_equal(&read_back.result.terms, &made.day.result.terms));
+    }
+    assert_int_equal(day_result_read(read_back.envelope, &signed_result), OK);
+    assert_string_equal(signed_result.terms.currency, "");
+    made.day.result.terms.rates[1] = DAY_RATE_MAX + 1;
+    assert_int_equal(day_read(write_day(&made.day), &read_back), INVALID);
+    made.day.result.terms.rates[1] = -DAY_RATE_MAX - 1;
+    assert_int_equal(day_read(write_day(&made.day), &read_back), INVALID);
+}
+
+static void test_dues_never_overflow(void **state)
+{
+    const struct day_terms terms = { .rates = { DAY_RATE_MAX, -DAY_RATE_MAX, 0 } };
+
+    (void)state;
+    assert_true(day_dues_fit(&terms, (uint32_t[]){ 7, 2, UINT32_MAX }));
+    assert_int_equal(day_dues(&terms, (uint32_t[]){ 7, 2, UINT32_MAX }), 5 * DAY_RATE_MAX);
+    assert_false(day_dues_fit(&terms, (uint32_t[]){ 5, 5, 0 }));
+    assert_false(day_dues_fit(&terms, (uint32_t[]){ UINT32_MAX, 0, 0 }));
+}
+
+static void test_the_first_and_the_latest_rates_are_kept(void **state)
+{
+    struct day day = { .result.terms = { SAMPLE_DATE, FOR_DUES, "EUR", { 0 } } };
+
+    (void)state;
+    for (int change = 1; change <= 20; change++) {
+        day_keep_rates(&day, (uint64_t)change);
+        day.result.terms.rates[0] = change;
+    }
+    assert_int_equal(day_read(write_day(&day), &read_back), OK);
+    assert_int_equal(read_back.former_count, DAY_FORMER_MAX);
+    assert_int_equal(read_back.former[0].terms.rates[0], 0);
+    assert_int_equal(read_back.former[1].terms.rates[0], 13);
+    assert_int_equal(read_back.former[DAY_FORMER_MAX - 1].until_s, 20);
+    assert_false(day_rates_equal(&read_back.former[0].terms, &read_back.result.terms));
+    day.former[3].terms.currency[0] = 'e';
+    assert_int_equal(day_read(write_day(&day), &read_back), OK);
+    assert_int_equal(read_back.former_count, 0);
+}
+
+static void test_older_nodes_ignore_a_withdrawn_date(void **state)
+{
+    static const uint8_t date_alone[] = { 0x81, 0xa4, 'd', 'a', 't', 'e', 1 };
+    struct day day = { .result.terms.date = SAMPLE_DATE, .withdrawn = true };
+
+    (void)state;
+    assert_int_equal(mp_map_get(write_day(&day), "for").size, 0);
+    assert_int_equal(day_read(write_day(&day), &read_back), OK);
+    assert_true(read_back.withdrawn);
+    assert_int_equal(day_read(slice_of(date_alone, sizeof date_alone), &read_back), INVALID);
+    day.closed = true;
+    assert_int_equal(day_read(write_day(&day), &read_back), OK);
+    assert_false(read_back.withdrawn);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_currencies),
+        cmocka_unit_test(test_an_unknown_currency_is_read),
+        cmocka_unit_test(test_older_nodes_see_no_large_rates),
+        cmocka_unit_test(test_dues_never_overflow),
+        cmocka_unit_test(test_the_first_and_the_latest_rates_are_kept),
+        cmocka_unit_test(test_older_nodes_ignore_a_withdrawn_date),
+    };
+
+    return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
+}
