@@ -10,6 +10,7 @@ from days_test import bytes_of, column, equal, fill, refused
 from federation import HEARD, check, main, wait_until
 
 VOTE, JULY = "2031-06-28", "2031-07-01"
+LARGE = 33000  # more rows than HQ reads for its own counts before it ends the turn
 ISO_4217 = "/usr/share/iso-codes/json/iso_4217.json"
 
 
@@ -29,12 +30,6 @@ def rates(currency, amount):
 
 def dates(node):
     return {day["date"]: day["for"] for day in node.json("days", "list")}
-
-
-def close(f, date, *words):
-    f.pass_to(date)
-    f.signed(date)
-    return f.hq.ctl("days", "close", date, *words)
 
 
 def test_withdrawing():
@@ -161,6 +156,19 @@ def test_expired_members_are_reported():
         has(fr.ctl("roll", "export", JULY)[2], notes[0])
 
 
+def test_hq_counts_large_chapters_in_several_turns():
+    with Dated() as f:
+        for code, count in (("fr", LARGE), ("lu", 3)):
+            fill(f.join(code), count, expires="2031-06-30")
+        f.join("qc")
+        f.agree()
+        for code in ("fr", "lu"):
+            f.nodes[code].stop()
+        f.pass_to(JULY)
+        equal(column(f.signed(JULY, missing=["fr", "lu"]), "lapses_waiting"),
+              {"fr": LARGE, "hq": 0, "lu": 3, "qc": 0})
+
+
 def test_voters_and_quorum():
     spellings = [["ann@example.org", "Ann@EXAMPLE.org", "ann@example.org\u00a0"],
                  ["zo\u00e9@example.org", "ZOE\u0301@example.org"],
@@ -168,13 +176,17 @@ def test_voters_and_quorum():
                  ["b@bucher.example"], ["ann+vote@example.org"], ["ann@-invalid-.example"]]
     with Dated() as f:
         hq = f.hq
+        f.join("fr")
         for email in sum(spellings, []):
             fill(hq, 1, email=email)
         fill(hq, 36)
         gone = fill(hq, 1, email="gone@example.org") + fill(hq, 1, kind="affiliate")
         fill(hq, 1, kind="organization", email="club@example.org")
         hq.ctl("days", "declare", VOTE, "--for", "election")
-        close(f, VOTE)
+        f.agree()
+        f.pass_to(VOTE)
+        f.signed(VOTE)
+        hq.ctl("days", "close", VOTE)
         for member in gone:
             hq.ctl("members", "remove", member)
 
@@ -256,4 +268,5 @@ def test_a_restored_hq_gets_its_corrections_back():
 if __name__ == "__main__":
     main(test_withdrawing, test_an_offline_chapter_forgets_the_rolls_of_withdrawn_dates,
          test_changing_rates, test_expired_members_are_reported, test_voters_and_quorum,
-         test_money, test_a_restored_hq_gets_its_corrections_back)
+         test_hq_counts_large_chapters_in_several_turns, test_money,
+         test_a_restored_hq_gets_its_corrections_back)

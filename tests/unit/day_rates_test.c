@@ -66,6 +66,21 @@ static void test_older_nodes_see_no_large_rates(void **state)
     assert_int_equal(day_read(write_day(&made.day), &read_back), INVALID);
 }
 
+static void test_a_large_rate_in_a_result_is_malformed(void **state)
+{
+    struct day_result result;
+    uint8_t *rate;
+
+    (void)state;
+    sample_day_init(&made);
+    made.day.result.terms.rates[0] = -INT32_MAX;
+    assert_int_equal(day_read(write_day(&made.day), &read_back), OK);
+    rate = memmem(read_back.envelope.data, read_back.envelope.size, "\xd2\x80\0\0\x01", 5);
+    assert_non_null(rate);
+    rate[4] = 0; /* INT32_MIN */
+    assert_int_equal(day_result_read(read_back.envelope, &result), INVALID);
+}
+
 static void test_dues_never_overflow(void **state)
 {
     const struct day_terms terms = { .rates = { DAY_RATE_MAX, -DAY_RATE_MAX, 0 } };
@@ -118,6 +133,7 @@ int main(void)
         cmocka_unit_test(test_currencies),
         cmocka_unit_test(test_an_unknown_currency_is_read),
         cmocka_unit_test(test_older_nodes_see_no_large_rates),
+        cmocka_unit_test(test_a_large_rate_in_a_result_is_malformed),
         cmocka_unit_test(test_dues_never_overflow),
         cmocka_unit_test(test_the_first_and_the_latest_rates_are_kept),
         cmocka_unit_test(test_older_nodes_ignore_a_withdrawn_date),

@@ -61,7 +61,7 @@ static void refuses_what_hq_signed_wrongly(void **state)
     assert_problem("do not add up");
     made.day.result.active[2] = UINT32_MAX;
     assert_problem("result is malformed");
-    made.day.result.terms.rates[0] = INT32_MIN;
+    made.day.result.terms.currency[0] = 'e';
     assert_problem("result is malformed");
     made.day.result.count--;
     assert_problem("not the ones that HQ signed");
