@@ -6,6 +6,8 @@
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
 #include "daemon/erasure/erase.h"
+#include "daemon/erasure/files.h"
+#include "daemon/erasure/follow_up.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/enrol.h"
@@ -266,6 +268,7 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
+    X(follow_up) X(made_backup)                                                                \
     X(compaction) X(daily) X(server) X(search_index) X(today)
 /* clang-format on */
 
@@ -416,6 +419,7 @@ static void forget_derived(struct node *node)
 
     node->pending_work->vector_known = false;
     node->pending_work->transfers_known = false;
+    follow_up_restart(node);
     node->pending_work->tick_due = true;
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
@@ -531,6 +535,8 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, keys_next_ms(node));
     due = earliest(due, address_next_ms(node));
     due = earliest(due, transfers_next_ms(node));
+    due = earliest(due, follow_up_next_ms(node));
+    due = earliest(due, files_next_ms(node));
     due = earliest(due, purge_next_ms(node));
     due = earliest(due, serve_next_ms(node));
     due = earliest(due, reach_probe_next_ms(node));
@@ -605,6 +611,8 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             keys_turn(node);
             address_turn(node);
             transfers_turn(node);
+            follow_up_turn(node);
+            files_turn(node);
             erase_plan(node);
             retier_plan(node);
             node->turn->more |= days_turn(node);

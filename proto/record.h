@@ -24,7 +24,10 @@ enum record_type {
     RECORD_TALLY = 5,
     RECORD_DAY = 6,
     RECORD_TRANSFER = 7,
-    RECORD_RULES = 8
+    RECORD_RULES = 8,
+    RECORD_ERASURE = 9,
+    RECORD_ARRIVAL = 10,
+    RECORD_DEPARTURE = 11
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* erase.c - Implement `members erase`, which succeeds only when every node has confirmed it. */
 #include <stdio.h>
+#include <string.h>
 #include <time.h>
 
 #include "client/commands/arguments.h"
@@ -25,12 +26,38 @@ static void print_codes(const json_t *report, const char *key, const char *lead)
         print_line("  %-14s %s%s", lead, text, used + 32 < sizeof text ? "" : " ...");
 }
 
+/* Print the remains that are in the nodes' files, or those that are not.  The lines that start with
+ * "not yet" already name the nodes and databases that have not confirmed. */
+static void print_remains(const json_t *report, bool in_nodes, const char *heading)
+{
+    const json_t *remains = json_object_get(report, "remains");
+
+    for (size_t i = 0; i < json_array_size(remains); i++) {
+        const json_t *remain = json_array_get(remains, i);
+        const char *kind = json_text(remain, "kind");
+
+        if (json_is_true(json_object_get(remain, "in_nodes")) != in_nodes ||
+            strcmp(kind, "node") == 0 || strcmp(kind, "database") == 0)
+            continue;
+        if (heading != NULL)
+            print_line("%s", heading);
+        heading = NULL;
+        print_wrapped("  - ", json_text(remain, "text"));
+        print_wrapped("    ", json_text(remain, "remedy"));
+    }
+}
+
 static void print_report(const struct options *options, const json_t *report, const char *id)
 {
     const bool done = json_is_true(json_object_get(report, "done"));
+    const bool clean = json_is_true(json_object_get(report, "clean"));
     const json_t *databases = json_object_get(report, "databases");
 
-    print_line("%s %s", done ? "erased everywhere:" : "erased here:", id);
+    print_line("%s %s",
+               clean  ? "erased everywhere:"
+               : done ? "erased, with exceptions:"
+                      : "erased here:",
+               id);
     print_codes(report, "confirmed", "confirmed");
     print_codes(report, "missing", "not yet");
     for (size_t i = 0; i < json_array_size(databases); i++)
@@ -40,15 +67,15 @@ static void print_report(const struct options *options, const json_t *report, co
     print_codes(report, "shut_out", "excluded");
     if (!done)
         print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
+    print_remains(report, true, "Still in chapterd:");
+    print_remains(report, false, "Outside chapterd:");
     if (!done)
         report_notice(options, "to follow the erasure, run: %s members erase %s --wait 60",
                       options->program, id);
-    if (json_array_size(json_object_get(report, "shut_out")) != 0)
-        report_notice(options, "Chapters that were suspended or revoked may still have this "
-                               "member's data. Ask them to delete it.");
-    if (done)
+    else if (json_object_get(report, "remains") == NULL)
         report_notice(options,
-                      "Remember to delete this member from your backups and exported files.");
+                      "The daemon runs an older version, which cannot say what remains. "
+                      "Check offices, other chapters, backups and exported files.");
 }
 
 static void pause_ms(long ms)

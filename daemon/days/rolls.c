@@ -103,18 +103,22 @@ enum status rolls_forget_old(struct node *node, int32_t today)
  * can no longer be linked to a person. */
 static enum status blank_erased(struct node *node, const char *name, struct roll_block *block)
 {
+    char date[DATE_TEXT_SIZE];
     bool changed = false;
 
+    (void)snprintf(date, sizeof date, "%.10s", name + strlen(META_ROLL));
     for (size_t i = 0; i < block->count; i++) {
         struct roll_place blank = { .kind = KIND_NONE };
         enum erased_how erased = ERASED_NOT;
-        const enum status status =
+        enum status status =
             erased_find(node, ERASED_ID, slice_of(block->places[i].id, ID_SIZE), &erased);
 
         if (status != OK)
             return status;
         if (erased == ERASED_NOT)
             continue;
+        if ((status = erased_note_roll(node, block->places[i].id, date)) != OK)
+            return status;
         leaf_of(&block->places[i], blank.token);
         block->places[i] = blank;
         changed = true;

@@ -3,6 +3,7 @@
  * return. */
 #include "daemon/erasure/erase.h"
 #include "daemon/days/rolls.h"
+#include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
@@ -11,6 +12,8 @@
 #include "daemon/own/horizon.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/transfers/trail.h"
+#include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -21,6 +24,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
+#include "proto/seats.h"
 
 #include <string.h>
 
@@ -76,22 +80,84 @@ enum status erase_load(struct node *node, struct store_txn *txn)
 
 /* --- the history -------------------------------------------------------------------------- */
 
-/* Return true if a history entry is about an erased person and must be deleted.  Hashes of its
- * e-mail, external id and name are kept, so that the person is also recognized under an older
- * e-mail address. */
+/* Keep hashes of the e-mail address, external id and name in one version of a member.  The values
+ * may point into the store. */
+static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
+                                const struct slice values[TIERS_ALL], const char *who)
+{
+    char name[RECORD_SIZE_MAX] = "";
+    struct slice text;
+    enum status status;
+
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        if (mp_map_get_text(values[tier], "name", &text))
+            (void)slice_copy_text(text, name, sizeof name);
+    if ((status = erased_note_traits(node, id, values, who)) != OK || name[0] == '\0')
+        return status;
+    return files_forget_name(node, name);
+}
+
+/* Older versions write no arrivals and departures, so only the history shows their transfers.  A
+ * transfer that adds a member who had left has brought them back. */
+static enum status note_transfer(struct node *node, const uint8_t id[ID_SIZE], bool leaves)
+{
+    struct store_txn *txn = &node->turn->txn;
+    uint8_t record[ID_SIZE];
+    char key[META_NAME_SIZE];
+    uint64_t had_left = 0;
+    enum status status;
+
+    erased_record_id(RECORD_ERASURE, id, record);
+    if ((status = store_get_meta_uint(txn, erased_fact(record, FACT_LEFT, key), &had_left)) !=
+            OK ||
+        (status = store_put_meta_uint(txn, key, leaves)) != OK || leaves || had_left != 0)
+        return status;
+    return store_put_meta_uint(txn, erased_fact(record, FACT_ARRIVED, key), 1);
+}
+
+/* A recovery also writes history entries for records that name a person but are not members.
+ * Nothing can be undone with those entries. */
+static bool is_of_other_record(const uint8_t id[ID_SIZE])
+{
+    static const enum record_type types[] = { RECORD_OFFICE, RECORD_TRANSFER,
+                                              RECORD_DEPARTURE };
+
+    for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
+        uint8_t marked[ID_SIZE];
+
+        memcpy(marked, id, ID_SIZE);
+        typed_records_mark_id(types[i], marked);
+        if (memcmp(marked, id, ID_SIZE) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* Return true if a history entry must be deleted.  Hashes of an erased member's entry are kept, so
+ * that the person is also recognized under an older e-mail address. */
 static bool is_of_erased(void *context, struct slice value)
 {
     struct history_entry entry;
     struct node *node = context;
     enum erased_how erased = ERASED_NOT;
+    bool by_transfer;
+    bool removes;
+    enum status status;
 
-    if (!history_read(value, &entry) ||
-        erased_find(node, ERASED_ID, slice_of(entry.id, ID_SIZE), &erased) != OK ||
+    if (!history_read(value, &entry))
+        return false;
+    if (is_of_other_record(entry.id))
+        return true;
+    if (erased_find(node, ERASED_ID, slice_of(entry.id, ID_SIZE), &erased) != OK ||
         erased == ERASED_NOT || BUG(ERASED_HISTORY_KEPT))
         return false;
-    return turn_check(node, erased_note_traits(node, entry.before,
-                                               erased == ERASED_PRESUMED ? ERASED_BY_RECOVERY
-                                                                         : "")) == OK;
+    by_transfer = slice_is_text(entry.who, HISTORY_BY_TRANSFER);
+    removes = slice_is_text(entry.op, "remove");
+    status = note_version(node, entry.id, entry.before,
+                          erased == ERASED_PRESUMED ? ERASED_BY_RECOVERY : "");
+    if (status == OK && by_transfer)
+        status = note_transfer(node, entry.id, removes);
+    return turn_check(node, status) == OK;
 }
 
 static bool purge_slice(struct node *node, struct job *job)
@@ -136,6 +202,65 @@ void erase_plan(struct node *node)
         (void)jobs_once(node, &job_purge, sizeof(struct job));
 }
 
+static enum status begin_purge(struct node *node)
+{
+    const enum status status = erased_make_key(node);
+
+    node->erased->any = true;
+    node->erased->purge_from = 1;
+    return status == OK ? store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1) : status;
+}
+
+/* --- erasure records ---------------------------------------------------------------------- */
+
+struct erasure_state erase_read_state(struct slice value)
+{
+    struct erasure_state state = { .office = mp_map_get(value, "office").size != 0,
+                                   .earlier = mp_map_get(value, "earlier").size != 0 };
+
+    (void)mp_map_get_uint(value, "purge", &state.purge);
+    return state;
+}
+
+enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
+                            const struct erasure_state *state)
+{
+    uint8_t bytes[64];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    const size_t map = mp_map_begin(&writer);
+    if (state->earlier)
+        mp_write_key_bool(&writer, "earlier", true);
+    if (state->office)
+        mp_write_key_bool(&writer, "office", true);
+    if (state->purge != 0)
+        mp_write_key_uint(&writer, "purge", state->purge);
+    mp_map_end(&writer, map);
+    ASSERT(writer.status == OK);
+    return typed_records_put(node, RECORD_ERASURE, record, mp_writer_bytes(&writer),
+                             SLICE_NONE);
+}
+
+/* Write the member's erasure record, and let the horizon pass it.  `is_awaited` says that another
+ * chapter may want to know when the purge is complete. */
+static enum status record_it(struct node *node, const uint8_t id[ID_SIZE], bool is_awaited)
+{
+    uint8_t record[ID_SIZE];
+    char key[META_NAME_SIZE];
+    enum status status = batch_open(node);
+    const struct erasure_state state = { .purge = status == OK && is_awaited
+                                                      ? node->batch->seq + 1
+                                                      : 0 };
+
+    erased_record_id(RECORD_ERASURE, id, record);
+    if (status != OK || (status = erase_put_state(node, record, &state)) != OK ||
+        (status = typed_records_wipe(node)) != OK)
+        return status;
+    return store_put_meta_uint(&node->turn->txn, erased_fact(record, FACT_EPOCH, key),
+                               feeds_own_mark(node)->epoch);
+}
+
 /* --- erasing ------------------------------------------------------------------------------ */
 
 static enum status refuse(struct write_result *result, enum status status, const char *error)
@@ -156,6 +281,27 @@ static enum status tell_anew(struct node *node)
     memcpy(purged.origin, node->self->code, CODE_SIZE);
     pending_work_compact(node);
     return store_put_purged(&node->turn->txn, &purged);
+}
+
+enum status erase_purge_again(struct node *node)
+{
+    const enum status status = begin_purge(node);
+
+    return status == OK ? tell_anew(node) : status;
+}
+
+enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
+{
+    struct change record;
+    struct office office;
+    enum status status;
+
+    if ((status = batch_open(node)) != OK ||
+        !typed_records_get(node, node->feeds->own, RECORD_OFFICE, id, &record))
+        return turn_check(node, status);
+    if (office_read(&record, &office))
+        status = erased_note_office(node, office.holder, node->batch->seq + 1);
+    return turn_check(node, status == OK ? begin_purge(node) : status);
 }
 
 static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint64_t *out_seq)
@@ -183,28 +329,44 @@ static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint6
 static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          uint64_t *out_seq)
 {
-    struct erased *erased = node->erased;
+    const struct write_scratch *scratch = &node->batch->scratch;
+    const struct trail_stop here = trail_here(node, id);
     struct horizon *horizon = node->horizon;
+    struct transfer_view view;
+    struct trail_stop later;
+    const bool may_have_left = !scratch->exists || scratch->removed ||
+                               transfer_view_of_member(node, id, &view) ||
+                               trail_follow(node, RECORD_DEPARTURE, &here, &later) == OK;
     enum status status;
 
-    if ((status = erased_make_key(node)) != OK ||
-        (status = erased_note_traits(node, node->batch->scratch.old, "")) != OK ||
+    if ((status = begin_purge(node)) != OK ||
+        (status = note_version(node, id, scratch->old, "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
-        (status = transfers_forget(node, id)) != OK)
+        (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
         return status;
-    /* The sealed fields of a transfer are removed after the member, so wait for that change
-     * too. */
+    /* A full feed must not prevent the erasure.  The report says that the record is missing. */
+    if ((status = record_it(node, id, may_have_left)) == TOO_LARGE)
+        status = node->batch->changes == 0 ? OK : typed_records_wipe(node);
+    if (status != OK)
+        return status;
+    /* Wait for all of these changes, and not only for the tombstone. */
     if (horizon->withdrawn > *out_seq)
         *out_seq = horizon->withdrawn;
-    if ((status = erased_note_id(node, id, who, *out_seq)) != OK ||
-        (status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1)) != OK)
-        return status;
-    erased->any = true;
-    erased->purge_from = 1;
     if (*out_seq > horizon->wish)
         horizon->wish = *out_seq;
-    return OK;
+    return erased_note_id(node, id, who, *out_seq);
+}
+
+/* Add the erasure record that an older version or a full feed left out. */
+static enum status complete(struct node *node, const uint8_t id[ID_SIZE], const char *who,
+                            uint64_t *out_seq)
+{
+    enum status status = record_it(node, id, true);
+
+    if (status != OK)
+        return status == TOO_LARGE ? OK : status;
+    return (status = write_load(node, id)) == OK ? erase(node, id, who, out_seq) : status;
 }
 
 static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
@@ -221,15 +383,21 @@ static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
     return AGAIN;
 }
 
-/* Check whether a member remains only in the history, because their tombstone has expired. */
-static enum status in_history_alone(struct node *node, const uint8_t id[ID_SIZE],
-                                    bool *out_found)
+/* Check whether a member remains only in the history or in a departure, because their tombstone
+ * has expired. */
+static enum status was_member(struct node *node, const uint8_t id[ID_SIZE], bool *out_found)
 {
+    const struct trail_stop here = trail_here(node, id);
     struct slice wanted = slice_of(id, ID_SIZE);
-    enum status status = OK;
+    struct trail_stop later;
+    enum status status = trail_follow(node, RECORD_DEPARTURE, &here, &later);
 
-    if (feeds_own(node)->stored.tier[TIER_FEDERATION].horizon != 0)
-        status = store_scan_history(&node->turn->txn, UINT64_MAX, find_entry, &wanted);
+    *out_found = status == OK;
+    if (status != NOT_FOUND)
+        return status;
+    if (feeds_own(node)->stored.tier[TIER_FEDERATION].horizon == 0)
+        return OK;
+    status = store_scan_history(&node->turn->txn, UINT64_MAX, find_entry, &wanted);
     *out_found = wanted.size == 0;
     return status;
 }
@@ -239,6 +407,7 @@ enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const cha
 {
     const struct write_scratch *scratch;
     enum erased_how erased = ERASED_NOT;
+    struct slice record;
     bool found = false;
     enum status status;
 
@@ -248,9 +417,12 @@ enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = erased_find(node, ERASED_ID, slice_of(id, ID_SIZE), &erased)) != OK)
         return turn_check(node, status);
     scratch = &node->batch->scratch;
-    if (erased != ERASED_NOT)
-        return OK;
-    if (!scratch->exists && (status = in_history_alone(node, id, &found)) != OK)
+    if (erased != ERASED_NOT) {
+        if ((status = erased_record(node, node->feeds->own, id, &record)) == NOT_FOUND)
+            return turn_check(node, complete(node, id, who, &out_result->seq));
+        return turn_check(node, status == OK ? erase(node, id, who, &out_result->seq) : status);
+    }
+    if (!scratch->exists && (status = was_member(node, id, &found)) != OK)
         return turn_check(node, status);
     if (!scratch->exists && !found)
         return write_belongs_elsewhere(node, id)
@@ -316,23 +488,56 @@ static enum status sort_node(struct node *node, struct store_txn *txn,
     return OK;
 }
 
-enum status erase_report(struct node *node, const uint8_t id[ID_SIZE],
-                         struct erase_report *out_report)
+enum status erase_progress(struct node *node, uint64_t seq, struct erase_report *out_report)
 {
-    const struct feed_mark *mine = feeds_own_mark(node);
     struct store_txn *txn = turn_read(node);
     enum status status;
 
     memset(out_report, 0, sizeof *out_report);
     if (txn == NULL)
         return node->turn->error;
-    if ((status = erased_seq(node, txn, id, &out_report->seq)) != OK)
-        return status;
+    out_report->seq = seq;
     out_report->history_purged = node->erased->purge_from == 0;
-    out_report->forgotten = mine->horizon >= out_report->seq;
-    out_report->hq_stated = horizon_hq_stated(node) >= out_report->seq;
+    out_report->forgotten = feeds_own_mark(node)->horizon >= seq;
+    out_report->hq_stated = horizon_hq_stated(node) >= seq;
     status = find_databases(node, txn, out_report);
     for (size_t i = 0; i < node->roster->count && status == OK; i++)
         status = sort_node(node, txn, &node->roster->list[i]->entry, out_report);
     return status;
+}
+
+enum status erase_report(struct node *node, const uint8_t id[ID_SIZE],
+                         struct erase_report *out_report)
+{
+    struct store_txn *txn = turn_read(node);
+    uint8_t record[ID_SIZE];
+    struct slice value;
+    uint64_t seq = 0;
+    enum status status;
+
+    if (txn == NULL)
+        return node->turn->error;
+    erased_record_id(RECORD_ERASURE, id, record);
+    if ((status = erased_seq(node, txn, id, &seq)) != OK ||
+        (status = erased_office_seq(txn, record, &seq)) != OK ||
+        (status = erase_progress(node, seq, out_report)) != OK)
+        return status;
+    status = erased_record(node, node->feeds->own, id, &value);
+    out_report->recorded = status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
+const char *erase_waits_for(const struct erase_report *report)
+{
+    if (!report->forgotten && !report->hq_stated)
+        return "HQ has not confirmed the removal yet";
+    if (!report->forgotten)
+        return "the record of the removal is about to be deleted";
+    if (!report->history_purged)
+        return "this node is still deleting the member from its history";
+    if (report->database_count != 0)
+        return "a database has not confirmed the erasure yet";
+    if (report->waiting_count != 0)
+        return "some nodes have not confirmed the erasure yet";
+    return NULL;
 }

@@ -82,6 +82,8 @@ static void say(const char *dir, const struct backup_header *header)
                   "the data,");
     command_print("but the node accepts no edits until HQ has confirmed the restore by opening "
                   "a new epoch.");
+    command_print(
+        "Until then, it also shows people who were erased after the backup, so do not export.");
     if (strcmp(header->code, "hq") == 0)
         command_print("This node is HQ. After you start it, run chapterctl status to see the "
                       "remaining steps.");

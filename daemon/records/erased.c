@@ -7,9 +7,13 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/typed_records.h"
 
 #include <sodium.h>
+#include <stdio.h>
 #include <string.h>
+
+#define HASH_TEXT_SIZE (2 * ERASED_HASH_SIZE + 1)
 
 /* The hash is keyed, so that a copy of the list alone does not reveal any address. */
 static void hash_of(const struct node *node, enum erased_kind kind, struct slice value,
@@ -33,8 +37,135 @@ static struct slice normal_of(enum erased_kind kind, struct slice value,
     return value;
 }
 
-enum status erased_find(struct node *node, enum erased_kind kind, struct slice value,
-                        enum erased_how *out_erased)
+/* --- erasure records ---------------------------------------------------------------------- */
+
+void erased_record_id(enum record_type type, const uint8_t member[ID_SIZE],
+                      uint8_t out_id[ID_SIZE])
+{
+    uint8_t input[16 + ID_SIZE] = "chapterd gone 1";
+
+    memcpy(input + 16, member, ID_SIZE);
+    crypto_generichash(out_id, ID_SIZE, input, sizeof input, NULL, 0);
+    typed_records_mark_id(type, out_id);
+}
+
+enum status erased_record(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE],
+                          struct slice *out_value)
+{
+    const uint32_t generation =
+        feed == NO_PEER ? 0 : node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+    uint8_t id[ID_SIZE];
+    struct store_row row;
+    enum status status;
+
+    if (generation == 0)
+        return NOT_FOUND;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    erased_record_id(RECORD_ERASURE, member, id);
+    if ((status = store_get_row(&node->turn->txn, generation, id, &row)) != OK)
+        return status;
+    if (row.type != RECORD_ERASURE || !(row.tiers & TIERS_FEDERATION) ||
+        value_is_removal(row.value[TIER_FEDERATION]))
+        return NOT_FOUND;
+    *out_value = row.value[TIER_FEDERATION];
+    return OK;
+}
+
+/* --- facts -------------------------------------------------------------------------------- */
+
+const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
+                        char out[META_NAME_SIZE])
+{
+    char hex[2 * ID_SIZE + 1];
+
+    hex_format(record, ID_SIZE, hex);
+    (void)snprintf(out, META_NAME_SIZE, META_ERASED "%s.%.39s", hex, fact);
+    return out;
+}
+
+static enum status note_fact(struct node *node, const uint8_t member[ID_SIZE], const char *kind,
+                             const char *subject)
+{
+    uint8_t record[ID_SIZE];
+    char fact[META_NAME_SIZE];
+    char name[META_NAME_SIZE];
+
+    erased_record_id(RECORD_ERASURE, member, record);
+    (void)snprintf(fact, sizeof fact, "%s%s", kind, subject);
+    return store_put_meta_uint(&node->turn->txn, erased_fact(record, fact, name), 1);
+}
+
+enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE], const char *date)
+{
+    return note_fact(node, member, FACT_ROLL, date);
+}
+
+static const char *name_hash(const struct node *node, struct slice name,
+                             char out[HASH_TEXT_SIZE])
+{
+    uint8_t normal[PERSON_HASH_SIZE];
+    uint8_t hash[ERASED_HASH_SIZE];
+
+    hash_of(node, ERASED_NAME, normal_of(ERASED_NAME, name, normal), hash);
+    hex_format(hash, sizeof hash, out);
+    return out;
+}
+
+enum status erased_had_name(struct node *node, const uint8_t record[ID_SIZE], struct slice name,
+                            bool *out_had)
+{
+    char hash[HASH_TEXT_SIZE];
+    char fact[META_NAME_SIZE];
+    char key[META_NAME_SIZE];
+    uint64_t had = 0;
+    enum status status;
+
+    (void)snprintf(fact, sizeof fact, FACT_NAME "%s", name_hash(node, name, hash));
+    status = store_get_meta_uint(&node->turn->txn, erased_fact(record, fact, key), &had);
+    *out_had = had != 0;
+    return status;
+}
+
+enum status erased_note_office(struct node *node, struct slice holder, uint64_t seq)
+{
+    char hash[HASH_TEXT_SIZE];
+    char key[META_NAME_SIZE];
+    enum erased_how erased = ERASED_NOT;
+    const enum status status = erased_find(node, ERASED_NAME, holder, &erased);
+
+    if (status != OK || erased == ERASED_NOT)
+        return status;
+    (void)snprintf(key, sizeof key, META_OFFICE_GONE "%s", name_hash(node, holder, hash));
+    return store_put_meta_uint(&node->turn->txn, key, seq);
+}
+
+enum status erased_office_seq(struct store_txn *txn, const uint8_t record[ID_SIZE],
+                              uint64_t *seq)
+{
+    char prefix[META_NAME_SIZE];
+    char fact[META_NAME_SIZE] = "";
+    const size_t skip = strlen(erased_fact(record, FACT_NAME, prefix));
+    struct slice value;
+    enum status status;
+
+    while ((status = store_next_meta(txn, prefix, fact, fact, &value)) == OK) {
+        char key[META_NAME_SIZE];
+        uint64_t removed = 0;
+
+        (void)snprintf(key, sizeof key, META_OFFICE_GONE "%.32s", fact + skip);
+        if ((status = store_get_meta_uint(txn, key, &removed)) != OK)
+            return status;
+        if (removed > *seq)
+            *seq = removed;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- hashes ------------------------------------------------------------------------------- */
+
+static enum status find_hash(struct node *node, enum erased_kind kind, struct slice value,
+                             enum erased_how *out_erased)
 {
     uint8_t normal[PERSON_HASH_SIZE];
     uint8_t hash[ERASED_HASH_SIZE];
@@ -63,6 +194,19 @@ enum status erased_find(struct node *node, enum erased_kind kind, struct slice v
     *out_erased =
         slice_equal(who, slice_of_text(ERASED_BY_RECOVERY)) ? ERASED_PRESUMED : ERASED_HERE;
     return OK;
+}
+
+enum status erased_find(struct node *node, enum erased_kind kind, struct slice value,
+                        enum erased_how *out_erased)
+{
+    struct slice record;
+    enum status status = find_hash(node, kind, value, out_erased);
+
+    if (status != OK || kind != ERASED_ID || *out_erased == ERASED_HERE)
+        return status;
+    if ((status = erased_record(node, node->feeds->own, value.data, &record)) == OK)
+        *out_erased = ERASED_HERE;
+    return status == NOT_FOUND ? OK : status;
 }
 
 /* The value is [time] or [time, ERASED_BY_RECOVERY]. For an id it is [time, who, sequence
@@ -104,8 +248,8 @@ static const struct trait {
 
 #define TRAITS (sizeof traits / sizeof traits[0])
 
-enum status erased_note_traits(struct node *node, const struct slice values[TIERS_ALL],
-                               const char *who)
+enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct slice values[TIERS_ALL], const char *who)
 {
     uint8_t normal[PERSON_HASH_SIZE];
     uint8_t hash[TRAITS * TIERS_ALL][ERASED_HASH_SIZE];
@@ -124,8 +268,14 @@ enum status erased_note_traits(struct node *node, const struct slice values[TIER
             hash_of(node, kind[count], normal_of(kind[count], text, normal), hash[count]);
             count++;
         }
-    for (size_t i = 0; i < count && status == OK; i++)
+    for (size_t i = 0; i < count && status == OK; i++) {
+        char text[HASH_TEXT_SIZE];
+
+        hex_format(hash[i], ERASED_HASH_SIZE, text);
         status = put_note(node, kind[i], hash[i], who, 0);
+        if (status == OK && kind[i] == ERASED_NAME)
+            status = note_fact(node, id, FACT_NAME, text);
+    }
     return status;
 }
 
@@ -186,7 +336,7 @@ static enum status presume(struct node *node, const uint8_t id[ID_SIZE],
     enum status status;
 
     if ((status = erased_make_key(node)) != OK ||
-        (status = erased_note_traits(node, values, ERASED_BY_RECOVERY)) != OK ||
+        (status = erased_note_traits(node, id, values, ERASED_BY_RECOVERY)) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = erased_note_id(node, id, ERASED_BY_RECOVERY, mine->horizon)) != OK ||
         (status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, 1)) != OK ||
@@ -203,7 +353,7 @@ enum status erased_presume(struct node *node, const struct change *row)
     struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
     struct slice stored;
     enum erased_how erased = ERASED_NOT;
-    enum status status = erased_find(node, ERASED_ID, slice_of(row->id, ID_SIZE), &erased);
+    enum status status = find_hash(node, ERASED_ID, slice_of(row->id, ID_SIZE), &erased);
 
     if (status != OK || row->type != RECORD_MEMBER || erased != ERASED_NOT)
         return status;
@@ -224,4 +374,14 @@ enum status erased_presume_id(struct node *node, const uint8_t id[ID_SIZE])
 
     memcpy(row.id, id, ID_SIZE);
     return erased_presume(node, &row);
+}
+
+enum status erased_recall(struct node *node, const struct change *row)
+{
+    struct slice record;
+    const enum status status = erased_record(node, node->feeds->own, row->id, &record);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    return erased_presume(node, row);
 }

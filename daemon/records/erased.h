@@ -4,7 +4,10 @@
  * The hashes cover the member's id, e-mail address, external id and name. They let the node
  * notice when an erased person is added again, without keeping the personal data.
  * erasure/erase.c and the recovery code record them, and the code that adds or restores members
- * looks them up. */
+ * looks them up.
+ *
+ * The hashes are local, so a restore loses the newer ones. Each erasure therefore also has a
+ * record in the feed (R24.11), which a restored node fetches back from its peers. */
 #ifndef CHAPTERD_RECORDS_ERASED_H
 #define CHAPTERD_RECORDS_ERASED_H
 
@@ -35,12 +38,14 @@ enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const c
 /* Record the e-mail address, external id and name found in a member's values. A value of size 0
  * is absent. The values may point into the store, because all are read before anything is
  * written. `who` is "" or ERASED_BY_RECOVERY. */
-enum status erased_note_traits(struct node *node, const struct slice values[TIERS_ALL],
+enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
+                               const struct slice values[TIERS_ALL],
                                const char *who) MUST_CHECK;
 /* Get the sequence number recorded with the id. Return NOT_FOUND if the id was not erased
  * here. */
 enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],
                        uint64_t *out_seq) MUST_CHECK;
+/* Look up a hash. An id also counts as erased if this node's feed has its erasure record. */
 enum status erased_find(struct node *node, enum erased_kind kind, struct slice value,
                         enum erased_how *out_erased) MUST_CHECK;
 /* Presume that a member was erased (R13.20). Call this when the state before a recovery had a
@@ -51,5 +56,40 @@ enum status erased_presume(struct node *node, const struct change *row) MUST_CHE
 enum status erased_presume_id(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Withdraw the presumption, because another node has returned the member. */
 enum status erased_not_presumed(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
+
+/* --- erasure records ---------------------------------------------------------------------- */
+
+/* Compute the id of a member's erasure, arrival or departure record (R24.11). The member's id
+ * cannot be derived from it. */
+void erased_record_id(enum record_type type, const uint8_t member[ID_SIZE],
+                      uint8_t out_id[ID_SIZE]);
+/* Get the value of a member's erasure record in a feed. Return NOT_FOUND if there is none. */
+enum status erased_record(struct node *node, uint32_t feed, const uint8_t member[ID_SIZE],
+                          struct slice *out_value) MUST_CHECK;
+/* Note the traits of the member in an old row, if the feed has their erasure record. */
+enum status erased_recall(struct node *node, const struct change *row) MUST_CHECK;
+
+/* --- facts about an erasure, which tell where the person may remain ----------------------- */
+
+/* A fact is a number, stored under the id of the erasure record and one of these names. */
+#define FACT_EPOCH "epoch"     /* the epoch in which this node last acted on the record */
+#define FACT_ARRIVED "arrived" /* 1: the history showed a transfer from another chapter */
+#define FACT_LEFT "left"       /* 1: the history ended with a transfer to another chapter */
+#define FACT_ROLL "roll."      /* + date; 1: the member was on that roll */
+#define FACT_NAME "name."      /* + keyed hash; 1: the member had that name */
+
+/* Format the meta key of a fact. Return `out`. */
+const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
+                        char out[META_NAME_SIZE]);
+enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE],
+                             const char *date) MUST_CHECK;
+/* Check whether the erased member ever had this name. */
+enum status erased_had_name(struct node *node, const uint8_t record[ID_SIZE], struct slice name,
+                            bool *out_had) MUST_CHECK;
+/* Record that the change `seq` removes an office, if its holder has an erased member's name. */
+enum status erased_note_office(struct node *node, struct slice holder, uint64_t seq) MUST_CHECK;
+/* Raise *seq to the last change that removed an office held under the erased member's name. */
+enum status erased_office_seq(struct store_txn *txn, const uint8_t record[ID_SIZE],
+                              uint64_t *seq) MUST_CHECK;
 
 #endif

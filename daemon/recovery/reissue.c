@@ -253,7 +253,8 @@ static enum status look_at(struct node *node, const struct change *row,
     struct outlook outlook;
     enum status status;
 
-    if ((state->flags & RETAINED_OWN) && (status = drop_private(node, row)) != OK)
+    if ((state->flags & RETAINED_OWN) &&
+        ((status = erased_recall(node, row)) != OK || (status = drop_private(node, row)) != OK))
         return status;
     if ((status = judge_surplus(node, row, state, &outlook)) != OK)
         return status;

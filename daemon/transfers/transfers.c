@@ -11,6 +11,7 @@
 #include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
+#include "daemon/transfers/trail.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -131,6 +132,30 @@ static enum status put_unsealed(struct node *node, const struct transfer *transf
     return status == OK ? typed_records_wipe(node) : status;
 }
 
+static bool was_released(const struct transfer_view *view)
+{
+    return view->old.state == TRANSFER_RELEASED || view->old.state == TRANSFER_WITHDRAWN;
+}
+
+static bool has_arrived(const struct transfer_view *view)
+{
+    return was_released(view) && (view->is_at_new || view->new.state == TRANSFER_ARRIVED);
+}
+
+/* Remove the transfer record, and record the departure if the member has left. */
+static enum status end_at_old(struct node *node, const struct transfer_view *view,
+                              bool has_left)
+{
+    const enum status status = put_unsealed(node, &view->old, TRANSFER_NONE);
+    struct trail_stop later;
+
+    if (status != OK || !has_left)
+        return status;
+    memcpy(later.chapter, view->old.to, CODE_SIZE);
+    transfer_new_member(&view->old, later.member);
+    return trail_put(node, RECORD_DEPARTURE, view->old.member, &later);
+}
+
 static enum status release(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
@@ -207,8 +232,11 @@ enum status transfers_forget(struct node *node, const uint8_t member[ID_SIZE])
     struct transfer_view view;
     enum status status = OK;
 
+    /* A released member may have arrived without this node knowing it yet. */
     while (status == OK && transfer_view_of_member(node, member, &view))
-        status = put_unsealed(node, &view.old, TRANSFER_NONE);
+        status = end_at_old(node, &view,
+                            has_arrived(&view) ||
+                                (was_released(&view) && view.new.state == TRANSFER_TAKEN));
     return status;
 }
 
@@ -230,6 +258,7 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     struct write_op op = { .again = true }; /* the operator confirmed this when accepting */
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
+    struct trail_stop former;
     enum status status = OK;
 
     if (!transfer_view_fields(node, view, buffer, &op.fields))
@@ -237,7 +266,11 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     transfer_new_member(&view->old, member);
     if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
         return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
-    return status == OK ? answer(node, view, TRANSFER_ARRIVED, WHY_NONE) : status;
+    if (status != OK || (status = answer(node, view, TRANSFER_ARRIVED, WHY_NONE)) != OK)
+        return status;
+    memcpy(former.chapter, view->old.from, CODE_SIZE);
+    memcpy(former.member, view->old.member, ID_SIZE);
+    return trail_put(node, RECORD_ARRIVAL, member, &former);
 }
 
 static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
@@ -321,9 +354,9 @@ static enum status take_step(struct node *node, struct transfer_view *view,
     case STEP_WAIT:
         break;
     case STEP_END:
-        return put_unsealed(node,
-                            transfer_view_is_incoming(node, view) ? &view->new : &view->old,
-                            TRANSFER_NONE);
+        return transfer_view_is_incoming(node, view)
+                   ? put_unsealed(node, &view->new, TRANSFER_NONE)
+                   : end_at_old(node, view, has_arrived(view) && !view->is_at_old);
     case STEP_NOTE_REFUSAL:
         return take_back(node, view, TRANSFER_REFUSED, view->new.why, &result);
     case STEP_NOTE_RETURN:
@@ -347,7 +380,7 @@ static enum status take_step(struct node *node, struct transfer_view *view,
     return status;
 }
 
-/* Sign a half-full batch early.  A full batch is signed at once, which could split the two
+/* Sign a half-full batch early.  A full batch is signed at once, which could split the
  * changes of a step between two heads. */
 static enum status make_room(struct node *node)
 {

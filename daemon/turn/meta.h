@@ -11,6 +11,10 @@
 #define META_PURGE_FROM "purge_from"    /* next history entry to check; 0: none */
 #define META_WITHDRAWN "withdrawn"      /* sequence number up to which fields were withdrawn */
 #define META_PRESUMED "erased_presumed" /* members that a recovery presumed erased */
+#define META_ERASED "erased."           /* + id of the erasure record: records/erased.c */
+#define META_OFFICE_GONE "office_gone." /* + hash of the holder: records/erased.c */
+#define META_RECHECK "erased_recheck"   /* 1: erased members may be in the feed */
+#define META_BACKUP "backup."           /* + time: erasure/files.c */
 #define META_HORIZON_MARKS "horizon_marks" /* [[day, sequence number], ...], ascending */
 #define META_DATABASE "db."                /* + name: erasure/databases.c */
 

@@ -34,6 +34,8 @@ struct links;
 struct day_start;
 struct today;
 struct transfers;
+struct follow_up;
+struct made_backup;
 struct offers;
 struct own_batch;
 struct broadcast_tree;
@@ -92,6 +94,8 @@ struct node {
     struct recovery *recovery;
     struct offers *offers;
     struct transfers *transfers;
+    struct follow_up *follow_up;
+    struct made_backup *made_backup;
     struct compaction *compaction;
     struct daily *daily;
     struct server *server;

@@ -5,6 +5,7 @@
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
+#include "daemon/erasure/erase.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
@@ -228,6 +229,7 @@ enum status control_offices_remove(struct request *request, struct mp_writer *wr
     enum status status;
 
     if ((status = form_may_write(request, NULL)) != OK ||
+        (status = erase_prepare_office(request->node, ARGUMENT(request, id)->id)) != OK ||
         (status = form_remove(request, RECORD_OFFICE, LISTER, writer)) != OK)
         return status;
     return typed_records_wipe(request->node); /* the record held a person's name */

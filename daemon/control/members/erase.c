@@ -2,10 +2,13 @@
 /* erase.c - Handle "members.erase": erase a member and report the progress of the erasure. */
 #include "daemon/erasure/erase.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/erasure/remains.h"
 #include "daemon/own/fields.h"
+#include "daemon/trust/signing.h"
 
 #include <stdlib.h>
 
@@ -30,65 +33,85 @@ static void write_databases(struct mp_writer *writer, const struct erase_report 
     }
 }
 
-/* Describe the first unfinished step of the erasure, or return NULL if it is complete. */
-static const char *waits_for(const struct erase_report *report)
+struct remains {
+    struct listing listing;
+    bool in_nodes;
+    bool awaited;
+};
+
+static void write_remain(void *context, const struct remain *remain)
 {
-    if (!report->forgotten && !report->hq_stated)
-        return "HQ has not confirmed the removal yet";
-    if (!report->forgotten)
-        return "the record of the removal is about to be deleted";
-    if (!report->history_purged)
-        return "this node is still deleting the member from its history";
-    if (report->database_count != 0)
-        return "a database has not confirmed the erasure yet";
-    if (report->waiting_count != 0)
-        return "some nodes have not confirmed the erasure yet";
-    return NULL;
+    struct remains *remains = context;
+    struct mp_writer *writer = listing_add(&remains->listing);
+
+    remains->in_nodes |= remain->in_nodes;
+    remains->awaited |= remain->awaited;
+    const size_t map = mp_map_begin(writer);
+    value_write_key_text(writer, "chapter",
+                         remain->chapter == NULL ? SLICE_NONE : slice_of_text(remain->chapter));
+    mp_write_text(writer, "id");
+    if (remain->id == NULL)
+        mp_write_nil(writer);
+    else
+        value_write_uuid(writer, remain->id);
+    mp_write_key_bool(writer, "in_nodes", remain->in_nodes);
+    mp_write_key_text(writer, "kind", remain->kind);
+    mp_write_key_text(writer, "remedy", remain->remedy);
+    mp_write_key_text(writer, "text", remain->text);
+    mp_map_end(writer, map);
 }
 
 static void write_report(struct mp_writer *writer, const uint8_t id[ID_SIZE],
-                         struct erase_report *report)
+                         struct erase_report *report, struct remains *remains)
 {
-    const char *waiting = waits_for(report);
+    const char *waiting = erase_waits_for(report);
 
+    if (waiting == NULL && remains->awaited)
+        waiting = "a former chapter has not confirmed the erasure yet";
     const size_t map = mp_map_begin(writer);
+    mp_write_key_bool(writer, "clean", waiting == NULL && !remains->in_nodes);
     write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
     write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);
     write_codes(writer, "missing", report->waiting, report->waiting_count);
+    listing_write(writer, "remains", &remains->listing);
     mp_write_key_uint(writer, "seq", report->seq);
     write_codes(writer, "shut_out", report->shut_out, report->shut_out_count);
-    mp_write_text(writer, "waits_for");
-    if (waiting == NULL)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, waiting);
+    value_write_key_text(writer, "waits_for",
+                         waiting == NULL ? SLICE_NONE : slice_of_text(waiting));
     mp_map_end(writer, map);
 }
 
-/* Returns NOT_FOUND if that id has not been erased. */
 static enum status answer_report(struct request *request, struct mp_writer *writer,
                                  const uint8_t id[ID_SIZE], struct erase_report *report)
 {
-    const enum status status = erase_report(request->node, id, report);
+    struct remains remains = { .in_nodes = false };
+    enum status status;
 
-    if (status == OK)
-        write_report(writer, id, report);
-    return status == OK || status == NOT_FOUND ? status : request_store_error(request, status);
+    listing_init(&remains.listing);
+    if ((status = remains_each(request->node, id, report, write_remain, &remains)) == OK)
+        write_report(writer, id, report, &remains);
+    listing_done(&remains.listing);
+    return status == OK ? OK : request_store_error(request, status);
 }
 
 static enum status erase_now(struct request *request, struct mp_writer *writer,
                              const uint8_t id[ID_SIZE], struct erase_report *report)
 {
     struct write_result result;
+    const char *error;
+    const char *remedy;
     char who[32];
-    enum status status;
+    enum status status = erase_report(request->node, id, report);
 
     /* A repeated command only reports progress, so it works even if the node cannot sign. */
-    if ((status = answer_report(request, writer, id, report)) != NOT_FOUND)
-        return status;
+    if (status == OK &&
+        (report->recorded || signing_ready(request->node, &error, &remedy) != OK))
+        return answer_report(request, writer, id, report);
+    if (status != OK && status != NOT_FOUND)
+        return request_store_error(request, status);
     if ((status = server_may_write(request)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
@@ -98,10 +121,9 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     if (result.status != OK)
         return request_error(request, result.status, "chapterctl members list --search TEXT",
                              "%s", result.error);
-    if ((status = answer_report(request, writer, id, report)) == NOT_FOUND)
-        status = request_error(request, INVALID, "check the daemon's log",
-                               "the erasure was not recorded");
-    return status;
+    if ((status = erase_report(request->node, id, report)) != OK)
+        return request_store_error(request, status);
+    return answer_report(request, writer, id, report);
 }
 
 enum status control_members_erase(struct request *request, struct mp_writer *writer)

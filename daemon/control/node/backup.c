@@ -6,6 +6,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
 #include "daemon/days/roll_custody.h"
+#include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/jobs.h"
@@ -86,6 +87,8 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     status = job->status;
     size = job->size;
     roll = job->roll;
+    if (status == OK)
+        files_note_backup(node, job->path);
     backup_end(node);
     if (status != OK)
         return refuse(request, status);

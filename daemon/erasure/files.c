@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* files.c - Store the backups that this node has made in the meta table:
+ *
+ *   "backup.00000001798761600000" -> [time in milliseconds, purged sequence number, path] */
+#include "daemon/erasure/files.h"
+#include "daemon/io/clock.h"
+#include "daemon/members/imports.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <ctype.h>
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#define WORD_SIZE_MIN 3 /* shorter words, such as "de", identify nobody */
+
+/* --- backups ------------------------------------------------------------------------------ */
+
+void files_note_backup(struct node *node, const char *path)
+{
+    struct made_backup *backup = node->made_backup;
+    struct store_txn *txn = turn_read(node);
+    struct store_purged purged;
+
+    if (txn == NULL || store_get_purged(txn, node->self->code, node->self->code, &purged) != OK)
+        purged.seq = 0;
+    backup->time_ms = (uint64_t)clock_wall_ms();
+    backup->purged = purged.seq;
+    backup->turn = node->turn->number;
+    (void)snprintf(backup->path, sizeof backup->path, "%s", path);
+}
+
+static enum status put_backup(struct store_txn *txn, const struct made_backup *backup)
+{
+    uint8_t bytes[BACKUP_PATH_SIZE + 32];
+    char key[META_NAME_SIZE];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_array(&writer, 3);
+    mp_write_uint(&writer, backup->time_ms);
+    mp_write_uint(&writer, backup->purged);
+    mp_write_text(&writer, backup->path);
+    ASSERT(writer.status == OK);
+    (void)snprintf(key, sizeof key, META_BACKUP "%020llu", (unsigned long long)backup->time_ms);
+    return store_put_meta(txn, key, mp_writer_bytes(&writer));
+}
+
+enum status files_next_backup(struct store_txn *txn, char key[META_NAME_SIZE],
+                              struct made_backup *out)
+{
+    struct mp_reader reader;
+    struct slice value;
+    const enum status status = store_next_meta(txn, META_BACKUP, key, key, &value);
+
+    if (status != OK)
+        return status;
+    mp_reader_init(&reader, value);
+    mp_read_array_exact(&reader, 3);
+    out->time_ms = mp_read_uint(&reader, UINT64_MAX);
+    out->purged = mp_read_uint(&reader, UINT64_MAX);
+    return slice_copy_text(mp_read_str(&reader, SIZE_MAX), out->path, sizeof out->path) &&
+                   mp_reader_finish(&reader) == OK
+               ? OK
+               : STORE_DAMAGED;
+}
+
+static enum status make_room(struct store_txn *txn)
+{
+    char key[META_NAME_SIZE] = "";
+    char oldest[META_NAME_SIZE] = "";
+    struct slice value;
+    size_t count = 0;
+    enum status status;
+
+    while ((status = store_next_meta(txn, META_BACKUP, key, key, &value)) == OK)
+        if (count++ == 0)
+            memcpy(oldest, key, sizeof oldest);
+    if (status != NOT_FOUND)
+        return status;
+    return count < FILES_BACKUPS_MAX ? OK : store_delete_meta(txn, oldest);
+}
+
+void files_turn(struct node *node)
+{
+    struct made_backup *backup = node->made_backup;
+
+    if (backup->time_ms == 0 || backup->turn == node->turn->number)
+        return;
+    if (turn_write(node) != NULL && turn_check(node, make_room(&node->turn->txn)) == OK)
+        (void)turn_check(node, put_backup(&node->turn->txn, backup));
+    memset(backup, 0, sizeof *backup);
+}
+
+int64_t files_next_ms(const struct node *node)
+{
+    return node->made_backup->time_ms == 0 ? INT64_MAX : turn_now(node);
+}
+
+/* --- names -------------------------------------------------------------------------------- */
+
+static bool is_letter(char c)
+{
+    return (unsigned char)c >= 0x80 || isalpha((unsigned char)c);
+}
+
+/* Advance *text to its next word and return the word's size, or 0 at the end. */
+static size_t next_word(const char **text)
+{
+    size_t size = 0;
+
+    while (**text != '\0' && !is_letter(**text))
+        ++*text;
+    while (is_letter((*text)[size]))
+        size++;
+    return size;
+}
+
+static bool shares_word(const char *path, const char *name)
+{
+    for (size_t size; (size = next_word(&name)) != 0; name += size) {
+        const char *word = path;
+
+        for (size_t other; size >= WORD_SIZE_MIN && (other = next_word(&word)) != 0;
+             word += other)
+            if (other == size && strncasecmp(word, name, size) == 0)
+                return true;
+    }
+    return false;
+}
+
+enum status files_forget_name(struct node *node, const char *name)
+{
+    struct store_txn *txn = &node->turn->txn;
+    struct import import = { .number = UINT64_MAX };
+    char key[META_NAME_SIZE] = "";
+    struct made_backup backup;
+    enum status status;
+
+    while ((status = files_next_backup(txn, key, &backup)) == OK) {
+        if (!shares_word(backup.path, name))
+            continue;
+        memcpy(backup.path, FILES_NAME_ERASED, sizeof FILES_NAME_ERASED);
+        if ((status = put_backup(txn, &backup)) != OK)
+            return status;
+    }
+    if (status != NOT_FOUND)
+        return status;
+    while ((status = imports_before(txn, import.number, &import)) == OK) {
+        if (!shares_word(import.file, name))
+            continue;
+        memcpy(import.file, FILES_NAME_ERASED, sizeof FILES_NAME_ERASED);
+        if ((status = imports_put(node, &import)) != OK)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
+}

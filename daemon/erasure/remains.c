@@ -1,0 +1,503 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* remains.c - Find the offices, other chapters, nodes and copies that may still hold an erased
+ * person. */
+#include "daemon/erasure/remains.h"
+#include "daemon/erasure/files.h"
+#include "daemon/members/imports.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/transfers/trail.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+#include "proto/seats.h"
+#include "proto/transfer.h"
+#include "proto/words.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#define TEXT_SIZE (BACKUP_PATH_SIZE + 256)
+#define COMMAND_SIZE 256
+#define STOPS_MAX 64  /* transfers followed; the records of a faulty chapter may form a loop */
+#define LISTED_MAX 10 /* backups, and imported files, that are named one by one */
+#define OFFICES_MAX 100
+
+struct search {
+    struct node *node;
+    struct trail_stop here;
+    uint8_t record[ID_SIZE]; /* the id of the erasure record */
+    const struct erase_report *report;
+    remains_visit *visit;
+    void *context;
+};
+
+static __attribute__((format(printf, 3, 4))) void add(const struct search *search,
+                                                      struct remain remain, const char *format,
+                                                      ...)
+{
+    char text[TEXT_SIZE];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    remain.text = text;
+    search->visit(search->context, &remain);
+}
+
+static const char *command(const char *words, const uint8_t id[ID_SIZE], const char *chapter,
+                           const char *more, char out[COMMAND_SIZE])
+{
+    char text[UUID_TEXT_SIZE];
+
+    uuid_format(id, text);
+    (void)snprintf(out, COMMAND_SIZE, "chapterctl %s %s   (run this at %s%s)", words, text,
+                   chapter, more);
+    return out;
+}
+
+static enum status get_fact(struct node *node, const uint8_t record[ID_SIZE], const char *fact,
+                            bool *out_holds)
+{
+    char key[META_NAME_SIZE];
+    uint64_t value = 0;
+    const enum status status =
+        store_get_meta_uint(&node->turn->txn, erased_fact(record, fact, key), &value);
+
+    *out_holds = value != 0;
+    return status;
+}
+
+/* --- offices ------------------------------------------------------------------------------ */
+
+/* Advance to the next office held under a name of the erased member.  Returns NOT_FOUND after the
+ * last one. */
+static enum status next_office(struct typed_records *records, const uint8_t record[ID_SIZE],
+                               struct office *out_office)
+{
+    struct change change;
+    enum status status = OK;
+    bool had = false;
+
+    while (status == OK && !had) {
+        if (!typed_records_next(records, &change))
+            return NOT_FOUND;
+        if (office_read(&change, out_office) && out_office->holder.size != 0)
+            status = erased_had_name(records->node, record, out_office->holder, &had);
+    }
+    return status;
+}
+
+/* A chapter sees the holders of its own and of HQ's offices.  HQ sees all holders. */
+static enum status find_offices(const struct search *search)
+{
+    struct node *node = search->node;
+    size_t count = 0;
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        const char *chapter = node->feeds->list[feed]->replica.feed.origin;
+        struct typed_records records = typed_records_of(node, feed, RECORD_OFFICE);
+        char remedy[COMMAND_SIZE];
+        char date[DATE_TEXT_SIZE];
+        struct office office;
+        enum status status = OK;
+
+        while (count < OFFICES_MAX &&
+               (status = next_office(&records, search->record, &office)) == OK) {
+            count++;
+            add(search,
+                (struct remain){ .kind = "office",
+                                 .chapter = chapter,
+                                 .id = office.id,
+                                 .in_nodes = true,
+                                 .remedy =
+                                     command("offices remove", office.id, chapter,
+                                             ", unless the holder is a namesake", remedy) },
+                "%s has an office under this person's name: %.*s, from %s.", chapter,
+                (int)office.seat.size, (const char *)office.seat.data,
+                date_format(office.begins, date));
+        }
+        if (status != OK && status != NOT_FOUND)
+            return status;
+    }
+    return OK;
+}
+
+enum status remains_for_later_chapter(struct node *node, const uint8_t record[ID_SIZE],
+                                      struct erasure_state *state)
+{
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_OFFICE);
+    struct office office;
+    const enum status status = next_office(&records, record, &office);
+    uint8_t id[ID_SIZE];
+    struct change arrival;
+
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    state->office = status == OK;
+    memcpy(id, record, ID_SIZE);
+    typed_records_mark_id(RECORD_ARRIVAL, id);
+    return typed_records_get(node, node->feeds->own, RECORD_ARRIVAL, id, &arrival)
+               ? OK
+               : get_fact(node, record, FACT_ARRIVED, &state->earlier);
+}
+
+/* --- other chapters ----------------------------------------------------------------------- */
+
+static struct remain at_chapter(const char *kind, const struct trail_stop *stop,
+                                const char *more, char remedy[COMMAND_SIZE])
+{
+    return (struct remain){ .kind = kind,
+                            .chapter = stop->chapter,
+                            .id = stop->member,
+                            .in_nodes = true,
+                            .remedy = command("members erase", stop->member, stop->chapter,
+                                              more, remedy) };
+}
+
+static void add_unknown_chapter(const struct search *search, const char *kind, const char *text)
+{
+    add(search,
+        (struct remain){ .kind = kind,
+                         .in_nodes = true,
+                         .remedy = "Ask that chapter to erase the person too." },
+        "%s The transfer was not recorded, so this node cannot name that chapter.", text);
+}
+
+/* Name the last chapter that has not erased the person.  An erasure there covers all earlier
+ * chapters. */
+static enum status find_later_chapter(const struct search *search)
+{
+    struct node *node = search->node;
+    struct trail_stop stop = search->here;
+    struct trail_stop last = { .chapter = "" };
+    char remedy[COMMAND_SIZE];
+    struct slice value;
+    bool holds = false;
+    size_t count = 0;
+    enum status status = OK;
+
+    while (count < STOPS_MAX &&
+           (status = trail_follow(node, RECORD_DEPARTURE, &stop, &stop)) == OK) {
+        count++;
+        if (erased_record(node, feeds_find(node, stop.chapter), stop.member, &value) != OK)
+            last = stop;
+    }
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    if (count == 0 && (status = get_fact(node, search->record, FACT_LEFT, &holds)) != OK)
+        return status;
+    if (holds)
+        add_unknown_chapter(
+            search, "later_chapter",
+            "This person was transferred to another chapter, and may still be a member there.");
+    if (last.chapter[0] == '\0')
+        return OK;
+    if ((status = trail_is_member(node, &last, &holds)) == OK)
+        add(search, at_chapter("later_chapter", &last, "", remedy),
+            holds ? "This person was transferred to %s, and is still a member there."
+                  : "This person was transferred to %s, which may still have their data.",
+            last.chapter);
+    return status;
+}
+
+/* Check whether a former chapter has recorded the transfer, or has yet to finish it. */
+static bool knows_transfer(struct node *node, const struct trail_stop *former)
+{
+    const uint32_t feed = feeds_find(node, former->chapter);
+    struct typed_records records = typed_records_of(node, feed, RECORD_TRANSFER);
+    struct transfer transfer;
+    struct trail_stop later;
+    struct change record;
+
+    while (typed_records_next(&records, &record))
+        if (transfer_read(&record, former->chapter, &transfer) &&
+            memcmp(transfer.member, former->member, ID_SIZE) == 0)
+            return true;
+    return trail_follow(node, RECORD_DEPARTURE, former, &later) == OK;
+}
+
+static void add_unerased(const struct search *search, const struct trail_stop *former)
+{
+    const char *code = former->chapter;
+    const struct roster_node *place = roster_find(search->node, code);
+    char remedy[COMMAND_SIZE];
+    struct remain remain =
+        at_chapter("former_chapter", former, " if it does not happen by itself", remedy);
+
+    remain.awaited = place != NULL && place->entry.state == CHAPTER_ENROLLED;
+    if (!remain.awaited) {
+        remain.remedy = "Ask that chapter to delete the person's data.";
+        add(search, remain,
+            "The former chapter %s is suspended or revoked, so it cannot erase this person "
+            "from its history.",
+            code);
+    } else if (knows_transfer(search->node, former)) {
+        add(search, remain,
+            "The former chapter %s has not erased this person yet. It does so when it is "
+            "online.",
+            code);
+    } else {
+        remain.remedy = command("members erase", former->member, code, "", remedy);
+        add(search, remain,
+            "The former chapter %s ran an older version of chapterd during the transfer, so it "
+            "does not erase this person automatically. "
+            "This node sees the erasure only if %s upgrades before it runs the command, or "
+            "runs it again afterward.",
+            code, code);
+    }
+}
+
+static void add_erased(const struct search *search, const struct trail_stop *former,
+                       struct erasure_state state)
+{
+    const char *code = former->chapter;
+    char remedy[COMMAND_SIZE];
+    struct remain remain = at_chapter("former_chapter", former, " to see the details", remedy);
+
+    remain.awaited = state.purge != 0;
+    if (remain.awaited)
+        add(search, remain,
+            "The former chapter %s has erased this person, but not all nodes have confirmed "
+            "that yet.",
+            code);
+    if (state.office) {
+        remain.kind = "former_office";
+        add(search, remain, "The former chapter %s has an office under this person's name.",
+            code);
+    }
+    if (strcmp(code, search->here.chapter) != 0)
+        add(search,
+            (struct remain){ .kind = "files",
+                             .chapter = code,
+                             .remedy = "Ask that chapter to delete the person from them." },
+            "The former chapter %s may have this person in its spreadsheets and backups.",
+            code);
+}
+
+static enum status find_former_chapters(const struct search *search)
+{
+    struct node *node = search->node;
+    struct trail_stop stop = search->here;
+    char remedy[COMMAND_SIZE];
+    bool has_earlier = false;
+    enum status status = get_fact(node, search->record, FACT_ARRIVED, &has_earlier);
+
+    for (size_t count = 0;
+         status == OK && (status = trail_follow(node, RECORD_ARRIVAL, &stop, &stop)) == OK;
+         count++) {
+        struct slice value;
+        bool is_member = false;
+
+        has_earlier = count == STOPS_MAX;
+        if (has_earlier || (status = trail_is_member(node, &stop, &is_member)) != OK)
+            break;
+        if (is_member) {
+            add(search, at_chapter("former_chapter", &stop, "", remedy),
+                "This person is also a member of the former chapter %s.", stop.chapter);
+            break;
+        }
+        if (erased_record(node, feeds_find(node, stop.chapter), stop.member, &value) == OK) {
+            has_earlier = erase_read_state(value).earlier;
+            add_erased(search, &stop, erase_read_state(value));
+        } else {
+            add_unerased(search, &stop);
+        }
+    }
+    if (has_earlier)
+        add_unknown_chapter(
+            search, "former_chapter",
+            "This person came from another chapter, which may still have them in its history.");
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- nodes and databases ------------------------------------------------------------------ */
+
+static enum status find_nodes(const struct search *search)
+{
+    const struct erase_report *report = search->report;
+    char remedy[COMMAND_SIZE];
+
+    for (size_t i = 0; i < report->waiting_count; i++)
+        add(search,
+            (struct remain){ .kind = "node",
+                             .chapter = report->waiting[i],
+                             .in_nodes = true,
+                             .awaited = true,
+                             .remedy = "Make sure that this node and HQ are online." },
+            "%s has not confirmed the erasure yet.", report->waiting[i]);
+    for (size_t i = 0; i < report->shut_out_count; i++)
+        add(search,
+            (struct remain){ .kind = "excluded",
+                             .chapter = report->shut_out[i],
+                             .in_nodes = true,
+                             .remedy = "Ask that chapter to delete the person's data." },
+            "%s is suspended or revoked, and may still have this member's data.",
+            report->shut_out[i]);
+    if (!report->recorded)
+        add(search,
+            at_chapter("unrecorded", &search->here,
+                       " once it accepts changes and is below its size limit", remedy),
+            "The erasure is not recorded on other nodes, so restoring an older backup of %s "
+            "could bring this person back.",
+            search->here.chapter);
+    return OK;
+}
+
+static enum status find_databases(const struct search *search)
+{
+    const struct erase_report *report = search->report;
+    const char *code = search->here.chapter;
+    struct database database = { .name = "" };
+    enum status status;
+
+    for (size_t i = 0; i < report->database_count; i++)
+        add(search,
+            (struct remain){ .kind = "database",
+                             .chapter = report->databases[i].node,
+                             .awaited = true,
+                             .remedy = "Run chapterd-pg status there." },
+            "The PostgreSQL database %s at %s has not confirmed the erasure yet.",
+            report->databases[i].name, report->databases[i].node);
+    while ((status = databases_next(&search->node->turn->txn, &database)) == OK)
+        add(search,
+            (struct remain){ .kind = "database_copy",
+                             .chapter = code,
+                             .remedy = "See \"Erasure\" in man chapterd-pg." },
+            "Dumps, logs and unused disk space of the PostgreSQL database %s may hold this "
+            "person.",
+            database.name);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- files -------------------------------------------------------------------------------- */
+
+static enum status find_rolls(const struct search *search)
+{
+    char prefix[META_NAME_SIZE];
+    char key[META_NAME_SIZE] = "";
+    const size_t skip = strlen(erased_fact(search->record, FACT_ROLL, prefix));
+    struct slice value;
+    enum status status;
+
+    while ((status = store_next_meta(&search->node->turn->txn, prefix, key, key, &value)) == OK)
+        add(search,
+            (struct remain){ .kind = "roll",
+                             .chapter = search->here.chapter,
+                             .remedy = "Delete the person from each export of that roll, "
+                                       "including the election service's copy." },
+            "This person was on the roll of %s. The roll keeps an anonymous entry, but its "
+            "exports have the name.",
+            key + skip);
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Any import may have rejected a row about the person, even one that did not change them. */
+static enum status find_imports(const struct search *search)
+{
+    struct remain remain = { .kind = "import",
+                             .chapter = search->here.chapter,
+                             .remedy = "Delete the person's row from both files." };
+    struct import import = { .number = UINT64_MAX };
+    char listed[LISTED_MAX][IMPORT_FILE_SIZE];
+    size_t count = 0;
+    enum status status = OK;
+
+    while (count < LISTED_MAX &&
+           (status = imports_before(&search->node->turn->txn, import.number, &import)) == OK) {
+        const char *dot = strrchr(import.file, '.');
+        char date[DATE_TEXT_SIZE];
+        bool is_new = import.undoes == 0;
+
+        for (size_t i = 0; i < count && is_new; i++)
+            is_new = strcmp(listed[i], import.file) != 0;
+        if (!is_new || (dot == NULL && strcmp(import.file, FILES_NAME_ERASED) != 0))
+            continue;
+        memcpy(listed[count++], import.file, IMPORT_FILE_SIZE);
+        (void)date_format((int32_t)(import.time_s / DATE_SECONDS), date);
+        if (dot == NULL)
+            add(search, remain,
+                "A file that was imported on %s was named after an erased person. It may have "
+                "a rejects file.",
+                date);
+        else
+            add(search, remain,
+                "%s was imported on %s, and may hold this person. So may %.*s.rejects.csv, if "
+                "rows were rejected.",
+                import.file, date, (int)(dot - import.file), import.file);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* Return when a member was added, if the id is a UUIDv7 and therefore says so, or else 0. */
+static uint64_t added_ms(const uint8_t id[ID_SIZE])
+{
+    uint64_t time_ms = 0;
+
+    for (int i = 0; i < 6 && id[6] >> 4 == 7; i++)
+        time_ms = time_ms << 8 | id[i];
+    return time_ms;
+}
+
+static enum status find_backups(const struct search *search)
+{
+    const struct remain remain = {
+        .kind = "backup",
+        .chapter = search->here.chapter,
+        .remedy = "When the erasure is done, make a new backup and delete the older one."
+    };
+    char key[META_NAME_SIZE] = "";
+    char date[DATE_TEXT_SIZE];
+    struct made_backup backup;
+    size_t count = 0;
+    enum status status;
+
+    while ((status = files_next_backup(&search->node->turn->txn, key, &backup)) == OK) {
+        if (backup.purged >= search->report->seq ||
+            backup.time_ms < added_ms(search->here.member))
+            continue;
+        (void)date_format((int32_t)(backup.time_ms / 1000 / DATE_SECONDS), date);
+        if (count++ < LISTED_MAX)
+            add(search, remain, "The backup %s of %s may hold this person.", backup.path, date);
+    }
+    if (count > LISTED_MAX)
+        add(search, remain, "%zu more %s, up to %s, may hold this person.", count - LISTED_MAX,
+            words_plural(count - LISTED_MAX, "backup", "backups"), date);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status find_untracked(const struct search *search)
+{
+    add(search,
+        (struct remain){ .kind = "files",
+                         .remedy = "Delete the person from your files, and replace older "
+                                   "backups. Ask HQ to do the same." },
+        "Spreadsheets, rejects files, exports, database dumps and backups, here and at other "
+        "nodes, may hold this person. chapterd cannot change them.");
+    return OK;
+}
+
+enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
+                         const struct erase_report *report, remains_visit *visit, void *context)
+{
+    static enum status (*const finders[])(const struct search *) = {
+        find_later_chapter, find_former_chapters, find_offices, find_nodes,    find_databases,
+        find_rolls,         find_imports,         find_backups, find_untracked
+    };
+    struct search search = { .node = node,
+                             .here = trail_here(node, id),
+                             .report = report,
+                             .visit = visit,
+                             .context = context };
+    enum status status = turn_read(node) == NULL ? node->turn->error : OK;
+
+    erased_record_id(RECORD_ERASURE, id, search.record);
+    for (size_t i = 0; i < sizeof finders / sizeof finders[0] && status == OK; i++)
+        status = finders[i](&search);
+    return status;
+}

@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* remains.h - List what an erasure has left of a person, and what to do about each item.
+ *
+ * The control command behind `chapterctl members erase` calls this module for every report.  The
+ * list is computed from hashes and from the feeds, so it stores nothing about the person. */
+#ifndef CHAPTERD_ERASURE_REMAINS_H
+#define CHAPTERD_ERASURE_REMAINS_H
+
+#include "daemon/erasure/erase.h"
+
+struct remain {
+    const char *kind;
+    const char *chapter; /* where to act, or NULL if that is unknown */
+    const uint8_t *id;   /* of the office or member there, or NULL */
+    bool in_nodes;       /* it is in the files of a node, as opposed to a copy elsewhere */
+    bool awaited;        /* the erasure is not done until it is gone */
+    const char *text;
+    const char *remedy;
+};
+
+/* The strings of a remain are valid only during the call. */
+typedef void remains_visit(void *context, const struct remain *remain);
+
+/* Visit everything that remains of an erased member, given the report of their erasure. */
+enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
+                         const struct erase_report *report, remains_visit *visit,
+                         void *context) MUST_CHECK;
+/* Set `office` and `earlier`, which the chapter that received the member cannot see itself. */
+enum status remains_for_later_chapter(struct node *node, const uint8_t record[ID_SIZE],
+                                      struct erasure_state *state) MUST_CHECK;
+
+#endif

@@ -1,0 +1,128 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* trail.c - Write and read arrivals and departures (R24.12). */
+#include "daemon/transfers/trail.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+
+#include <sodium.h>
+#include <string.h>
+
+/* Hide or reveal the other id.  Only someone who knows the member's id can read it, so the
+ * records reveal no id once the person is erased. */
+static void mask(enum record_type type, const uint8_t member[ID_SIZE], uint8_t other[ID_SIZE])
+{
+    uint8_t input[16 + 1 + ID_SIZE] = "chapterd mask 1";
+    uint8_t pad[ID_SIZE];
+
+    input[16] = (uint8_t)type;
+    memcpy(input + 17, member, ID_SIZE);
+    crypto_generichash(pad, sizeof pad, input, sizeof input, NULL, 0);
+    for (size_t i = 0; i < ID_SIZE; i++)
+        other[i] ^= pad[i];
+}
+
+static enum status put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
+                       struct trail_stop other, bool names_member)
+{
+    uint8_t bytes[128];
+    uint8_t id[ID_SIZE];
+    struct mp_writer writer;
+
+    mask(type, member, other.member);
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_map(&writer, 2u + names_member);
+    mp_write_key_text(&writer, "chapter", other.chapter);
+    if (names_member) {
+        mp_write_text(&writer, "member");
+        mp_write_bin(&writer, member, ID_SIZE);
+    }
+    mp_write_text(&writer, "other");
+    mp_write_bin(&writer, other.member, ID_SIZE);
+    ASSERT(writer.status == OK);
+    erased_record_id(type, member, id);
+    return typed_records_put(node, type, id, mp_writer_bytes(&writer), SLICE_NONE);
+}
+
+enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
+                      const struct trail_stop *other)
+{
+    const enum status status = put(node, type, member, *other, type == RECORD_DEPARTURE);
+
+    return status == TOO_LARGE ? OK : status;
+}
+
+static bool get_id(const struct change *record, const char *key, uint8_t out_id[ID_SIZE])
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, mp_map_get(record->value[TIER_FEDERATION], key));
+    mp_read_bin_exact(&reader, out_id, ID_SIZE);
+    return reader.status == OK;
+}
+
+static bool read_other(const struct change *record, const uint8_t member[ID_SIZE],
+                       struct trail_stop *out_other)
+{
+    struct trail_stop other = { .chapter = "" };
+    struct slice code;
+
+    if (!mp_map_get_text(record->value[TIER_FEDERATION], "chapter", &code) ||
+        !code_valid(code) || !slice_copy_text(code, other.chapter, CODE_SIZE) ||
+        !get_id(record, "other", other.member))
+        return false;
+    mask(record->type, member, other.member);
+    *out_other = other;
+    return true;
+}
+
+enum status trail_follow(struct node *node, enum record_type type,
+                         const struct trail_stop *stop, struct trail_stop *out_other)
+{
+    uint8_t id[ID_SIZE];
+    struct change record;
+    enum status status;
+
+    erased_record_id(type, stop->member, id);
+    status = typed_records_read(node, feeds_find(node, stop->chapter), type, id, &record);
+    return status == OK && !read_other(&record, stop->member, out_other) ? NOT_FOUND : status;
+}
+
+bool trail_read_departure(const struct change *record, uint8_t out_member[ID_SIZE],
+                          struct trail_stop *out_later)
+{
+    return get_id(record, "member", out_member) && read_other(record, out_member, out_later);
+}
+
+enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE])
+{
+    const struct trail_stop here = trail_here(node, member);
+    struct trail_stop later;
+    const enum status status = trail_follow(node, RECORD_DEPARTURE, &here, &later);
+
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    return put(node, RECORD_DEPARTURE, member, later, false);
+}
+
+enum status trail_is_member(struct node *node, const struct trail_stop *stop,
+                            bool *out_is_member)
+{
+    struct change record;
+    const enum status status = typed_records_read(node, feeds_find(node, stop->chapter),
+                                                  RECORD_MEMBER, stop->member, &record);
+
+    *out_is_member = status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
+struct trail_stop trail_here(const struct node *node, const uint8_t member[ID_SIZE])
+{
+    struct trail_stop stop;
+
+    memcpy(stop.chapter, node->self->code, CODE_SIZE);
+    memcpy(stop.member, member, ID_SIZE);
+    return stop;
+}

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* trail.h - Record where transferred members came from and where they went.
+ *
+ * The records of a transfer are removed when it ends.  Each of the two chapters then keeps one
+ * small record, an arrival or a departure (R24.12), so that an erasure can follow the person.
+ * transfers.c writes them, and erasure/ reads them. */
+#ifndef CHAPTERD_TRANSFERS_TRAIL_H
+#define CHAPTERD_TRANSFERS_TRAIL_H
+
+#include "proto/record.h"
+
+struct node;
+
+/* One membership of a person. */
+struct trail_stop {
+    char chapter[CODE_SIZE];
+    uint8_t member[ID_SIZE];
+};
+
+/* Write the arrival or departure of one of this chapter's members.  `other` is the membership
+ * before or after.  A full feed is no error: the transfer then goes without a record. */
+enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
+                      const struct trail_stop *other) MUST_CHECK;
+/* Get the membership before (RECORD_ARRIVAL) or after (RECORD_DEPARTURE) the given one.
+ * Returns NOT_FOUND if that chapter has no such record. */
+enum status trail_follow(struct node *node, enum record_type type,
+                         const struct trail_stop *stop,
+                         struct trail_stop *out_other) MUST_CHECK;
+/* Read a departure.  Returns false if its member has been erased. */
+bool trail_read_departure(const struct change *record, uint8_t out_member[ID_SIZE],
+                          struct trail_stop *out_later);
+/* Take an erased member's id out of their departure, if there is one. */
+enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE]) MUST_CHECK;
+/* Check whether the chapter has the member in its list, in any status. */
+enum status trail_is_member(struct node *node, const struct trail_stop *stop,
+                            bool *out_is_member) MUST_CHECK;
+/* Return a membership in this node's chapter. */
+struct trail_stop trail_here(const struct node *node, const uint8_t member[ID_SIZE]);
+
+#endif
