@@ -190,6 +190,7 @@ def test_a_chain_of_transfers():
 def test_what_remains():
     with Dated() as f:
         hq = f.hq
+        f.join("fr")
         back_up(f, hq, "too-early.backup")
         import_file(f, hq, "june.csv", "Odile Quennevat,o@example.org")
         (member,) = members(hq)
@@ -198,6 +199,7 @@ def test_what_remains():
         office = hq.json("offices", "add", "seat=chair", "holder=ODILE QUENNEVAT")["id"]
         hq.ctl("offices", "add", "seat=treasurer", "holder=Someone Else")
         hq.ctl("days", "declare", ELECTION, "--for", "election")
+        f.agree()
         f.pass_to(ELECTION)
         f.signed(ELECTION)
         held = back_up(f, hq, "held.backup")
