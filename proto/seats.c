@@ -183,8 +183,8 @@ void rule_read(struct mp_reader *reader, enum rule_kind kind, struct rules *rule
         mp_read_text(reader, rules->seats[i], sizeof rules->seats[i]);
 }
 
-/* Return the first day since which the rule has never been milder than it is today.  A node that
- * ignores the rule's history applies the current value from this day on. */
+/* Return the first day since which the rule has never been milder than it is today.  A node
+ * that ignores the rule's history applies the current value from this day on. */
 static int32_t never_milder_since(const struct rules *rules, enum rule_kind kind)
 {
     const struct rule *rule = &rules->rule[kind];
@@ -260,7 +260,8 @@ static int32_t read_date(struct mp_reader *reader)
     return date;
 }
 
-/* Read the day from which each seat is required.  Without a valid list, it is the rule's day. */
+/* Read the day from which each seat is required.  Without a valid list, it is the rule's
+ * day. */
 static void read_seat_history(struct slice history, struct rules *rules)
 {
     struct rule *rule = &rules->rule[RULE_OFFICES];

@@ -61,8 +61,8 @@ enum rule_kind { RULE_DAYS_MISSED_MAX, RULE_GRACE_DAYS, RULE_MEMBERS_MIN, RULE_O
 
 struct rule {
     bool set;
-    /* The day on which the rule got its current value.  For RULE_OFFICES, the day from which its
-     * oldest seat is required. */
+    /* The day on which the rule got its current value.  For RULE_OFFICES, the day from which
+     * its oldest seat is required. */
     int32_t since;
     uint64_t number; /* for RULE_OFFICES, the number of seats */
 };
@@ -75,7 +75,8 @@ struct rules {
     int32_t seat_since[RULE_SEATS_MAX]; /* the day from which each seat is required */
 };
 
-/* Return a rule's value `age` changes ago, or NULL if it had none.  Age 0 is the current value. */
+/* Return a rule's value `age` changes ago, or NULL if it had none.  Age 0 is the current
+ * value. */
 const struct rule *rule_at_age(const struct rules *rules, enum rule_kind kind, size_t age);
 const char *rule_name(enum rule_kind kind);
 /* Encode or decode the value that one rule requires: a number, or a list of seats. */

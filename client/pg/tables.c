@@ -216,7 +216,8 @@ static void take_unsubscribed(struct fields *fields)
     row_boolean(fields->rows, no);
 }
 
-/* Write the country and the date of joining as the node counts them, from tier federation alone. */
+/* Write the country and the date of joining as the node counts them, from tier federation
+ * alone. */
 static void write_shared(struct mp_writer *rows, struct slice value)
 {
     struct slice text;

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* roll_custody.h - Tell whether this node's voter rolls still exist, and have been backed up.
  *
- * A roll never leaves its node (rolls.h), so a recovery cannot fetch it back.  `status` calls this
- * module to ask for a backup and to report a lost roll, and `backup` to record what it saved. */
+ * A roll never leaves its node (rolls.h), so a recovery cannot fetch it back.  `status` calls
+ * this module to ask for a backup and to report a lost roll, and `backup` to record what it
+ * saved. */
 #ifndef CHAPTERD_DAYS_ROLL_CUSTODY_H
 #define CHAPTERD_DAYS_ROLL_CUSTODY_H
 
@@ -19,8 +20,8 @@ enum roll_custody {
 };
 
 enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *day);
-/* Return true if the roll that a tally names may be lost.  For another chapter, the only sign is
- * that it has been through a recovery since it counted. */
+/* Return true if the roll that a tally names may be lost.  For another chapter, the only sign
+ * is that it has been through a recovery since it counted. */
 bool roll_custody_in_doubt(struct node *node, const struct tally *tally);
 /* Return the date of the newest roll that lacks a backup, or 0 if there is none. */
 int32_t roll_custody_unsaved(struct node *node);

@@ -17,7 +17,8 @@ void rules_get(struct node *node, struct rules *out_rules);
 enum status rules_put(struct node *node, const struct rules *rules) MUST_CHECK;
 
 /* Change a rule as of today, and keep its history.  rules_set_seats() takes the seats from
- * `wanted`.  A dropped rule has no history, except that the grace period returns to its default. */
+ * `wanted`.  A dropped rule has no history, except that the grace period returns to its
+ * default. */
 void rules_set_number(struct rules *rules, enum rule_kind kind, uint64_t number, int32_t today);
 void rules_set_seats(struct rules *rules, const struct rules *wanted, int32_t today);
 void rules_drop(struct rules *rules, enum rule_kind kind, int32_t today);

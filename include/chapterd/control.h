@@ -156,8 +156,8 @@
 
 /* The causes that `explain` can report for the state of a chapter's data: X(name, word,
  * meaning).  It reports the first cause that applies.  The words are stable, but later versions
- * may add more.  The key `cause_detail` has the word.  The key `cause` has it too, except that it
- * says "quarantined" for "suspended". */
+ * may add more.  The key `cause_detail` has the word.  The key `cause` has it too, except that
+ * it says "quarantined" for "suspended". */
 #define CAUSE_TABLE(X)                                                                         \
     X(NONE, "none", "no problem was found")                                                    \
     X(RECOVERING, "recovering", "the node was restored or copied and cannot write yet")        \

@@ -250,6 +250,10 @@ def test_seats_health_and_moves():
             browser.press("End now")
             browser.driver.switch_to.alert.accept()
             browser.sees(".health", "Vacant seats")
+            lu.ctl("offices", "add", "seat=chair", "holder=Ann")
+            browser.type("#field-seat", "chair")
+            browser.type("#field-holder", "Bob\n")
+            browser.sees(".said", "This term overlaps another term in the same seat.")
             browser.press("Federation")
             browser.sees("tr", "At risk")
 

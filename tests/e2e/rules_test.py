@@ -80,7 +80,7 @@ def test_overlapping_terms():
         check(longer["overlaps"] == [bob["id"]], longer)
         check(f.hq.ctl("offices", "end", ann["id"], "--on", "2031-06-30")[2] == "", "corrected")
         warning = " ".join(f.hq.ctl("offices", "add", "seat=CHAIR", "holder=Di")[2].split())
-        check("overlaps the term of Bob (2031-07-01 to no end date) and 1 other term" in warning,
+        check("overlaps the term of Bob (2031-07-01 to no end date) and others" in warning,
               warning)
         check(len(f.hq.json("offices", "list")) == 4, "the term is saved")
 

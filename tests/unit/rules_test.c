@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* rules_test.c - Encode the history of the rules, for nodes that read it and nodes that do not. */
+/* rules_test.c - Encode the history of the rules, for nodes that read it and nodes that do
+ * not. */
 #include "proto/seats.h"
 
 #include <setjmp.h>

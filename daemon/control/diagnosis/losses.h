@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* losses.h - Report the rolls, income and offices that a recovery could not bring back.
  *
- * No other node holds a voter roll or the amounts of HQ's income, and only HQ holds the names of a
- * chapter's officers.  The reports are made from what the store holds, so each ends once the data
- * is back.  alarms.c and notices.c call this module for "status". */
+ * No other node holds a voter roll or the amounts of HQ's income, and only HQ holds the names
+ * of a chapter's officers.  The reports are made from what the store holds, so each ends once
+ * the data is back.  alarms.c and notices.c call this module for "status". */
 #ifndef CHAPTERD_CONTROL_DIAGNOSIS_LOSSES_H
 #define CHAPTERD_CONTROL_DIAGNOSIS_LOSSES_H
 

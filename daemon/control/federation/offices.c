@@ -10,14 +10,15 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
-#include "proto/words.h"
 
 #include <stdio.h>
 
 #define LISTER "chapterctl offices list --all"
+#define OVERLAPS_MAX 20 /* listed in a reply */
 #define WARNING_SIZE (HOLDER_TEXT_MAX + 512)
 
-/* overlaps is NULL in a list, and otherwise holds the ids of the terms that overlap this one. */
+/* overlaps is NULL in a list, and otherwise holds the ids of the terms that overlap this
+ * one. */
 static void write_office(struct mp_writer *writer, const char *chapter,
                          const struct office *office, const struct listing *overlaps)
 {
@@ -120,20 +121,16 @@ static void write_warning(struct mp_writer *writer, const struct office *other, 
     char begins[DATE_TEXT_SIZE];
     char ends[DATE_TEXT_SIZE];
     char id[UUID_TEXT_SIZE];
-    char more[64] = "";
 
     uuid_format(other->id, id);
-    if (count > 1)
-        (void)snprintf(more, sizeof more, " and %zu other %s", count - 1,
-                       words_plural(count - 1, "term", "terms"));
     (void)snprintf(
         text, sizeof text,
         "this term overlaps the term of %.*s (%s to %s)%s in the same seat. Your "
         "change is saved. If the seat has only one holder at a time, end the earlier "
         "term: chapterctl offices end ID --on DATE. The other term has the id %s.",
         (int)holder.size, (const char *)holder.data, date_format(other->begins, begins),
-        other->ends == OFFICE_OPEN_END ? "no end date" : date_format(other->ends, ends), more,
-        id);
+        other->ends == OFFICE_OPEN_END ? "no end date" : date_format(other->ends, ends),
+        count > 1 ? " and others" : "", id);
     mp_write_key_text(writer, "warning", text);
 }
 
@@ -141,24 +138,26 @@ static void write_warning(struct mp_writer *writer, const struct office *other, 
 static enum status put(struct request *request, const struct office *office,
                        struct mp_writer *writer)
 {
-    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
     CLEANUP(listing_done) struct listing overlaps = { 0 };
-    const struct office *other = NULL;
-    const enum status status = offices_load(request->node, request->node->feeds->own, &offices);
+    struct typed_records records =
+        typed_records_of(request->node, request->node->feeds->own, RECORD_OFFICE);
+    struct office named = { .ends = OFFICE_OPEN_END };
+    struct office other;
+    struct change record;
 
-    if (status != OK)
-        return status;
     listing_init(&overlaps);
-    for (size_t i = 0; i < offices.count; i++)
-        if (offices_overlap(office, &offices.list[i])) {
-            other = &offices.list[i];
-            value_write_uuid(listing_add(&overlaps), other->id);
-        }
+    while (overlaps.count < OVERLAPS_MAX && typed_records_next(&records, &record)) {
+        if (!office_read(&record, &other) || !offices_overlap(office, &other))
+            continue;
+        if (overlaps.count == 0 || other.ends > named.ends)
+            named = other;
+        value_write_uuid(listing_add(&overlaps), other.id);
+    }
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "office");
     write_office(writer, request->node->self->code, office, &overlaps);
-    if (other != NULL)
-        write_warning(writer, other, overlaps.count);
+    if (overlaps.count != 0)
+        write_warning(writer, &named, overlaps.count);
     mp_map_end(writer, map);
     return form_written(request, offices_put(request->node, office));
 }
