@@ -7,6 +7,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/membership.h"
 #include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
@@ -53,10 +54,9 @@ struct due_members {
 
 int32_t lapse_grace_days(const struct node *node)
 {
-    const struct node_config *config = &node->self->config;
-    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
+    int32_t days;
 
-    return text[0] == '\0' ? LAPSE_NO_GRACE : (int32_t)strtol(text, NULL, 10);
+    return membership_grace(node, &days) ? days : LAPSE_NO_GRACE;
 }
 
 /* --- reading the members ------------------------------------------------------------------ */

@@ -3,14 +3,31 @@
 #include "daemon/own/membership.h"
 #include "daemon/own/fields.h"
 #include "daemon/records/today.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
 #include "proto/date.h"
+
+#include <stdlib.h>
+
+bool membership_grace(const struct node *node, int32_t *out_days)
+{
+    const struct node_config *config = &node->self->config;
+    const char *text = config->setting != NULL ? config->setting("lapse_after_days") : "";
+
+    if (text[0] == '\0')
+        return false;
+    *out_days = (int32_t)strtol(text, NULL, 10);
+    return true;
+}
 
 struct membership_dates membership_dates(struct node *node)
 {
     const int32_t begun = today_begun(node);
+    int32_t grace_days = 0;
 
+    (void)membership_grace(node, &grace_days);
     return (struct membership_dates){ .today = begun,
-                                      .ended_before = begun,
+                                      .ended_before = begun - grace_days,
                                       .by_clock = today_by_clock(),
                                       .certain = today_trusted(node) != 0 };
 }

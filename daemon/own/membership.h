@@ -43,6 +43,9 @@ enum membership_warning {
     WARNING_COUNT
 };
 
+/* Get the days for which an expired member stays active.  Return false if the chapter has not
+ * set lapse_after_days. */
+bool membership_grace(const struct node *node, int32_t *out_days);
 struct membership_dates membership_dates(struct node *node);
 /* Return the status that the member has after the change. */
 enum member_status membership_status(const struct membership_change *change,

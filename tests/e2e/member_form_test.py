@@ -2,30 +2,26 @@
 """The web UI's member form in a real browser: renewals, warnings, and two people editing."""
 
 from browser import MISSING, Browser, start_driver
-from dated import Dated
 from federation import check, main
+from membership_test import Founded
 from page_server import page_of
 from skips import skip_all
 
 
-def set_date(driver, field, date):
-    """Typing into a date field depends on the browser's language."""
-    driver.execute_script("document.getElementById(arguments[0]).value = arguments[1]",
-                          "field-" + field, date)
-
-
 def test_member_form():
-    with Dated() as f, start_driver() as driver, page_of(f.hq) as page:
+    with Founded() as f, start_driver() as driver, page_of(f.hq) as page:
         ann = f.hq.add(name="Ann Bee", city="Paris", status="lapsed", expires="2030-01-31")["id"]
         browser = Browser(driver, page)
+        browser.press("Members")
         browser.type("#search", "Ann")
         browser.press("Ann Bee", ".people a")
         browser.press("Change")
         browser.type("#field-city", "Lyon")
-        set_date(driver, "expires", "2032-01-31")
+        browser.choose("#field-expires", "2032-01-31")
         f.hq.ctl("members", "edit", ann, "city=Nice", "phone=123")
         browser.press("Save")
-        browser.sees("[role=alert]", "someone else has changed “City” to “Nice”")
+        alert = browser.sees("[role=alert]", "someone else has changed").text
+        check("City" in alert and "Nice" in alert, alert)
         check(f.hq.ask("members.get", id=ann)["member"]["city"] == "Nice", "nothing was saved")
         browser.press("Save")
         browser.sees("#message", "the membership is now: Active")
@@ -35,7 +31,7 @@ def test_member_form():
         browser.press("Members")
         browser.press("Add a member")
         browser.type("#field-name", "BEE Ann")
-        set_date(driver, "joined", "2031-09-01")
+        browser.choose("#field-joined", "2031-09-01")
         browser.sees("#field-name").send_keys("\n")
         browser.sees("#message", "is in the future")
         browser.sees("#message a", "Ann Bee")

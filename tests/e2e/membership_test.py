@@ -4,6 +4,7 @@ duplicates, and edits that expect a value."""
 
 import json
 import os
+from unittest import mock
 
 from dated import Dated
 from federation import HEARD, check, main, wait_until
@@ -20,6 +21,15 @@ CASES = [("lapsed", FUTURE, None, "active"), ("lapsed", TODAY, None, "active"),
          ("suspended", YESTERDAY, None, "suspended"), ("left", FUTURE, None, "left"),
          ("pending", FUTURE, None, "pending"), ("active", YESTERDAY, None, "lapsed"),
          ("active", TODAY, None, "active")]
+
+
+class Founded(Dated):
+    """Created under the test's clock, so that an HQ without chapters trusts its date."""
+
+    def daemon(self, *args, **options):
+        clock = dict(word.split("=", 1) for word in self.run_under(self.hq)[1:])
+        with mock.patch.dict(os.environ, clock):
+            return super().daemon(*args, **options)
 
 
 def add(node, **fields):
@@ -60,7 +70,7 @@ def check_cases(node, ids, way):
 
 
 def test_every_way_of_writing_agrees():
-    with Dated() as f:
+    with Founded() as f:
         changes = [{"expires": expires, **({"status": status} if status else {})}
                    for _, expires, status, _ in CASES]
         ids = add_cases(f.hq, "Edit")
@@ -101,7 +111,7 @@ def test_every_way_of_writing_agrees():
 
 
 def test_undo_and_restore_are_exact():
-    with Dated() as f:
+    with Founded() as f:
         # The rule would reactivate the first when the date goes back, and lapse the second.
         ann = add(f.hq, name="Ann", status="lapsed", expires=FUTURE)
         bob = add(f.hq, name="Bob", status="active", expires=PAST)
@@ -116,7 +126,7 @@ def test_undo_and_restore_are_exact():
 
 
 def test_reviews_and_filling():
-    with Dated() as f:
+    with Founded() as f:
         ann = add(f.hq, name="Ann Bee", email="a@x.org", status="lapsed", expires=PAST)
         bob = add(f.hq, name="Bob Cox", email="b@x.org", status="suspended", expires=FUTURE)
         f.hq.ctl("import", write(f, "name,email,expires", "Eve Fox,a@x.org," + FUTURE,
@@ -133,7 +143,7 @@ def test_reviews_and_filling():
 
 
 def test_renew():
-    with Dated() as f:
+    with Founded() as f:
         for fields, options, until, status in [
                 ({"expires": "2031-12-31"}, [], "2032-12-31", "active"),
                 ({"expires": TODAY}, ["--years", "3"], "2034-06-20", "active"),
@@ -174,8 +184,22 @@ def test_renew():
         check(f.hq.json("members", "renew", late)[0]["expires"] == "2033-06-20", "a new renewal")
 
 
+def test_grace_period():
+    with Founded() as f:
+        f.hq.stop()
+        with open(os.path.join(f.hq.dir, "chapterd.conf"), "a") as file:
+            file.write("lapse_after_days = 30\n")
+        f.hq.start()
+        path = write(f, "name,expires", "Within,2031-05-21", "Beyond,2031-05-20")
+        f.hq.ctl("import", path, "--apply")
+        within, beyond = f.hq.json("members", "list")
+        check((within["status"], beyond["status"]) == ("active", "lapsed"), (within, beyond))
+        renewed = f.hq.json("members", "renew", within["id"], beyond["id"])
+        check([x["expires"] for x in renewed] == ["2032-05-21", "2032-06-20"], renewed)
+
+
 def test_a_wrong_clock_ends_and_renews_nothing():
-    with Dated() as f:
+    with Founded() as f:
         ann = add(f.hq, name="Ann", expires=FUTURE)
         f.set_wrong("hq", 3 * 365 * 86400)
         f.hq.ctl("members", "edit", ann, "expires=2032-12-31")
@@ -190,7 +214,7 @@ def test_expires_before_and_transfers():
         _, out, error = node.ctl("--json", "members", "list", "--expires-before", FUTURE, *options)
         return sorted(member.get("name", "") for member in json.loads(out)), error
 
-    with Dated() as f:
+    with Founded() as f:
         fr = f.join("fr")
         add(fr, name="Soon", expires="2032-01-30", country="FR", joined="2031-09-01")
         add(fr, name="Gone", expires=PAST, status="lapsed")
@@ -213,7 +237,7 @@ def test_expires_before_and_transfers():
 
 
 def test_warnings():
-    with Dated() as f:
+    with Founded() as f:
         _, out, error = f.hq.ctl("members", "add", "name=Odile", "joined=2031-06-21")
         check('"joined"' in error and "is counted" in flat(error), error)
         check(f.hq.ask("counts")["memberships"] == 1, "she counts")
@@ -230,12 +254,13 @@ def test_warnings():
         warnings = f.hq.json("import", path)["warnings"]
         check([(x["code"], x["line"]) for x in warnings] == [("joins-later", 3)], warnings)
         with page_of(f.hq) as page, open(path, "rb") as file:
+            page.enter()
             preview = page.send_list(file.read())[1]
             check("joins-later" in [x["code"] for x in preview["notices"]], preview)
 
 
 def test_duplicates():
-    with Dated() as f:
+    with Founded() as f:
         f.hq.apply({"op": "put", "fields": {"name": "Person %d" % i}} for i in range(6000))
         zoe = add(f.hq, name="Zoé Petit", email="zoe@example.org", external_id="7")
         for fields, field in [(["name=PETIT, Zoe"], "name"),
@@ -252,7 +277,7 @@ def test_duplicates():
 
 
 def test_expect():
-    with Dated() as f:
+    with Founded() as f:
         ann = add(f.hq, name="Ann", city="Paris", notes="private")
         f.hq.ctl("members", "edit", ann, "city=Nice", "--expect", "city=Paris",
                  "--expect", "notes=private", "--expect", "phone=")
@@ -273,5 +298,6 @@ def test_expect():
 
 if __name__ == "__main__":
     main(test_every_way_of_writing_agrees, test_undo_and_restore_are_exact,
-         test_reviews_and_filling, test_renew, test_a_wrong_clock_ends_and_renews_nothing,
-         test_expires_before_and_transfers, test_warnings, test_duplicates, test_expect)
+         test_reviews_and_filling, test_renew, test_grace_period,
+         test_a_wrong_clock_ends_and_renews_nothing, test_expires_before_and_transfers,
+         test_warnings, test_duplicates, test_expect)

@@ -58,6 +58,14 @@ static void changes_of_one(void)
     CHECK(!chapterd_is_true(chapterd_get(result, "ok")) && *text_of(result, "error") != '\0');
     chapterd_changes_free(changes);
 
+    changes = chapterd_changes_new();
+    chapterd_put_if(changes, ID, (const char *const[]){ "country", "BE", NULL },
+                    (const char *const[]){ "phone", NULL, "country", "FR", NULL });
+    CHECK(chapterd_apply(client, changes, &answer) == CHAPTERD_OK);
+    result = chapterd_first(chapterd_get(answer, "results"));
+    CHECK(strcmp(text_of(chapterd_get(result, "conflict"), "value"), "LU") == 0);
+    chapterd_changes_free(changes);
+
     CHECK(chapterd_members(client,
                            (const char *const[]){ "search", "zoé", "country", "LU", NULL },
                            NULL, &answer) == CHAPTERD_OK);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* form.js - a new member, or changes to one: only what was changed is sent, so that what others
  * change meanwhile stays.  The daemon refuses a change to a field that someone else has changed. */
-import { busy, button, el, fill, replace } from "./dom.js";
+import { busy, button, el, fill, fillText, replace } from "./dom.js";
 import { fieldName, fieldsOf, fieldValue, kinds, statuses } from "./fields.js";
 import { _, countries } from "./language.js";
 import { say, trouble } from "./message.js";
@@ -60,8 +60,9 @@ function changesOf(form, member) {
 function explainConflict(member, { field, value }) {
     member[field] = value;
     return new Problem(409, {
-        error: fill(_("Nothing was saved, because someone else has changed “{field}” to “{value}”."),
-                    { field: fieldName(field), value: value === null ? "" : fieldValue(field, value) }),
+        error: fillText(_("Nothing was saved, because someone else has changed “{field}” to “{value}”."),
+                        { field: fieldName(field),
+                          value: value === null ? "" : fieldValue(field, value) }),
         remedy: _("To replace that value with yours, save again. To keep it, cancel."),
     });
 }
