@@ -216,6 +216,7 @@ static enum status begin_purge(struct node *node)
 struct erasure_state erase_read_state(struct slice value)
 {
     struct erasure_state state = { .office = mp_map_get(value, "office").size != 0,
+                                   .nameless = mp_map_get(value, "nameless").size != 0,
                                    .earlier = mp_map_get(value, "earlier").size != 0 };
 
     (void)mp_map_get_uint(value, "purge", &state.purge);
@@ -232,6 +233,8 @@ enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
     const size_t map = mp_map_begin(&writer);
     if (state->earlier)
         mp_write_key_bool(&writer, "earlier", true);
+    if (state->nameless)
+        mp_write_key_bool(&writer, "nameless", true);
     if (state->office)
         mp_write_key_bool(&writer, "office", true);
     if (state->purge != 0)
@@ -342,6 +345,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
     if ((status = begin_purge(node)) != OK ||
         (status = note_version(node, id, scratch->old, "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
+        (status = store_delete_offered(&node->turn->txn, id)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
         (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
         return status;

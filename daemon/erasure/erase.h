@@ -65,6 +65,7 @@ enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE]) M
 struct erasure_state {
     uint64_t purge; /* the nodes have yet to confirm their purges up to here; 0: they have */
     bool office;    /* the chapter has an office under the person's name */
+    bool nameless;  /* the chapter has offices, and no name to compare with their holders */
     bool earlier;   /* the member came from a chapter that no arrival names */
 };
 

@@ -46,7 +46,7 @@ static enum status recall(struct node *node, const struct change *record, const 
 static enum status update_state(struct node *node, const uint8_t record[ID_SIZE],
                                 struct erasure_state was)
 {
-    struct erasure_state now = { .purge = was.purge };
+    struct erasure_state now = was;
     struct erase_report report;
     enum status status;
 
@@ -59,8 +59,8 @@ static enum status update_state(struct node *node, const uint8_t record[ID_SIZE]
         return status;
     else
         now.purge = 0;
-    now.earlier |= was.earlier;
-    if (now.purge == was.purge && now.office == was.office && now.earlier == was.earlier)
+    if (now.purge == was.purge && now.office == was.office && now.nameless == was.nameless &&
+        now.earlier == was.earlier)
         return OK;
     status = erase_put_state(node, record, &now);
     return status == TOO_LARGE ? OK : status;
@@ -80,7 +80,9 @@ static enum status look_at_erasure(struct node *node, const struct change *recor
         node->pending_work->erasures_known = false;
         return recall(node, record, key);
     }
-    return state.purge != 0 || state.office ? update_state(node, record->id, state) : OK;
+    return state.purge != 0 || state.office || state.nameless
+               ? update_state(node, record->id, state)
+               : OK;
 }
 
 /* R24.14: only the feed of the chapter that received the member counts.  A person who is a member

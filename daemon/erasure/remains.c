@@ -75,8 +75,7 @@ static enum status get_fact(struct node *node, const uint8_t record[ID_SIZE], co
 
 /* --- offices ------------------------------------------------------------------------------ */
 
-/* Advance to the next office held under a name of the erased member.  Returns NOT_FOUND after the
- * last one. */
+/* Get the next office held under a name of the erased member, or return NOT_FOUND. */
 static enum status next_office(struct typed_records *records, const uint8_t record[ID_SIZE],
                                struct office *out_office)
 {
@@ -93,19 +92,58 @@ static enum status next_office(struct typed_records *records, const uint8_t reco
     return status;
 }
 
+/* Check whether this chapter has offices but cannot compare their holders, because the member's
+ * history had expired before the erasure. */
+static enum status is_nameless(struct node *node, const uint8_t record[ID_SIZE],
+                               bool *out_nameless)
+{
+    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_OFFICE);
+    char key[META_NAME_SIZE];
+    char prefix[META_NAME_SIZE];
+    struct change office;
+    struct slice value;
+    const enum status status = store_next_meta(
+        &node->turn->txn, erased_fact(record, FACT_NAME, prefix), "", key, &value);
+
+    *out_nameless = status == NOT_FOUND && typed_records_next(&records, &office);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static void add_nameless(const struct search *search, const char *chapter)
+{
+    char remedy[COMMAND_SIZE];
+
+    (void)snprintf(remedy, sizeof remedy,
+                   "chapterctl offices list --all   (run this at %s, and look for the name)",
+                   chapter);
+    add(search,
+        (struct remain){ .kind = "unchecked_offices",
+                         .chapter = chapter,
+                         .in_nodes = true,
+                         .remedy = remedy },
+        "%s no longer knew this person's name, so it could not check whether they held an "
+        "office.",
+        chapter);
+}
+
 /* A chapter sees the holders of its own and of HQ's offices.  HQ sees all holders. */
 static enum status find_offices(const struct search *search)
 {
     struct node *node = search->node;
     size_t count = 0;
+    bool nameless = false;
+    enum status status = is_nameless(node, search->record, &nameless);
 
+    if (status != OK)
+        return status;
+    if (nameless && search->report->history_purged)
+        add_nameless(search, search->here.chapter);
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
         const char *chapter = node->feeds->list[feed]->replica.feed.origin;
         struct typed_records records = typed_records_of(node, feed, RECORD_OFFICE);
         char remedy[COMMAND_SIZE];
         char date[DATE_TEXT_SIZE];
         struct office office;
-        enum status status = OK;
 
         while (count < OFFICES_MAX &&
                (status = next_office(&records, search->record, &office)) == OK) {
@@ -133,16 +171,19 @@ enum status remains_for_later_chapter(struct node *node, const uint8_t record[ID
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_OFFICE);
     struct office office;
-    const enum status status = next_office(&records, record, &office);
+    enum status status = next_office(&records, record, &office);
     uint8_t id[ID_SIZE];
     struct change arrival;
 
     if (status != OK && status != NOT_FOUND)
         return status;
     state->office = status == OK;
+    if ((status = is_nameless(node, record, &state->nameless)) != OK)
+        return status;
     memcpy(id, record, ID_SIZE);
     typed_records_mark_id(RECORD_ARRIVAL, id);
-    return typed_records_get(node, node->feeds->own, RECORD_ARRIVAL, id, &arrival)
+    return state->earlier ||
+                   typed_records_get(node, node->feeds->own, RECORD_ARRIVAL, id, &arrival)
                ? OK
                : get_fact(node, record, FACT_ARRIVED, &state->earlier);
 }
@@ -271,6 +312,8 @@ static void add_erased(const struct search *search, const struct trail_stop *for
         add(search, remain, "The former chapter %s has an office under this person's name.",
             code);
     }
+    if (state.nameless)
+        add_nameless(search, code);
     if (strcmp(code, search->here.chapter) != 0)
         add(search,
             (struct remain){ .kind = "files",
@@ -476,7 +519,7 @@ static enum status find_untracked(const struct search *search)
     add(search,
         (struct remain){ .kind = "files",
                          .remedy = "Delete the person from your files, and replace older "
-                                   "backups. Ask HQ to do the same." },
+                                   "backups. Ask the other nodes to do the same." },
         "Spreadsheets, rejects files, exports, database dumps and backups, here and at other "
         "nodes, may hold this person. chapterd cannot change them.");
     return OK;

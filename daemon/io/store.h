@@ -414,6 +414,8 @@ enum status store_get_offered(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               struct store_offered *out) MUST_CHECK;
 enum status store_put_offered(struct store_txn *txn, const uint8_t id[ID_SIZE],
                               const struct store_offered *offered) MUST_CHECK;
+/* Return OK even if the id is absent. */
+enum status store_delete_offered(struct store_txn *txn, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Delete up to `max` of these entries. *out_more says whether any may remain. */
 enum status store_forget_offered(struct store_txn *txn, size_t max, bool *out_more) MUST_CHECK;
 

@@ -246,10 +246,12 @@ static enum status tells_of_erased(struct node *node, const struct review *revie
                    { "external_id", ERASED_EXTERNAL_ID },
                    { "name", ERASED_NAME } };
     enum erased_how erased = ERASED_NOT;
-    enum status status = OK;
     bool told_apart = false;
+    enum status status;
 
-    if (review->has_member)
+    /* A restored queue may have the row from which the erased member was added. */
+    status = erased_find(node, ERASED_ID, slice_of(review->id, ID_SIZE), &erased);
+    if (status == OK && erased == ERASED_NOT && review->has_member)
         status = erased_find(node, ERASED_ID, slice_of(review->member, ID_SIZE), &erased);
     for (size_t i = 0; i < sizeof traits / sizeof traits[0]; i++) {
         struct slice text;

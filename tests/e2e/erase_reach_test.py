@@ -98,11 +98,14 @@ def test_a_chapter_is_restored():
         fr.ctl("import", "undo", "1")
         check(not members(fr), "undoing that undo would bring her back")
         fr.ask("review.add", ops=[{"fields": CANARY, "reason": "unclear"}])
+        fr.ask("review.add", ops=[{"fields": {"name": "Later Quennevat"}, "reason": "unclear"}])
         spared = fr.add(name="Only Removed", email="spared@example.org")["id"]
         fr.ctl("members", "remove", spared, "--confirm")
         moved = fr.add(name="Marc Quennevat", email="m.quennevat@example.org")["id"]
         at_hq = transfer(fr, f.hq, moved)
         backup = back_up(f, fr, "fr.backup")
+        (row,) = [x["id"] for x in fr.ask("review.list")["reviews"] if "email" not in x["fields"]]
+        report(fr, fr.ask("review.answer", id=row, answer="new")["member"])
         report(fr, removed)
         check(when_done(f.hq, at_hq)["clean"] and when_done(fr, removed)["clean"], "erased")
         check(not holders(f, removed, moved, at_hq), holders(f, removed, moved, at_hq))
@@ -220,6 +223,22 @@ def test_what_remains():
         check(not holders(f, member) + holders(f, word=b"UENNEVAT"), holders(f, member))
 
 
+def test_the_former_history_has_expired():
+    """The former chapter still erases the id, and says that it cannot check its offices."""
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        f.agree()
+        first = fr.add(**CANARY)["id"]
+        fr.ctl("offices", "add", "seat=chair", "holder=" + CANARY["name"])
+        second = transfer(fr, hq, first)
+        f.pass_to("2032-09-10 12:00")
+        wait_until(lambda: fr.ask("compact") and not files_hold(fr, b"quennevat@"), CLEARED,
+                   "the history expires", 0.1)
+        result = when_done(hq, second)
+        check(not result["clean"] and remains(result, "unchecked_offices"), result)
+        check(not holders(f, first, second, word=b"quennevat@"), "an id is left")
+
+
 def test_a_former_chapter_of_an_older_version():
     former = os.environ.get("CHAPTERD_FORMER")
     if not former:
@@ -248,4 +267,5 @@ def test_a_former_chapter_of_an_older_version():
 
 if __name__ == "__main__":
     main(test_a_chapter_is_restored, test_hq_is_restored_alone, test_a_chain_of_transfers,
-         test_what_remains, test_a_former_chapter_of_an_older_version)
+         test_what_remains, test_the_former_history_has_expired,
+         test_a_former_chapter_of_an_older_version)

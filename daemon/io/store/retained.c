@@ -149,6 +149,11 @@ enum status store_put_offered(struct store_txn *txn, const uint8_t id[ID_SIZE],
     return table_put(txn, TABLE_OFFERED, slice_of(id, ID_SIZE), slice_of(value, sizeof value));
 }
 
+enum status store_delete_offered(struct store_txn *txn, const uint8_t id[ID_SIZE])
+{
+    return table_delete(txn, TABLE_OFFERED, slice_of(id, ID_SIZE));
+}
+
 enum status store_forget_offered(struct store_txn *txn, size_t max, bool *out_more)
 {
     for (size_t i = 0; i < max; i++) {
