@@ -1,0 +1,275 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Random membership operations over three years, compared with membership_model.py.
+
+Two chapters get the same kinds of operations.  One has a grace period, and either may be switched
+off for weeks.  CHAPTERD_MODEL_SEEDS=FIRST-LAST runs other seeds."""
+
+import collections
+import datetime
+import math
+import os
+import random
+from fractions import Fraction
+
+from control import rows
+from dated import Dated
+from federation import HEARD, check, main, wait_until
+from membership_model import DAY, KINDS, Chapter, Member
+
+START = datetime.date(2031, 6, 20)
+END = datetime.date(2034, 6, 20)
+GRACE_DAYS = {"fr": None, "lu": 20}
+SITUATIONS = ("lapse", "confirmed lapse", "renewal of a lapsed member", "expired members counted",
+              "late tally", "roll", "changed rate", "withdrawn date")
+
+
+def equal(what, found, wanted):
+    check(found == wanted, "%s: %r, but the model has %r" % (what, found, wanted))
+
+
+class Run:
+    def __init__(self, federation, seed):
+        self.f = federation
+        self.random = random.Random(seed)
+        self.today = START
+        self.models = {code: Chapter(START, days) for code, days in GRACE_DAYS.items()}
+        self.declared = {}  # date -> {"for": purpose, "rates": {kind: cents}}
+        self.unclosed = {}  # date -> {chapter: Tally}
+        self.totals = {}  # closed date -> memberships
+        self.seen = collections.Counter()
+        self.names = 0
+        for code, days in GRACE_DAYS.items():
+            node = federation.join(code, start=False)
+            if days is not None:
+                with open(node.dir + ".conf", "w") as file:
+                    file.write("lapse_after_days = %d\n" % days)
+                node.options = ["--config", file.name]
+            node.start().wait_roster()
+
+    # Operations on members.  Each changes the daemon and the model.
+
+    def some(self, model, most, *statuses):
+        keys = [key for key, m in model.members.items() if not statuses or m.status in statuses]
+        return self.random.sample(keys, min(len(keys), self.random.randint(1, most)))
+
+    def expiry(self):
+        """Return a date on or near a boundary more often than chance would."""
+        later = self.today + self.random.randint(0, 400) * DAY
+        return self.random.choice([
+            later, later.replace(day=1), later.replace(day=1) - DAY, self.today, self.today - DAY,
+            later.replace(month=12, day=31), later.replace(month=12, day=31)])
+
+    def add(self, node, model, count=None):
+        shared = self.random.choice([None, self.expiry()])
+        members = []
+        for _ in range(count or self.random.randint(1, 9)):
+            self.names += 1
+            members.append(Member(
+                "Member %d" % self.names, "m%d@example.org" % self.names,
+                self.random.choices(KINDS, [8, 1, 1])[0],
+                self.random.choices(["active", "pending"], [9, 1])[0],
+                shared or self.random.choice([None, self.expiry(), self.expiry()]), self.today))
+        results = node.ask("members.apply", ops=[{"op": "put", "fields": {
+            "name": m.name, "email": m.email, "kind": m.kind, "status": m.status,
+            **({"expires": str(m.expires)} if m.expires else {})}} for m in members])["results"]
+        check(all(result["ok"] for result in results), results)
+        listed = {m["name"]: m["id"] for m in node.json("members", "list", "--chapter", node.code)}
+        model.members.update({listed[m.name]: m for m in members})
+
+    def edit(self, node, model):
+        for key in self.some(model, 3):
+            field, value = self.random.choice([
+                ("expires", self.expiry()), ("kind", self.random.choice(KINDS)),
+                ("status", self.random.choice(["active", "suspended", "lapsed"]))])
+            node.ctl("members", "edit", key, "%s=%s" % (field, value))
+            model.edit(key, **{field: value})
+
+    def renew(self, node, model):
+        until = datetime.date(self.today.year + 2, 12, 31)
+        keys = [key for key in self.some(model, 8, "active", "lapsed")
+                if model.members[key].expires]
+        if keys:
+            node.ctl("members", "renew", *keys, "--until", str(until))
+        for key in keys:
+            model.edit(key, expires=until)
+
+    def renew_by_import(self, node, model):
+        until = self.today + self.random.randint(0, 400) * DAY
+        path = os.path.join(self.f.dir, "paid.csv")
+        with open(path, "w") as file:
+            file.write("name,email,expires\n")
+            for key in self.some(model, 8):
+                file.write("%s,%s,%s\n" % (model.members[key].name, model.members[key].email, until))
+                model.edit(key, expires=until)
+        node.ctl("import", path, "--apply")
+
+    def remove(self, node, model):
+        key, = self.some(model, 1)
+        node.ctl("members", "remove", key)
+        if self.random.random() < 0.3:
+            node.ctl("members", "restore", key)
+            model.members[key].updated = self.today
+        else:
+            del model.members[key]
+
+    def confirm_lapses(self, node, model):
+        node.ctl("members", "lapse", "--confirm")
+        model.lapse(confirmed=True)
+
+    # Operations at HQ.
+
+    def set_rates(self, date):
+        rates = {kind: self.random.randint(-500, 500000) for kind in KINDS}
+        self.declared[date]["rates"] = rates
+        self.f.hq.ctl("days", "declare", str(date), "--for", self.declared[date]["for"],
+                      "--currency", "EUR",
+                      *("--rate=%s=%.2f" % (kind, cents / 100) for kind, cents in rates.items()))
+
+    def plan_dates(self):
+        """Change the calendar.  All nodes run, so that each chapter knows the dates in time."""
+        date = self.today + self.random.randint(8, 90) * DAY
+        date = self.random.choice([date, (date + 31 * DAY).replace(day=1)])
+        if date not in self.declared:
+            self.declared[date] = {"for": self.random.choice(["dues", "election"])}
+            self.set_rates(date)
+        coming = [date for date in self.declared if date > self.today]
+        if self.random.random() < 0.2:
+            date = self.random.choice(coming)
+            self.f.hq.ctl("days", "withdraw", str(date))
+            del self.declared[date]
+            self.seen["withdrawn date"] += 1
+
+    # Comparisons.
+
+    def compare_members(self, node, model):
+        def state(members):
+            return sorted((m["name"], m["kind"], m["status"], m.get("expires")) for m in members)
+
+        found = state(rows(node.control, chapter=node.code))
+        wanted = state({**vars(m), "expires": m.expires and str(m.expires)}
+                       for m in model.members.values())
+        equal("members of %s on %s" % (node.code, self.today),
+              [m for m in found if m not in wanted], [m for m in wanted if m not in found])
+
+    def compare_counts(self):
+        wanted = collections.Counter(
+            m.kind for model in self.models.values() for m in model.active().values())
+        for node in self.f.running():
+            counts = node.ask("counts")
+            equal("counts at %s on %s" % (node.code, self.today),
+                  [counts[kind + "s"] for kind in KINDS], [wanted[kind] for kind in KINDS])
+
+    def close(self, date, tallies):
+        day = self.f.signed(str(date))
+        for row in day["chapters"]:
+            if row["chapter"] in tallies:
+                tally = tallies[row["chapter"]]
+                equal("tally of %s for %s" % (row["chapter"], date),
+                      [[row[kind + "s"] for kind in KINDS], row["lapses_waiting"]],
+                      [[tally.kinds[kind] for kind in KINDS], tally.expired])
+        if date in self.declared and self.random.random() < 0.3:
+            self.set_rates(date)
+            self.seen["changed rate"] += 1
+        self.f.hq.ask("days.close", date=str(date))
+        self.totals[date] = sum(len(tally.roll) for tally in tallies.values())
+        if date in self.declared:
+            self.f.agree()
+            self.compare_dues(date, tallies)
+            if self.declared[date]["for"] == "election":
+                self.compare_election(date, tallies)
+
+    def compare_dues(self, date, tallies):
+        rates = self.declared[date]["rates"]
+        wanted = {code: sum(tally.kinds[kind] * rates[kind] for kind in KINDS)
+                  for code, tally in tallies.items()}
+        node = self.random.choice(self.f.running())
+        dues = node.json("dues", str(date))
+        equal("dues for %s" % date, {row["chapter"]: row["amount"] for row in dues["rows"]},
+              wanted)
+        equal("total dues for %s" % date, dues["total"], sum(wanted.values()))
+        equal("warning about expired members for %s" % date,
+              "expired" in "".join(node.ctl("dues", str(date))[1:]),
+              any(tally.expired for tally in tallies.values()))
+
+    def compare_election(self, date, tallies):
+        share = self.random.choice(["1/3", "2/3", "1/2"])
+        individuals = sum(tally.kinds["individual"] for tally in tallies.values())
+        equal("quorum of %s for %s" % (share, date),
+              self.f.hq.json("roll", "quorum", str(date), share)["quorum"],
+              math.ceil(individuals * Fraction(share)))
+        for code, tally in tallies.items():
+            roll = self.f.nodes[code].json("roll", "export", str(date))
+            equal("size of the roll of %s for %s" % (code, date), len(roll), len(tally.roll))
+            equal("roll of %s for %s" % (code, date), {row["id"] for row in roll if "name" in row},
+                  tally.roll & self.models[code].members.keys())
+        self.seen["roll"] += 1
+
+    # The course of the run.
+
+    def pass_days(self, days):
+        for _ in range(days):
+            self.today += DAY
+            for model in self.models.values():
+                model.next_day()
+            if self.today.day == 1 or self.today in self.declared:
+                self.unclosed[self.today] = {code: m.tally() for code, m in self.models.items()}
+                self.seen["late tally"] += len(self.f.running()) < len(self.f.nodes)
+        self.f.pass_to("%s 12:00" % self.today)
+
+    def work_at(self, node, model):
+        # The daily job may sleep for an hour of real time, so start it by hand.
+        wait_until(lambda: node.ctl("members", "lapse", check=False)[0] in (0, 4), HEARD,
+                   node.code + " trusts its clock")
+        self.compare_members(node, model)
+        operations = [self.add, self.edit, self.renew, self.renew_by_import, self.remove,
+                      self.confirm_lapses]
+        for operation in self.random.choices(operations, [4, 3, 2, 2, 2, 1], k=2):
+            operation(node, model)
+            self.compare_members(node, model)
+
+    def step(self):
+        chapters = [self.f.nodes[code] for code in self.models]
+        self.pass_days(self.random.choice([1, 2, 10, 25, 35, 39]))
+        for node in chapters:
+            if not node.running() and (self.random.random() < 0.5 or self.today >= END):
+                node.start()
+        if all(node.running() for node in chapters):
+            for date in sorted(self.unclosed):
+                self.close(date, self.unclosed.pop(date))
+            self.plan_dates()
+        for node in chapters:
+            if node.running():
+                self.work_at(node, self.models[node.code])
+        self.f.agree()
+        if all(node.running() for node in chapters):
+            self.compare_counts()
+            if self.random.random() < 0.2:
+                self.random.choice(chapters).kill()
+
+    def run(self):
+        for code, model in self.models.items():
+            self.f.nodes[code].ctl("members", "lapse")
+            self.add(self.f.nodes[code], model, 40)
+        while self.today < END or self.unclosed:
+            self.step()
+        for date, total in self.totals.items():
+            equal("final total for %s" % date,
+                  self.f.hq.ask("days.show", date=str(date))["memberships"], total)
+        self.f.verify_all()
+        self.f.check_logs()
+        return sum((model.seen for model in self.models.values()), self.seen)
+
+
+def test_three_years():
+    first, last = map(int, os.environ.get("CHAPTERD_MODEL_SEEDS", "1-1").split("-"))
+    seen = collections.Counter()
+    for seed in range(first, last + 1):
+        print("seed", seed, flush=True)
+        with Dated(begins="%s 12:00" % START) as federation:
+            seen += Run(federation, seed).run()
+    print(dict(seen))
+    equal("situations that never occurred", [name for name in SITUATIONS if not seen[name]], [])
+
+
+if __name__ == "__main__":
+    main(test_three_years)
