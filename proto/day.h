@@ -34,7 +34,8 @@ struct day_terms {
 bool day_dues_fit(const struct day_terms *terms, const uint32_t active[KINDS]);
 /* Compute the dues.  day_dues_fit() must hold. */
 int64_t day_dues(const struct day_terms *terms, const uint32_t active[KINDS]);
-/* Check whether a rate needs more than 32 bits.  Older nodes cannot read such rates (R23.22). */
+/* Check whether a rate needs more than 32 bits.  Older nodes cannot read such rates
+ * (R23.22). */
 bool day_rates_are_large(const struct day_terms *terms);
 bool day_rates_equal(const struct day_terms *a, const struct day_terms *b);
 
@@ -68,8 +69,8 @@ struct day {
     } tallies[ORIGINS_MAX];
 };
 
-/* Add the present rates to the former ones.  If the list is full, drop its second entry, so that
- * the original rates and the latest ones remain. */
+/* Add the present rates to the former ones.  If the list is full, drop its second entry, so
+ * that the original rates and the latest ones remain. */
 void day_keep_rates(struct day *day, uint64_t until_s);
 /* Encode the record.  If the date is closed, sign its result with key. */
 void day_write(struct mp_writer *writer, const struct day *day, const struct sign_key *key);

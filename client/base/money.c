@@ -34,8 +34,8 @@ bool money_currency(const char *text, char out[MONEY_CURRENCY_SIZE])
     return true;
 }
 
-/* Return the size of the part before the decimal point.  Include commas between thousands only if
- * they cannot be a decimal comma: there are several, or a decimal point follows. */
+/* Return the size of the part before the decimal point.  Include commas between thousands only
+ * if they cannot be a decimal comma: there are several, or a decimal point follows. */
 static size_t whole_size_of(const char *text)
 {
     const size_t lead = strspn(text, DIGITS);

@@ -13,10 +13,12 @@
 #define MONEY_TEXT_SIZE 48
 #define MONEY_CURRENCY_SIZE 4
 
-/* Check that text is three letters, and copy it in upper case.  The daemon checks it against ISO 4217. */
+/* Check that text is three letters, and copy it in upper case.  The daemon checks it against
+ * ISO 4217. */
 bool money_currency(const char *text, char out[MONEY_CURRENCY_SIZE]);
-/* Parse an amount such as "1250", "-12.5" or "25,000,000".  Return false if it has more decimals
- * than ISO 4217 gives the currency, or a comma that could be a decimal comma, as in "1,250". */
+/* Parse an amount such as "1250", "-12.5" or "25,000,000".  Return false if it has more
+ * decimals than ISO 4217 gives the currency, or a comma that could be a decimal comma, as in
+ * "1,250". */
 bool money_parse(const char *text, const char *currency, int64_t *out_amount);
 /* Check whether the point in a parsed amount could also separate thousands, as in "1.250". */
 bool money_is_ambiguous(const char *text);

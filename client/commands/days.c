@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.c - Implement the `days` commands, which list, show, declare, withdraw, open and close count dates. */
+/* days.c - Implement the `days` commands, which list, show, declare, withdraw, open and close
+ * count dates. */
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"

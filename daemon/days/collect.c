@@ -121,7 +121,8 @@ static enum status collect_tally(struct node *node, const char *origin, const ch
                : OK;
 }
 
-/* R23.14: make HQ's own count of a chapter, starting in the turn that opens the count date.  An HQ that has been restored since then counts as soon as it can. */
+/* R23.14: make HQ's own count of a chapter, starting in the turn that opens the count date.  An
+ * HQ that has been restored since then counts as soon as it can. */
 static enum status count_at_hq(struct node *node, const char *code, int32_t date,
                                uint64_t *work)
 {

@@ -38,7 +38,8 @@ enum status rolls_get_block(struct node *node, int32_t date, size_t index,
 enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,
                         struct roll_line *out) MUST_CHECK;
 
-/* Blank erased members, delete one roll, or delete expired rolls.  All need a turn that is already writing. */
+/* Blank erased members, delete one roll, or delete expired rolls.  All need a turn that is
+ * already writing. */
 enum status rolls_forget_erased(struct node *node) MUST_CHECK;
 enum status rolls_forget(struct node *node, int32_t date) MUST_CHECK;
 enum status rolls_forget_old(struct node *node, int32_t today) MUST_CHECK;

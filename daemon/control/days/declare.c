@@ -88,8 +88,8 @@ static enum status read_terms(struct request *request, struct day_terms *terms)
     return read_rates(request, terms);
 }
 
-/* R23.2: check a declaration that comes with less than the required notice.  To count, a chapter
- * must know only the date and whether it is for an election. */
+/* R23.2: check a declaration that comes with less than the required notice.  To count, a
+ * chapter must know only the date and whether it is for an election. */
 static enum status check_late(struct request *request, const struct ledger_day *held,
                               const struct day_terms *terms, int32_t earliest)
 {
