@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member, or withdrawing or closing a count date.
+/* confirm.c - Ask for confirmation before revoking a chapter, erasing a member, or
+ * withdrawing or closing a count date.
  *
  * If the daemon does not know the subject or would refuse the command, no question is asked.
  * The command then gets the daemon's error. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* day_notes.h - Print the facts that a reader of a count date's figures must know.
  *
- * The commands for count dates, dues and elections share these texts.  In text output, a note is
- * part of the result, so a printed statement includes it.  With --csv, it is a warning on
+ * The commands for count dates, dues and elections share these texts.  In text output, a note
+ * is part of the result, so a printed statement includes it.  With --csv, it is a warning on
  * standard error. */
 #ifndef CHAPTERCTL_DAY_NOTES_H
 #define CHAPTERCTL_DAY_NOTES_H
