@@ -8,6 +8,7 @@
 #include "daemon/control/parse.h"
 #include "daemon/control/request.h"
 #include "daemon/members/authors.h"
+#include "daemon/members/lapse.h"
 #include "daemon/records/day_start.h"
 #include "daemon/sync/beats.h"
 #include "daemon/trust/signing.h"
@@ -312,12 +313,14 @@ static bool must_queue(struct request *request)
     return true;
 }
 
-/* R23.6: when a count date begins, writes wait until the members have been counted. */
+/* R23.6, R23.8: when a count date begins, writes wait until the members have been counted.  They
+ * also wait for the day's lapses, unless the request is to make those. */
 static enum status await_count(struct request *request)
 {
     struct node *node = request->node;
 
-    if (!day_start_holds(node))
+    if (!day_start_holds(node) &&
+        (strcmp(request->command->name, "members.lapse") == 0 || !lapse_holds(node)))
         return OK;
     if (node->turn->full_since_ms != 0 &&
         turn_now(node) >= request->arrived_ms + 2 * (int64_t)FULL_PAUSE_MS) {

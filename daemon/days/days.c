@@ -15,6 +15,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -31,6 +32,7 @@
 void days_forget(struct node *node)
 {
     node->days->no_drafts = false;
+    node->days->settle = (struct settle){ 0 };
 }
 
 /* --- counting ----------------------------------------------------------------------------- */
@@ -41,13 +43,21 @@ static void end_count(struct node *node)
     day_start_set_counting(node, false);
 }
 
+/* The count's provisional lapses get no draft, so they must be undone. */
+static void abandon_count(struct node *node)
+{
+    if (node->days->phase != DAYS_RESTING)
+        node->days->settle = (struct settle){ 0 };
+    end_count(node);
+}
+
 static void lapsed(struct node *node, void *context, const struct lapse_result *result)
 {
     (void)context;
     node->days->phase = DAYS_LAPSED;
     node->days->waiting = result->due - result->lapsed + result->in_grace;
     if (result->status != OK)
-        end_count(node);
+        abandon_count(node);
 }
 
 /* R23.8: lapse expired members before counting. */
@@ -63,7 +73,8 @@ static void begin_count(struct node *node)
     }
     if (turn_check(node, batch_seal(node)) != OK)
         return;
-    if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date,
+    node->days->provisional = !sure || date > today_begun(node);
+    if (lapse_begin_day(node, BUG(COUNTED_BEFORE_LAPSES) ? 0 : date, node->days->provisional,
                         draft_writer(date, node->days->writer), lapsed) != OK)
         return;
     node->days->date = date;
@@ -77,15 +88,17 @@ static enum status finish_count(struct node *node)
     uint64_t at_most_s = UINT64_MAX;
     struct ledger_entry opening;
 
-    end_count(node);
-    if (days->date <= node->day_start->last)
+    if (days->date <= node->day_start->last) {
+        abandon_count(node);
         return OK;
+    }
+    end_count(node);
     /* The local clock is ahead, and this node has just seen HQ open the count date. */
     if (days->denied == days->date && clock_boot_ms() - days->denied_ms < BEAT_FRESH_MS &&
         ledger_get(node, days->date, "hq", LEDGER_FIRST, &opening) == OK)
         at_most_s = opening.record.tally.at;
     days->no_drafts = false;
-    return draft_make(node, days->date, days->waiting, at_most_s);
+    return draft_make(node, days->date, days->waiting, at_most_s, days->provisional);
 }
 
 /* --- signing ------------------------------------------------------------------------------ */
@@ -150,7 +163,7 @@ static enum status forget_early(struct node *node)
 {
     const int32_t coming = day_start_coming(node);
     struct days *days = node->days;
-    bool left = false;
+    struct draft_swept swept;
     enum status status;
 
     if (node->day_start->last >= node->calendar->newest && day_start_is_denied(node, coming)) {
@@ -159,9 +172,25 @@ static enum status forget_early(struct node *node)
     }
     if (days->no_drafts)
         return OK;
-    status = draft_sweep(node, &left);
-    days->no_drafts = !left;
+    status = draft_sweep(node, &swept);
+    days->no_drafts = !swept.left;
+    if (swept.deleted)
+        days->settle = (struct settle){ 0 };
     return status;
+}
+
+/* A count that is under way starts again, because it may include lapses that are undone here.
+ * Edits wait, as they do for a count. */
+static bool settle_lapses(struct node *node)
+{
+    const char *error;
+    const char *remedy;
+
+    node->days->phase = DAYS_RESTING;
+    node->days->settling = signing_ready(node, &error, &remedy) == OK;
+    day_start_set_counting(node, node->days->settling);
+    return node->days->settling &&
+           turn_check(node, settle_slice(node, &node->days->settle)) == OK;
 }
 
 static bool count_and_sign(struct node *node)
@@ -175,7 +204,7 @@ static bool count_and_sign(struct node *node)
          day_start_uncounted(node) == 0))
         return false;
     if (signing_ready(node, &error, &remedy) != OK) {
-        end_count(node);
+        abandon_count(node);
         return false;
     }
     /* the feed may already contain the tally */
@@ -196,6 +225,12 @@ bool days_turn(struct node *node)
         turn_check(node, collect_turn(node)) != OK ||
         turn_check(node, forget_early(node)) != OK)
         return false;
+    if (node->days->phase != DAYS_LAPSING && settle_is_due(node, &node->days->settle))
+        return settle_lapses(node) || node->pending_work->tallies_due;
+    if (node->days->settling) {
+        node->days->settling = false;
+        end_count(node);
+    }
     return count_and_sign(node) || node->pending_work->tallies_due;
 }
 

@@ -9,6 +9,7 @@
 #define CHAPTERD_DAYS_DAYS_H
 
 #include "daemon/days/draft.h"
+#include "daemon/days/settle.h"
 
 struct node;
 
@@ -16,10 +17,13 @@ struct days {
     enum { DAYS_RESTING, DAYS_LAPSING, DAYS_LAPSED } phase;
     int32_t date;     /* the count date being counted */
     uint64_t waiting; /* expired members who are still active */
+    bool provisional; /* the date is not known to have begun */
     char writer[DRAFT_WRITER_SIZE];
     bool no_drafts;    /* there are known to be no drafts */
     int32_t denied;    /* the count date that HQ last denied having reached (R23.7) */
     int64_t denied_ms; /* when it did, by clock_boot_ms() */
+    struct settle settle;
+    bool settling; /* edits wait for `settle` */
 };
 
 /* Discard cached state after a failed turn. */

@@ -4,6 +4,7 @@
  *   "draft.2027-07-01" -> the tally's record without a signature */
 #include "daemon/days/draft.h"
 #include "daemon/days/compare.h"
+#include "daemon/days/early.h"
 #include "daemon/days/publish.h"
 #include "daemon/days/rolls.h"
 #include "daemon/io/clock.h"
@@ -20,7 +21,6 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/bug.h"
 #include "proto/date.h"
 #include "proto/tally.h"
 
@@ -53,23 +53,42 @@ const char *draft_writer(int32_t date, char out[DRAFT_WRITER_SIZE])
     return out;
 }
 
+const char *draft_undoer(int32_t date, char out[DRAFT_WRITER_SIZE])
+{
+    char text[DATE_TEXT_SIZE];
+
+    (void)snprintf(out, DRAFT_WRITER_SIZE, DRAFT_WRITER "%s" DRAFT_UNDONE,
+                   date_format(date, text));
+    return out;
+}
+
+struct moment_search {
+    struct tally *tally;
+    int32_t undone_from; /* the first count date whose lapses were found undone */
+};
+
 /* Lapses for this count date or an earlier one count as made before its midnight, whenever they
- * actually ran. */
+ * actually ran.  A lapse that was undone is no change at all. */
 static enum status note_change(void *context, uint64_t number, uint64_t time_s,
                                struct slice value)
 {
     struct history_entry entry;
-    struct tally *tally = context;
+    struct moment_search *search = context;
     const size_t lead = strlen(DRAFT_WRITER);
+    const size_t size = lead + DATE_TEXT_SIZE - 1;
     int32_t date;
 
     (void)number;
     if (history_read(value, &entry) && slice_begins(entry.who, slice_of_text(DRAFT_WRITER)) &&
-        date_parse(slice_of(entry.who.data + lead, entry.who.size - lead), &date) &&
-        date <= tally->date)
-        return OK;
-    if (time_s > tally->at)
-        tally->at = time_s;
+        entry.who.size >= size &&
+        date_parse(slice_of(entry.who.data + lead, size - lead), &date)) {
+        if (entry.who.size > size && date < search->undone_from)
+            search->undone_from = date;
+        if (date <= search->tally->date || date >= search->undone_from)
+            return OK;
+    }
+    if (time_s > search->tally->at)
+        search->tally->at = time_s;
     return AGAIN;
 }
 
@@ -80,6 +99,7 @@ static enum status find_moment(struct node *node, struct tally *tally)
 {
     const uint64_t day_start = (uint64_t)date_midnight(tally->date);
     const uint64_t recovered = draft_recovered_s(node);
+    struct moment_search search = { .tally = tally, .undone_from = INT32_MAX };
     uint64_t pruned = 0;
     const enum status status = store_get_meta_uint(&node->turn->txn, META_PRUNED_EDIT, &pruned);
 
@@ -88,7 +108,7 @@ static enum status find_moment(struct node *node, struct tally *tally)
     tally->at = recovered > day_start ? recovered : day_start;
     if (pruned > tally->at)
         tally->at = pruned;
-    return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, tally);
+    return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, &search);
 }
 
 /* R23.19.  A node that learns of an election after counting still gets a roll, provided that no
@@ -114,7 +134,8 @@ static enum status add_roll(struct node *node, struct tally_record *record)
     return turn_write(node) == NULL ? node->turn->error : rolls_freeze(node, record);
 }
 
-enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s)
+enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,
+                       bool provisional)
 {
     char name[META_NAME_SIZE];
     struct tally_record record;
@@ -132,7 +153,8 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
     if (clock_is_before(date))
         record.tally.at = 0;
     record.waiting = waiting;
-    if ((status = add_roll(node, &record)) != OK)
+    if ((provisional && (status = early_note_count(node, date)) != OK) ||
+        (status = add_roll(node, &record)) != OK)
         return status;
     writer = turn_writer(node);
     tally_record_write(writer, &record, NULL);
@@ -195,18 +217,6 @@ enum status draft_sign(struct node *node, int32_t date)
     return day_start_pass(node, date);
 }
 
-/* Return true if the draft was counted too early: HQ denies the date (R23.7), the clock has
- * since been corrected, or HQ has moved on to a later date. */
-static bool was_early(struct node *node, int32_t date)
-{
-    const struct calendar *calendar = calendar_of(node);
-
-    if (calendar_is_opened(calendar, date) || BUG(EARLY_FIGURES_KEPT))
-        return false;
-    return date < calendar->newest || day_start_is_denied(node, date) ||
-           (day_start_today() != 0 && clock_is_before(date));
-}
-
 /* R23.10: a rolled-back or cloned machine has counted something other than the chapter's real
  * state.  A directory that knows it is a copy counts nothing, so its drafts are the
  * original's. */
@@ -218,30 +228,42 @@ static bool counted_another_history(const struct node *node)
            (reason == EPOCH_BEHIND || reason == EPOCH_FORKED || reason == EPOCH_SUPERSEDED);
 }
 
-enum status draft_sweep(struct node *node, bool *out_left)
+enum fate { FATE_KEPT, FATE_OBSOLETE, FATE_WITHDRAWN, FATE_EARLY };
+
+/* A draft that follows an early one includes that one's lapses, which will be undone. */
+static enum fate fate_of(struct node *node, int32_t date, bool after_early)
+{
+    if (!calendar_is_count_date(calendar_of(node), date))
+        return calendar_is_withdrawn(node, date) ? FATE_WITHDRAWN : FATE_OBSOLETE;
+    if (date <= node->day_start->last || counted_another_history(node))
+        return FATE_OBSOLETE;
+    return after_early || early_was_counted(node, date) ? FATE_EARLY : FATE_KEPT;
+}
+
+enum status draft_sweep(struct node *node, struct draft_swept *out)
 {
     char name[META_NAME_SIZE] = "";
+    bool after_early = false;
     struct slice value;
     int32_t date;
     enum status status;
 
-    *out_left = false;
+    *out = (struct draft_swept){ 0 };
     if (turn_read(node) == NULL)
         return node->turn->error;
     while ((status = store_next_meta(&node->turn->txn, META_DRAFT, name, name, &value)) == OK) {
         if (!date_parse(slice_of_text(name + strlen(META_DRAFT)), &date))
             return STORE_DAMAGED;
-        const bool withdrawn = !calendar_is_count_date(calendar_of(node), date) &&
-                               calendar_is_withdrawn(node, date);
+        const enum fate fate = fate_of(node, date, after_early);
 
-        if (date > node->day_start->last && !withdrawn && !was_early(node, date) &&
-            !counted_another_history(node)) {
-            *out_left = true;
+        if (fate == FATE_KEPT) {
+            out->left = true;
             continue;
         }
-        if (withdrawn)
+        after_early |= fate == FATE_EARLY;
+        if (fate == FATE_WITHDRAWN)
             log_event(LOG_NOTICE, "event=count_withdrawn date=%s", name + strlen(META_DRAFT));
-        else if (was_early(node, date))
+        else if (fate == FATE_EARLY)
             log_event(LOG_NOTICE,
                       "event=count_was_early date=%s remedy=\"check this computer's clock; the "
                       "members will be counted again when HQ opens that count date\"",
@@ -249,8 +271,10 @@ enum status draft_sweep(struct node *node, bool *out_left)
         if (turn_write(node) == NULL)
             return node->turn->error;
         if ((status = store_delete_meta(&node->turn->txn, name)) != OK ||
-            (withdrawn && (status = rolls_forget(node, date)) != OK))
+            (status = early_forget(node, date)) != OK ||
+            (fate == FATE_WITHDRAWN && (status = rolls_forget(node, date)) != OK))
             return status;
+        out->deleted = true;
     }
     return status == NOT_FOUND ? OK : status;
 }

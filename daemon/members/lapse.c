@@ -8,6 +8,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/membership.h"
+#include "daemon/own/provisional.h"
 #include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/signing.h"
@@ -23,17 +24,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define DAILY_WRITER "daily job"
 #define LAPSES_PER_SLICE 1024
 #define SURVEY_AFTER_START_MS 5000 /* let the node catch up first */
 #define SURVEY_PAUSE_MS 1000
 #define SURVEY_MEMBERS_PER_MS 10 /* the pause grows with the work */
 
+enum lapse_cause { CAUSE_DAILY, CAUSE_EDIT, CAUSE_COUNT };
 enum lapse_phase { LAPSE_QUEUED, LAPSE_COUNTING, LAPSE_WRITING };
 
 struct lapse_job {
     struct job job;
+    enum lapse_cause cause;
     bool confirmed;
-    bool of_day;
+    bool provisional;
     const char *who;
     enum lapse_phase phase;
     struct lapse_rule rule;
@@ -179,7 +183,7 @@ static void note_figures(struct node *node, const struct lapse_job *job, uint64_
  * For the same reason, only a count date's own job starts while the members are counted. */
 static bool may_start(const struct node *node, const struct lapse_job *job)
 {
-    if (node->day_start->counting && !job->of_day)
+    if (node->day_start->counting && job->cause != CAUSE_COUNT)
         return false;
     for (const struct job *other = node->jobs->first; other != NULL; other = other->next)
         if (other->kind == &job_lapse &&
@@ -206,26 +210,77 @@ static bool count_slice(struct node *node, struct lapse_job *job)
     return false;
 }
 
+/* Change nothing but the status.  A refusal is only logged, and left in `out_result`. */
+static enum status set_status(struct node *node, struct write_op op, const uint8_t id[ID_SIZE],
+                              const char *member_status, const char *who,
+                              struct write_result *out_result)
+{
+    uint8_t fields[32];
+    struct mp_writer writer;
+    enum status status;
+
+    mp_writer_init(&writer, fields, sizeof fields);
+    mp_write_map(&writer, 1);
+    mp_write_key_text(&writer, "status", member_status);
+    ASSERT(writer.status == OK);
+    op.exact = true;
+    op.has_id = true;
+    op.type = RECORD_MEMBER;
+    op.fields = mp_writer_bytes(&writer);
+    memcpy(op.id, id, ID_SIZE);
+    if ((status = write_apply(node, &op, who, out_result)) == OK && out_result->status != OK)
+        log_event(LOG_WARNING, "event=lapse_refused status=%s",
+                  status_name(out_result->status));
+    return status;
+}
+
 static enum status lapse_one(struct node *node, struct lapse_job *job,
                              const uint8_t id[ID_SIZE])
 {
-    /* {"status": "lapsed"} */
-    static const uint8_t fields[] = { 0x81, 0xa6, 's', 't', 'a', 't', 'u', 's',
-                                      0xa6, 'l',  'a', 'p', 's', 'e', 'd' };
-    struct write_op op = { .has_id = true,
-                           .type = RECORD_MEMBER,
-                           .fields = slice_of(fields, sizeof fields) };
+    struct provisional lapse = { .date = job->rule.date };
+    struct write_result result;
+    const enum status status =
+        set_status(node, (struct write_op){ 0 }, id, "lapsed", job->who, &result);
+
+    if (status != OK || result.status != OK)
+        return status;
+    job->result.lapsed++;
+    if (!job->provisional)
+        return OK;
+    memcpy(lapse.id, id, ID_SIZE);
+    lapse.seq = result.seq;
+    (void)mp_map_get_uint(node->batch->scratch.old[TIER_FEDERATION], "updated",
+                          &lapse.updated_s);
+    return turn_check(node, provisional_put(&node->turn->txn, &lapse));
+}
+
+enum status lapse_take_back(struct node *node, const struct provisional *lapse, const char *who)
+{
+    const struct write_scratch *scratch;
+    struct write_op op = { 0 };
+    struct member_facts facts;
     struct write_result result;
     enum status status;
 
-    memcpy(op.id, id, ID_SIZE);
-    if ((status = write_apply(node, &op, job->who, &result)) != OK)
+    if ((status = batch_open(node)) != OK || (status = write_load(node, lapse->id)) != OK)
         return status;
-    if (result.status == OK)
-        job->result.lapsed++;
+    scratch = &node->batch->scratch;
+    /* A recovery may have replaced the member. */
+    if (!scratch->exists || scratch->removed)
+        return OK;
+    member_facts_of(scratch->old[TIER_FEDERATION], &facts);
+    if (facts.status != MEMBER_LAPSED)
+        return OK;
+    /* The member may be due today all the same, so the daily job must run again. */
+    node->lapse->applied = 0;
+    if ((status = store_delete_meta(&node->turn->txn, META_LAPSE_DAY)) != OK)
+        return status;
+    /* The rule reads `updated`, which the wrong clock must not determine. */
+    if (scratch->old_seq == lapse->seq)
+        op.updated_s = lapse->updated_s;
     else
-        log_event(LOG_WARNING, "event=lapse_refused status=%s", status_name(result.status));
-    return OK;
+        (void)mp_map_get_uint(scratch->old[TIER_FEDERATION], "updated", &op.updated_s);
+    return set_status(node, op, lapse->id, "active", who, &result);
 }
 
 /* Return true if the node can no longer sign.  The remaining members are lapsed in the next
@@ -257,7 +312,7 @@ static bool write_slice(struct node *node, struct lapse_job *job)
             return false;
     if (more)
         return false;
-    if (!job->of_day && turn_write(node) != NULL)
+    if (job->cause == CAUSE_DAILY && turn_write(node) != NULL)
         (void)turn_check(node, store_put_meta_uint(&node->turn->txn, META_LAPSE_DAY,
                                                    (uint64_t)job->rule.date));
     return true;
@@ -290,8 +345,10 @@ static void lapse_end(struct node *node, struct job *base)
 
     job->result.due = job->rule.overdue;
     job->result.in_grace = job->rule.in_grace;
-    if (job->result.status == OK && !job->of_day)
+    if (job->result.status == OK && job->cause != CAUSE_COUNT) {
         note_figures(node, job, job->confirmed ? 0 : job->rule.waiting);
+        node->lapse->applied = job->rule.date;
+    }
     if (job->result.lapsed != 0)
         log_event(LOG_NOTICE, "event=lapsed members=%llu",
                   (unsigned long long)job->result.lapsed);
@@ -338,7 +395,8 @@ enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, voi
 {
     const struct lapse_job job = { .job.kind = &job_lapse,
                                    .confirmed = confirmed,
-                                   .who = "daily job",
+                                   .cause = CAUSE_DAILY,
+                                   .who = DAILY_WRITER,
                                    .done = done,
                                    .context = context };
     const int32_t date = lapse_date(node);
@@ -346,13 +404,41 @@ enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, voi
     return date == 0 ? REFUSED : add_job(node, &job, date, 0);
 }
 
-enum status lapse_begin_day(struct node *node, int32_t date, const char *who, lapse_done *done)
+enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, const char *who,
+                            lapse_done *done)
 {
-    const struct lapse_job job = {
-        .job.kind = &job_lapse, .of_day = true, .who = who, .done = done
-    };
+    const struct lapse_job job = { .job.kind = &job_lapse,
+                                   .cause = CAUSE_COUNT,
+                                   .provisional = provisional,
+                                   .who = who,
+                                   .done = done };
 
     return add_job(node, &job, date, 0);
+}
+
+/* Check whether the rule has been applied for the date.  No member was entered before the day
+ * on which the node began to track count dates. */
+static bool is_applied(struct node *node, int32_t date)
+{
+    uint64_t day = 0;
+
+    return date <= node->lapse->applied || date <= node->day_start->since ||
+           turn_read(node) == NULL ||
+           store_get_meta_uint(&node->turn->txn, META_LAPSE_DAY, &day) != OK ||
+           day == (uint64_t)date;
+}
+
+bool lapse_holds(struct node *node)
+{
+    const struct lapse_job job = { .job.kind = &job_lapse,
+                                   .cause = CAUSE_EDIT,
+                                   .who = DAILY_WRITER };
+    const int32_t date = lapse_date(node);
+
+    /* On a full disk, the edit may be the removal that makes room. */
+    if (node->turn->full_since_ms != 0 || is_applied(node, date))
+        return false;
+    return jobs_have(node, &job_lapse) || add_job(node, &job, date, 0) == OK;
 }
 
 /* --- the survey --------------------------------------------------------------------------- */

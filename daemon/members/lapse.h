@@ -14,8 +14,11 @@
 #include "daemon/turn/jobs.h"
 
 struct node;
+struct provisional;
 
 struct lapse {
+    int32_t
+        applied; /* the date for which a job last applied the rule, other than for a count */
     /* The number of expired members that the operator has been asked to confirm; 0 if none. */
     uint64_t asked;
     uint64_t in_grace; /* expired members whose grace period is not over */
@@ -50,9 +53,15 @@ int32_t lapse_grace_days(const struct node *node);
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done,
                         void *context) MUST_CHECK;
 /* Lapse the members who are due on the count date `date`.  `who` is the author for the history,
- * and must outlive the job. */
-enum status lapse_begin_day(struct node *node, int32_t date, const char *who,
+ * and must outlive the job.  With `provisional`, note each lapse so that it can be undone. */
+enum status lapse_begin_day(struct node *node, int32_t date, bool provisional, const char *who,
                             lapse_done *done) MUST_CHECK;
+/* Undo a provisional lapse.  Later edits of the member's other fields stay. */
+enum status lapse_take_back(struct node *node, const struct provisional *lapse,
+                            const char *who) MUST_CHECK;
+/* Check whether an edit must wait for today's lapses, and start them if so.  A node that was
+ * running at midnight has made them first, and the edit could change their outcome. */
+bool lapse_holds(struct node *node);
 /* Keep the figures in `struct lapse` up to date. */
 void lapse_turn(struct node *node);
 int64_t lapse_next_ms(const struct node *node);

@@ -12,6 +12,7 @@ void fields_clear(struct write_scratch *scratch)
 {
     scratch->exists = false;
     scratch->removed = false;
+    scratch->sets_updated = false;
     scratch->old_seq = 0;
     scratch->field_count = 0;
     memset(scratch->old, 0, sizeof scratch->old);
@@ -367,7 +368,8 @@ bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_publis
     bool private_part;
 
     sort_fields(scratch);
-    published = !present || differs(scratch, TIER_FEDERATION) || differs(scratch, TIER_HQ);
+    published = !present || scratch->sets_updated || differs(scratch, TIER_FEDERATION) ||
+                differs(scratch, TIER_HQ);
     private_part = differs(scratch, TIER_CHAPTER);
     if (published) {
         struct write_field *field;

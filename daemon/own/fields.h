@@ -43,6 +43,7 @@ struct write_scratch {
     const struct tier_config *tier_config; /* which field goes to which tier */
     bool exists;
     bool removed;
+    bool sets_updated; /* publish a new `updated` even if no published field has changed */
     enum record_type type;
     uint64_t old_seq;
     uint64_t old_hq_seq; /* equals `old_seq` unless the feed is being fetched back */

@@ -9,6 +9,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/membership.h"
+#include "daemon/own/provisional.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
@@ -57,6 +58,14 @@ static void draw_random(struct own_batch *batch, uint8_t *out, size_t size)
     sodium_memzero(batch->random + batch->random_left, size);
 }
 
+static bool is_lapsed(struct slice value)
+{
+    struct member_facts facts;
+
+    member_facts_of(value, &facts);
+    return facts.kind != KIND_NONE && facts.status == MEMBER_LAPSED;
+}
+
 enum status write_put(struct node *node, struct change *change)
 {
     struct own_batch *batch = node->batch;
@@ -76,6 +85,10 @@ enum status write_put(struct node *node, struct change *change)
                                                     : SLICE_NONE,
                               change->value[TIER_FEDERATION], deltas);
     if ((status = store_put_row(&node->turn->txn, generation, change)) != OK)
+        return status;
+    if (count != 0 && batch->scratch.exists && is_lapsed(batch->scratch.old[TIER_FEDERATION]) &&
+        !is_lapsed(change->value[TIER_FEDERATION]) &&
+        (status = provisional_forget(&node->turn->txn, change->id)) != OK)
         return status;
     for (size_t i = BUG(OWN_CENSUS_LOST); i < count; i++)
         if ((status = census_add(node, generation, &deltas[i])) != OK ||
@@ -298,7 +311,8 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
         return status;
     if (!op->exact)
         membership_apply(node, scratch, op->listed, op->renews, out_result);
-    if (!fields_pack(scratch, clock_wall_s(), &published, &any, out_result))
+    if (!fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
+                     &any, out_result))
         return OK;
     out_result->seq = scratch->old_seq;
     if (!any)

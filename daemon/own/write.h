@@ -22,6 +22,7 @@ struct write_op {
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
     bool has_id;
     uint8_t id[ID_SIZE];
+    uint64_t updated_s; /* the value for the field `updated`; 0: now */
     enum record_type type;
     struct slice fields; /* for a put: MessagePack map of name -> text | uint | nil */
     struct slice expect; /* if not empty: such a map of the values that the member must have */

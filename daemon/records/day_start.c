@@ -193,9 +193,13 @@ static bool is_counted(struct node *node, int32_t date)
  * date would falsify that count, so HQ goes no further once its clock has jumped. */
 static int32_t last_by_clock(struct node *node)
 {
-    return node->self->is_hq && today_doubt(node) == TODAY_JUMPED
-               ? day_start_coming(node)
-               : base_of(node) + DRAFTED_DAYS;
+    const int32_t last = base_of(node) + DRAFTED_DAYS;
+    const int32_t begun = today_begun(node);
+
+    if (node->self->is_hq && today_doubt(node) == TODAY_JUMPED)
+        return day_start_coming(node);
+    /* A clock this far ahead is almost surely wrong, and its counts would lapse everyone. */
+    return begun != 0 && begun < last && today_by_clock() > begun + DRAFTED_DAYS ? begun : last;
 }
 
 /* R23.6 */

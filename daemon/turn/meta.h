@@ -34,10 +34,13 @@
 #define META_DAYS_OWED "days_owed"     /* first date for which a tally may be due */
 #define META_DAYS_SINCE "days_since"   /* date when this node began to track count dates */
 #define META_DRAFT "draft."            /* + date: days/draft.c */
+#define META_DRAFTED "drafted."        /* + date: days/early.c */
 #define META_TALLY "tally."            /* prefix: days/ledger.c */
 #define META_DAY "day."                /* prefix: days/ledger.c */
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 #define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */
+
+#define META_PROVISIONAL "provisional." /* + id: own/provisional.c */
 
 #define META_CLOCK_TRUSTED "clock_trusted" /* the last trusted time, in seconds */
 #define META_CLOCK_OFFSET "clock_offset"   /* that time minus the boot clock */
