@@ -80,8 +80,8 @@ enum status erase_load(struct node *node, struct store_txn *txn)
 
 /* --- the history -------------------------------------------------------------------------- */
 
-/* Keep hashes of the e-mail address, external id and name in one version of a member.  The values
- * may point into the store. */
+/* Keep hashes of the e-mail address, external id and name in one version of a member.  The
+ * values may point into the store. */
 static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
                                 const struct slice values[TIERS_ALL], const char *who)
 {
@@ -97,8 +97,8 @@ static enum status note_version(struct node *node, const uint8_t id[ID_SIZE],
     return files_forget_name(node, name);
 }
 
-/* Older versions write no arrivals and departures, so only the history shows their transfers.  A
- * transfer that adds a member who had left has brought them back. */
+/* Older versions write no arrivals and departures, so only the history shows their transfers.
+ * A transfer that adds a member who had left has brought them back. */
 static enum status note_transfer(struct node *node, const uint8_t id[ID_SIZE], bool leaves)
 {
     struct store_txn *txn = &node->turn->txn;
@@ -133,8 +133,8 @@ static bool is_of_other_record(const uint8_t id[ID_SIZE])
     return false;
 }
 
-/* Return true if a history entry must be deleted.  Hashes of an erased member's entry are kept, so
- * that the person is also recognized under an older e-mail address. */
+/* Return true if a history entry must be deleted.  Hashes of an erased member's entry are kept,
+ * so that the person is also recognized under an older e-mail address. */
 static bool is_of_erased(void *context, struct slice value)
 {
     struct history_entry entry;
@@ -245,8 +245,8 @@ enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
                              SLICE_NONE);
 }
 
-/* Write the member's erasure record, and let the horizon pass it.  `is_awaited` says that another
- * chapter may want to know when the purge is complete. */
+/* Write the member's erasure record, and let the horizon pass it.  `is_awaited` says that
+ * another chapter may want to know when the purge is complete. */
 static enum status record_it(struct node *node, const uint8_t id[ID_SIZE], bool is_awaited)
 {
     uint8_t record[ID_SIZE];

@@ -57,8 +57,8 @@ const char *erase_waits_for(const struct erase_report *report);
 /* Delete all erased members from the history, the review queue and the rolls, and compact the
  * store.  The turn must have a write transaction. */
 enum status erase_purge_again(struct node *node) MUST_CHECK;
-/* Call this just before an office is removed, so that the holder's name also leaves the history,
- * and so that the holder's erasure waits for the removal. */
+/* Call this just before an office is removed, so that the holder's name also leaves the
+ * history, and so that the holder's erasure waits for the removal. */
 enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE]) MUST_CHECK;
 
 /* What an erasure record tells the chapter that received the member (R24.11). */
@@ -70,7 +70,8 @@ struct erasure_state {
 };
 
 struct erasure_state erase_read_state(struct slice value);
-/* Write an erasure record.  Returns TOO_LARGE, without failing the turn, if the feed is full. */
+/* Write an erasure record.  Returns TOO_LARGE, without failing the turn, if the feed is
+ * full. */
 enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
                             const struct erasure_state *state) MUST_CHECK;
 

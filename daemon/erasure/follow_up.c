@@ -23,7 +23,7 @@
 #define PASS_SPACING_MS 1000
 #define SLICE_IDS 512 /* ids read per turn */
 
-/* --- the steps, which return AGAIN if they must wait --------------------------------------- */
+/* --- the steps, which return AGAIN if they must wait -------------------------------------- */
 
 /* R24.13: act on an erasure record that came back in a recovery. */
 static enum status recall(struct node *node, const struct change *record, const char *key)
@@ -85,8 +85,8 @@ static enum status look_at_erasure(struct node *node, const struct change *recor
                : OK;
 }
 
-/* R24.14: only the feed of the chapter that received the member counts.  A person who is a member
- * here again is this chapter's own to erase. */
+/* R24.14: only the feed of the chapter that received the member counts.  A person who is a
+ * member here again is this chapter's own to erase. */
 static enum status look_at_departure(struct node *node, const struct change *record)
 {
     struct write_result result;

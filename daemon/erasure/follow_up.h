@@ -2,9 +2,9 @@
 /* follow_up.h - Carry out the erasures that no operator starts on this node.
  *
  * A restored node learns from its erasure records whom it erased after the backup (R24.13).  A
- * former chapter erases a transferred member when the new chapter has done so (R24.14), and says
- * when its purge is complete.  node_turn() calls this module, which reads the records in slices
- * after any feed has advanced. */
+ * former chapter erases a transferred member when the new chapter has done so (R24.14), and
+ * says when its purge is complete.  node_turn() calls this module, which reads the records in
+ * slices after any feed has advanced. */
 #ifndef CHAPTERD_ERASURE_FOLLOW_UP_H
 #define CHAPTERD_ERASURE_FOLLOW_UP_H
 

@@ -25,7 +25,8 @@ typedef void remains_visit(void *context, const struct remain *remain);
 enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
                          const struct erase_report *report, remains_visit *visit,
                          void *context) MUST_CHECK;
-/* Update `office`, `nameless` and `earlier`, which the chapter that received the member cannot see itself. */
+/* Update `office`, `nameless` and `earlier`, which the chapter that received the member cannot
+ * see itself. */
 enum status remains_for_later_chapter(struct node *node, const uint8_t record[ID_SIZE],
                                       struct erasure_state *state) MUST_CHECK;
 
