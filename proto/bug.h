@@ -81,6 +81,7 @@
     X(COPY_NOT_SEEN, "a restored directory is not recognized as a copy")                       \
     X(CLOSED_TAKEN, "heads past the end of a closed epoch are accepted")                       \
     X(FORGOTTEN_EPOCH_REUSED, "a restored HQ opens an epoch that it opened before")            \
+    X(HELD_TIER_HQ_UNPROVEN, "tier hq is lost if its head's key has left the roster")          \
     X(UNREAD_ROSTER_SIGNS, "a new chapter signs before it has read the roster")                \
     X(REFUSED_BATCH_OPEN, "a batch of refused changes stays open")                             \
     X(ERASED_HISTORY_KEPT, "an erased member's history is kept")                               \

@@ -172,19 +172,24 @@ void roster_entry_write(struct mp_writer *writer, const struct roster_entry *ent
     const bool listens = entry->address[0] != '\0';
     const bool has_country = entry->country[0] != '\0';
     const bool closed = entry->closed_seq != 0;
+    const bool hq_apart = closed && !sodium_is_zero(entry->closed_hq_hash, HASH_SIZE);
     const bool ended = entry->until_seq != 0;
     const bool former = !sodium_is_zero(entry->former_key, KEY_SIZE);
     const bool rotated = former && entry->former_epoch != 0;
     const bool former_ended = rotated && entry->former_seq != 0;
 
     mp_write_map(writer, 9u + listens + has_country + former + rotated + former_ended +
-                             (closed ? 2u : 0u) + (ended ? 2u : 0u));
+                             hq_apart + (closed ? 2u : 0u) + (ended ? 2u : 0u));
     if (listens)
         mp_write_key_text(writer, "address", entry->address);
     mp_write_key_uint(writer, "bytes_max", entry->bytes_max);
     if (closed) {
         mp_write_text(writer, "closed_hash");
         mp_write_bin(writer, entry->closed_hash, HASH_SIZE);
+        if (hq_apart) {
+            mp_write_text(writer, "closed_hq_hash");
+            mp_write_bin(writer, entry->closed_hq_hash, HASH_SIZE);
+        }
         mp_write_key_uint(writer, "closed_seq", entry->closed_seq);
     }
     mp_write_key_text(writer, "code", entry->code);
@@ -245,6 +250,8 @@ static unsigned read_roster_field(struct mp_reader *reader, struct slice key,
         entry->bytes_max = mp_read_uint(reader, UINT64_MAX);
     else if (slice_is_text(key, "closed_hash"))
         mp_read_bin_exact(reader, entry->closed_hash, HASH_SIZE);
+    else if (slice_is_text(key, "closed_hq_hash"))
+        mp_read_bin_exact(reader, entry->closed_hq_hash, HASH_SIZE);
     else if (slice_is_text(key, "closed_seq"))
         entry->closed_seq = mp_read_uint(reader, UINT64_MAX);
     else if (slice_is_text(key, "country"))

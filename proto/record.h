@@ -143,6 +143,9 @@ struct roster_entry {
     uint64_t instance;   /* the copy of the node that may sign in that epoch */
     uint64_t closed_seq; /* the end of the previous epoch; 0 in the first epoch */
     uint8_t closed_hash[HASH_SIZE];
+    /* The head at which HQ held tier hq when it closed that epoch; zeros if it is the closed
+     * head or there is none. */
+    uint8_t closed_hq_hash[HASH_SIZE];
     uint8_t former_key[KEY_SIZE]; /* the previous signing key; zeros if no longer valid */
     /* The last head that former_key may have signed.  If former_epoch is 0, the key is valid
      * for all earlier epochs.  If former_seq is 0, it is valid up to and including

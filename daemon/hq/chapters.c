@@ -61,7 +61,7 @@ static enum status put_entry(struct node *node, const struct roster_entry *entry
 
 /* Close an epoch without changing its instance.  A former key from an earlier epoch stays in
  * the entry (R21.10). */
-static void close_where_hq_stands(const struct node *node, struct roster_entry *entry)
+static void close_where_hq_stands(struct node *node, struct roster_entry *entry)
 {
     const struct roster_entry was = *entry;
 
@@ -75,7 +75,7 @@ static void close_where_hq_stands(const struct node *node, struct roster_entry *
 
 /* R4.1: end the feed at the head that HQ holds.  R4.6: if a restored HQ holds a head that its
  * own roster forbids, that head becomes the closed head, which all nodes accept. */
-static void end_here(const struct node *node, struct roster_entry *entry)
+static void end_here(struct node *node, struct roster_entry *entry)
 {
     const uint32_t index = feeds_find(node, entry->code);
     const struct feed_mark *mark;

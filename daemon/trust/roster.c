@@ -279,10 +279,14 @@ bool roster_signed(const struct node *node, const char *code, uint64_t epoch, ui
 
 bool roster_head_proven(struct node *node, struct slice envelope, const struct head *head)
 {
+    const struct roster_node *place = roster_find(node, head->origin);
     struct feed_term term;
 
     roster_term_of(node, head->origin, &term);
     if (feed_is_closed_head(&term, head->epoch, head->seq, head->hash))
+        return true;
+    if (head->epoch < term.epoch && place != NULL && !BUG(HELD_TIER_HQ_UNPROVEN) &&
+        memcmp(head->hash, place->entry.closed_hq_hash, HASH_SIZE) == 0)
         return true;
     node->turn->counters.signatures_checked++;
     return roster_signed(node, head->origin, head->epoch, head->seq, envelope, head_verify);

@@ -40,7 +40,7 @@ const struct roster_node *roster_find_key(const struct node *node,
 const char *roster_name_of(const struct node *node, const char *code);
 void roster_term_of(const struct node *node, const char *code, struct feed_term *out_term);
 /* Check that a well-formed head is authentic. Either a key of its origin signed it, or the
- * roster names it as the closed head. */
+ * roster names it by its hash (R13.3). */
 bool roster_head_proven(struct node *node, struct slice envelope, const struct head *head);
 /* Check that the origin signed a head or heartbeat with a key that is valid at (epoch, seq). */
 bool roster_signed(const struct node *node, const char *code, uint64_t epoch, uint64_t seq,

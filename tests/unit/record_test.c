@@ -355,6 +355,9 @@ static void test_roster_entry(void **state)
 
     (void)state;
     check_entry(&entry, OK);
+    memset(entry.closed_hq_hash, 5, HASH_SIZE);
+    check_entry(&entry, OK);
+    memset(entry.closed_hq_hash, 0, HASH_SIZE);
     entry.state = CHAPTER_REVOKED;
     check_entry(&entry, OK);
     memset(entry.former_key, 7, KEY_SIZE);
