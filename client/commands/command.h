@@ -35,7 +35,7 @@
 #define COMMAND_TABLE(X)                                                                       \
     X(MEMBERS, command_members_list, "members", "list",                                        \
       "[--chapter C] [--country CC] [--kind K] [--status S] [--search TEXT] "                  \
-      "[--expires-before DATE] [--limit N]",                                                   \
+      "[--expires-before DATE] [--limit N] [--removed]",                                       \
       "list or search members", COMMAND_READS,                                                 \
       "Lists the members of all chapters, with the fields that this node may see. At\n"        \
       "a chapter, its own members come first.\n"                                               \
@@ -50,6 +50,8 @@
       "                 city, phone and external id. A member's id also works.\n"              \
       "  --expires-before DATE\n"                                                              \
       "                 list only members whose expiry date is before DATE\n"                  \
+      "  --removed      list this chapter's removed and transferred members instead,\n"        \
+      "                 with the time of removal\n"                                            \
       "  --limit N      list at most N members (default: 100, or all with --json)\n"           \
       "\n"                                                                                     \
       "Examples:\n"                                                                            \
@@ -62,6 +64,15 @@
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl members show 01890a5d-ac96-774b-bcce-b302099a8057\n")                      \
+    X(MEMBERS, command_members_history, "members", "history", "ID",                            \
+      "show everything that this node holds about a person", COMMAND_READS,                    \
+      "Answers a data-access request. The report has the current fields, the former\n"         \
+      "values with time and author, transfers, offices, election rolls and imported\n"         \
+      "rows that wait for review. It also works for removed and transferred members.\n"        \
+      "To find their ID, run chapterctl members list --removed --search TEXT.\n"               \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members history ID > report.txt\n")                                        \
     X(MEMBERS, command_members_add, "members", "add", "[--again] FIELD=VALUE...",              \
       "add a member to this chapter", 0,                                                       \
       "Prints the new member's id. The standard fields are name, email, kind, status,\n"       \
@@ -119,7 +130,8 @@
     X(MEMBERS, command_members_restore, "members", "restore", "ID",                            \
       "bring back a member removed in the last 30 days", 0,                                    \
       "Restores every field, including those that only this chapter can see. Erased\n"         \
-      "members cannot be restored.\n"                                                          \
+      "members cannot be restored. The setting history_days can shorten the 30 days.\n"        \
+      "To find the ID, run chapterctl members list --removed --search TEXT.\n"                 \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl members restore ID\n")                                                     \

@@ -15,7 +15,7 @@
 
 #define FOLLOW_WAIT_MS 10000
 #define FOLLOW_NEWEST 10
-#define TIME_WIDTH 20 /* removals and roster entries have no time */
+#define TIME_WIDTH 20 /* some changes, such as roster entries, have no time */
 
 static void put_field(FILE *stream, const char *name, const json_t *value)
 {
@@ -42,6 +42,10 @@ static void print_change(const json_t *change)
             json_text(change, "id"));
     if (json_object_get(change, "who") != NULL)
         fprintf(stream, " (by %s)", json_text(change, "who"));
+    if (json_is_true(json_object_get(change, "received")))
+        fputs(" (time received)", stream);
+    if (json_object_get(change, "name") != NULL)
+        put_field(stream, "name", json_object_get(change, "name"));
     json_object_foreach(json_object_get(change, "fields"), name, value)
         put_field(stream, name, value);
     (void)snprintf(first, sizeof first, "%-*s  ", TIME_WIDTH, json_text(change, "time"));

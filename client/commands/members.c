@@ -8,6 +8,7 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/removed.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -147,6 +148,7 @@ enum exit_code command_members_list(struct session *session, int argc, char **ar
                                                   { "--status", "status", ARGUMENT_TEXT },
                                                   { "--search", "search", ARGUMENT_TEXT },
                                                   { "--limit", "limit", ARGUMENT_COUNT },
+                                                  { "--removed", "removed", ARGUMENT_FLAG },
                                                   { "--expires-before", "expires_before",
                                                     ARGUMENT_DATE } };
     const struct options *options = session_options(session);
@@ -161,6 +163,8 @@ enum exit_code command_members_list(struct session *session, int argc, char **ar
     if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
                          &arguments))
         return EXIT_USAGE;
+    if (json_object_get(arguments.args, "removed") != NULL)
+        return removed_list(session, arguments.args, LIST_ROWS_DEFAULT);
     limited = json_object_get(arguments.args, "limit") != NULL;
     if (limited)
         limit = json_count(arguments.args, "limit");
@@ -176,6 +180,8 @@ enum exit_code command_members_list(struct session *session, int argc, char **ar
         fputs("]\n", stdout);
     else
         code = table_print(table);
+    if (!more && table_is_empty(table))
+        removed_hint(options, arguments.args);
     if (more && !limited)
         report_notice(options,
                       "Only the first %d members are shown. Use --limit N to see more, or "

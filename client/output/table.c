@@ -406,6 +406,11 @@ static void print_trimmed(const char *text)
     }
 }
 
+bool table_is_empty(const struct table *table)
+{
+    return table == NULL || scols_table_is_empty(table->scols);
+}
+
 enum exit_code table_print(struct table *table)
 {
     char *text = NULL;

@@ -39,6 +39,7 @@ void table_cell(struct table *table, const char *key, const char *text);
 void table_color(struct table *table, const char *key, enum cell_color color);
 /* Add a row with the values of object whose keys match the columns. */
 void table_row_of(struct table *table, const json_t *object);
+bool table_is_empty(const struct table *table);
 /* Print the table to stdout.  Name on stderr any columns that did not fit the terminal. */
 enum exit_code table_print(struct table *table);
 /* Print the meaning of each visible column to stdout. */

@@ -45,6 +45,9 @@
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
     X("members.renew", control_members_renew,                                                  \
       TAKES(confirm) | TAKES(date) | TAKES(ids) | TAKES(years), TAKES(ids), WRITES)            \
+    X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
+    X("members.removed", control_members_removed,                                              \
+      TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(search), 0, READS)                 \
     X("members.apply", control_members_apply,                                                  \
       TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops), TAKES(ops), WRITES)          \
     X("members.erase", control_members_erase, TAKES(id), TAKES(id), WRITES)                    \

@@ -25,6 +25,15 @@ void value_write_time(struct mp_writer *writer, uint64_t seconds)
     mp_write_text(writer, text);
 }
 
+void value_write_key_time(struct mp_writer *writer, const char *key, uint64_t seconds)
+{
+    mp_write_text(writer, key);
+    if (seconds == 0)
+        mp_write_nil(writer);
+    else
+        value_write_time(writer, seconds);
+}
+
 /* Read a two-digit number below limit, followed by the separator. */
 static bool read_two(const uint8_t *at, unsigned limit, uint8_t separator, unsigned *out_number)
 {

@@ -11,6 +11,8 @@
 
 /* Write a time in RFC 3339 format (UTC), or nil if it is out of range. */
 void value_write_time(struct mp_writer *writer, uint64_t seconds);
+/* Write a key and its time, or nil if the time is 0. */
+void value_write_key_time(struct mp_writer *writer, const char *key, uint64_t seconds);
 bool value_read_time(struct slice text, uint64_t *out_seconds);
 #define VERSION_TEXT_SIZE 24
 /* Format the version number from a peer's hello as "0.1.0".  Returns NULL if the peer sent

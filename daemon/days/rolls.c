@@ -59,6 +59,21 @@ enum status rolls_get_block(struct node *node, int32_t date, size_t index,
     return status == OK ? read_block(value, out) : status;
 }
 
+enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_date)
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+    /* No roll has that many blocks, so this name follows all those of `after`. */
+    const enum status status =
+        store_next_meta(txn, META_ROLL, name_of(after, 99999999, name), name, &value);
+
+    if (status != OK)
+        return status;
+    return date_parse(slice_of(name + strlen(META_ROLL), strlen("YYYY-MM-DD")), out_date)
+               ? OK
+               : STORE_DAMAGED;
+}
+
 static void leaf_of(const struct roll_place *place, uint8_t out[HASH_SIZE])
 {
     if (place->kind == KIND_NONE)

@@ -10,6 +10,7 @@
 #include "proto/roll.h"
 
 struct node;
+struct store_txn;
 
 #define ROLL_KEPT_DAYS 400
 #define ROLL_BLOCK 256 /* places stored together; a power of two, so they form a subtree */
@@ -33,6 +34,8 @@ enum status rolls_freeze(struct node *node, struct tally_record *record) MUST_CH
 /* Read one block.  Returns NOT_FOUND after the last one. */
 enum status rolls_get_block(struct node *node, int32_t date, size_t index,
                             struct roll_block *out) MUST_CHECK;
+/* Get the date of the first stored roll after `after`.  Returns NOT_FOUND if there is none. */
+enum status rolls_next_date(struct store_txn *txn, int32_t after, int32_t *out_date) MUST_CHECK;
 /* Check that this node has the roll that the tally names, and return MISMATCH if not.  If `id`
  * is given, also build that member's proof, or return NOT_FOUND if they are not on the roll. */
 enum status rolls_prove(struct node *node, const struct tally *tally, const uint8_t *id,

@@ -255,6 +255,10 @@ struct store_membership {
     uint8_t hash[PERSON_HASH_SIZE];
     bool shared; /* another membership has the same hash */
 };
+/* Complete a membership whose origin and id are set. *out_hashed is false if no hash is stored
+ * for it. */
+enum status store_get_membership(struct store_txn *txn, struct store_membership *membership,
+                                 bool *out_hashed) MUST_CHECK;
 /* Advance *membership to the next one, in order of origin and id. Return NOT_FOUND at the
  * end. */
 enum status store_next_membership(struct store_txn *txn,

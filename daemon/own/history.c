@@ -141,6 +141,16 @@ struct slice history_field(const struct slice values[TIERS_ALL], struct slice na
     return SLICE_NONE;
 }
 
+struct slice history_text(const struct slice values[TIERS_ALL], const char *name)
+{
+    struct slice text = SLICE_NONE;
+
+    for (int tier = 0; tier < TIERS_ALL; tier++)
+        if (mp_map_get_text(values[tier], name, &text))
+            break;
+    return text;
+}
+
 static int compare(const void *a, const void *b)
 {
     const struct version_field *left = a;

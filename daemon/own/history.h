@@ -44,6 +44,8 @@ bool history_tells_of_member(const struct history_entry *entry);
 /* Return a field's raw value, or a slice of size 0 if no tier has the field.  If several tiers
  * have it, the most widely shared one wins. */
 struct slice history_field(const struct slice values[TIERS_ALL], struct slice name);
+/* Like history_field(), but return the field's text. */
+struct slice history_text(const struct slice values[TIERS_ALL], const char *name);
 /* Write all fields, except those that the daemon sets, as one map suitable for
  * write_apply(). */
 enum status history_fields(const struct slice values[TIERS_ALL],

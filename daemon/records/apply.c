@@ -7,6 +7,7 @@
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
 #include "daemon/records/persons.h"
+#include "daemon/records/removal_times.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
 #include "daemon/trust/quota.h"
@@ -395,6 +396,7 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
 {
     struct node_feed *feed = node->feeds->list[index];
     struct change change;
+    bool removes = false;
     enum status status;
 
     if ((status = give_generations(node, feed, tiers, head)) != OK)
@@ -412,7 +414,11 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
             continue;
         if ((status = put_change(node, index, news, &change, &old)) != OK)
             return status;
+        removes |= (news & TIERS_FEDERATION) && value_is_removal(change.value[TIER_FEDERATION]);
     }
+    if (removes && (status = removal_times_note(&node->turn->txn, head,
+                                                judge->from[TIER_FEDERATION])) != OK)
+        return status;
     if ((status = drop_behind_horizon(node, feed, tiers, head)) != OK)
         return status;
     FOR_TIERS (tier, tiers)
@@ -546,6 +552,9 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
             status = switch_tier_generation(node, index, tier, generation, head);
     if (status == OK && (tiers & TIERS_FEDERATION) && former != 0)
         note_shrinking(node, index, members);
+    if (status == OK && (tiers & TIERS_FEDERATION))
+        status =
+            removal_times_note(&node->turn->txn, head, was.epoch == head->epoch ? was.seq : 0);
     /* If the hq tier came in the same list, it has already been replaced. */
     if (status == OK && feed->replica.feed.replacing && tiers == TIERS_FEDERATION)
         status = retained_leave_hq(node, index, head);

@@ -45,6 +45,8 @@
     X("members.similar", "list the likely duplicates of one member")                           \
     X("members.status_rule", "list how expiry dates decide the status of imported rows")       \
     X("members.renew", "extend memberships of this chapter")                                   \
+    X("members.history", "return everything that this node holds about a person")              \
+    X("members.removed", "search this chapter's removed members")                              \
     X("members.apply", "add, change or remove members of this chapter")                        \
     X("members.erase", "erase a member on every node, or report the progress of that")         \
     X("members.restore", "restore a member who was removed within the last 30 days")           \

@@ -262,6 +262,10 @@ COMMANDS = [
     ("keys-rotate-json", "fr", ["--json", "keys", "rotate"], 0),
     ("keys-rotate-word", "lu", ["keys", "rotate", "now"], 2),
     # the way back
+    ("members-list-removed", "fr", ["members", "list", "--removed", "--search", IDS[7]], 0),
+    ("members-list-removed-wrong", "fr", ["members", "list", "--removed", "--status", "left"], 2),
+    ("members-history", "fr", ["members", "history", IDS[7]], 0),
+    ("members-history-json", "fr", ["--json", "members", "history", IDS[7]], 0),
     ("members-restore", "fr", ["members", "restore", IDS[7]], 0),
     ("members-restore-json", "fr", ["--json", "members", "restore", IDS[8]], 0),
     ("members-restore-there", "fr", ["members", "restore", IDS[6]], 1),

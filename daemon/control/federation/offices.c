@@ -2,6 +2,7 @@
 /* offices.c - Handle the "offices.*" commands, which list and record terms of office. */
 #include "daemon/governance/offices.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/federation/offices.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
@@ -46,6 +47,12 @@ static void write_office(struct mp_writer *writer, const char *chapter,
                       : office_is_held(office, today) ? "serving"
                                                       : "coming");
     mp_map_end(writer, map);
+}
+
+void offices_write_term(struct mp_writer *writer, const char *chapter,
+                        const struct office *office)
+{
+    write_office(writer, chapter, office, NULL);
 }
 
 static bool is_wanted(const struct request *request, const struct office *office)

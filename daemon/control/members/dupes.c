@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dupes.c - Handle "members.dupes" and "members.dupes_keep" at HQ.  They list memberships that
  * share an e-mail address and mark those that are intended. */
+#include "daemon/control/members/dupes.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/values.h"
@@ -18,7 +19,7 @@
 
 /* Build the key of an "intended" mark.  It is a hash, so it reveals nothing about a member who
  * is erased later.  The mark stops applying when the e-mail address changes. */
-static void name_note(const struct store_membership *membership, char out[META_NAME_SIZE])
+void dupes_name_note(const struct store_membership *membership, char out[META_NAME_SIZE])
 {
     uint8_t hash[16];
 
@@ -46,7 +47,7 @@ static enum status list_one(struct node *node, struct store_txn *txn,
     uint64_t kept = 0;
     enum status status;
 
-    name_note(membership, note);
+    dupes_name_note(membership, note);
     if ((status = store_get_meta_uint(txn, note, &kept)) != OK ||
         !typed_records_get(node, feeds_find(node, membership->origin), RECORD_MEMBER,
                            membership->id, &member))
@@ -137,7 +138,7 @@ enum status control_members_dupes_keep(struct request *request, struct mp_writer
         return request_error(
             request, NOT_FOUND, "chapterctl members dupes",
             "that chapter has no member with that id, or the member has no e-mail address");
-    name_note(&membership, note);
+    dupes_name_note(&membership, note);
     mp_write_map(writer, 0);
     return turn_write(node) == NULL
                ? node->turn->error

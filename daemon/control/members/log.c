@@ -3,6 +3,7 @@
  * client can also wait for new changes. */
 #include "daemon/control/commands.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/members/tombstone.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/members/authors.h"
@@ -30,6 +31,7 @@ struct log {
     bool given[ORIGINS_MAX];     /* the client sent its position in that feed */
     uint64_t after[ORIGINS_MAX]; /* position in each feed, advanced during the walk */
     struct record_view view;
+    struct tombstone_finder finder;
 };
 
 static bool is_full(const struct log *log)
@@ -51,15 +53,15 @@ static void write_type(struct mp_writer *writer, enum record_type type)
 }
 
 static void write_change(struct log *log, const struct node_feed *feed,
-                         const struct change *change)
+                         const struct change *change, const struct tombstone_facts *facts)
 {
     struct mp_writer *writer = &log->changes;
     const struct slice value = change->value[TIER_FEDERATION];
     const bool removal = value_is_removal(value);
-    struct slice who = SLICE_NONE;
-    const bool named =
-        feed->replica.own && authors_find(log->node, log->txn, change->seq, &who);
-    uint64_t updated;
+    struct slice who = facts->who;
+    const bool named = who.size != 0 || (feed->replica.own &&
+                                         authors_find(log->node, log->txn, change->seq, &who));
+    uint64_t updated = facts->time_s;
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
@@ -68,10 +70,14 @@ static void write_change(struct log *log, const struct node_feed *feed,
     record_view_write_fields(&log->view, writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, change->id);
+    if (facts->name.size != 0)
+        value_write_key_text(writer, "name", facts->name);
     mp_write_key_text(writer, "op", removal ? "remove" : "put");
+    if (facts->received)
+        mp_write_key_bool(writer, "received", true);
     mp_write_key_uint(writer, "seq", change->seq);
     mp_write_text(writer, "time");
-    if (!removal && mp_map_get_uint(value, "updated", &updated))
+    if (updated != 0 || mp_map_get_uint(value, "updated", &updated))
         value_write_time(writer, updated);
     else
         mp_write_nil(writer);
@@ -82,17 +88,6 @@ static void write_change(struct log *log, const struct node_feed *feed,
     }
     mp_map_end(writer, map);
     log->count++;
-}
-
-static enum status take(struct log *log, const struct node_feed *feed,
-                        const struct change *change)
-{
-    const enum status status =
-        record_view_init(&log->view, log->node, feed, log->txn, change, false);
-
-    if (status == OK)
-        write_change(log, feed, change);
-    return status;
 }
 
 /* --- where to begin ----------------------------------------------------------------------- */
@@ -185,23 +180,40 @@ static enum status find_start(struct log *log, uint32_t index)
 
 /* --- one feed ----------------------------------------------------------------------------- */
 
-/* A tombstone has no timestamp and is treated as being as recent as the change before it.
+/* A tombstone of unknown time is treated as being as recent as the change before it.
  * Other changes without a timestamp are sent only to a client that gave a position in that
  * feed. */
 static bool recent_enough(const struct log *log, uint32_t index, const struct change *change,
-                          bool *recent)
+                          uint64_t removed_s, bool *recent)
 {
     const struct argument *since = ARGUMENT(log->request, since);
     const struct slice value = change->value[TIER_FEDERATION];
-    uint64_t updated;
+    uint64_t updated = removed_s;
 
     if (!since->given)
         return true;
-    if (mp_map_get_uint(value, "updated", &updated))
+    if (updated != 0 || mp_map_get_uint(value, "updated", &updated))
         *recent = updated >= since->number;
     else if (!value_is_removal(value))
         return log->given[index];
     return *recent;
+}
+
+static enum status take(struct log *log, uint32_t index, const struct change *change,
+                        bool *recent)
+{
+    const struct node_feed *feed = log->node->feeds->list[index];
+    struct tombstone_facts facts = { .time_s = 0 };
+    enum status status = OK;
+
+    if (value_is_removal(change->value[TIER_FEDERATION]))
+        status = tombstone_find(&log->finder, feed, change, &facts);
+    if (status != OK || !recent_enough(log, index, change, facts.time_s, recent))
+        return status;
+    status = record_view_init(&log->view, log->node, feed, log->txn, change, false);
+    if (status == OK)
+        write_change(log, feed, change, &facts);
+    return status;
 }
 
 static enum status walk_feed(struct log *log, uint32_t index)
@@ -224,8 +236,8 @@ static enum status walk_feed(struct log *log, uint32_t index)
             break;
         log->visits++;
         log->after[index] = change.seq;
-        if ((change.tiers & TIERS_FEDERATION) && recent_enough(log, index, &change, &recent))
-            status = take(log, feed, &change);
+        if ((change.tiers & TIERS_FEDERATION))
+            status = take(log, index, &change, &recent);
     }
     if (status == NOT_FOUND && log->after[index] < mark->seq)
         log->after[index] = mark->seq;
@@ -250,8 +262,7 @@ static enum status take_member(struct log *log, uint32_t index)
         change.seq = row.seq[TIER_FEDERATION];
         memcpy(change.id, row.id, ID_SIZE);
         memcpy(change.value, row.value, sizeof change.value);
-        if (recent_enough(log, index, &change, &recent))
-            status = take(log, feed, &change);
+        status = take(log, index, &change, &recent);
     }
     if (feed->replica.feed.tier[TIER_FEDERATION].seq > log->after[index])
         log->after[index] = feed->replica.feed.tier[TIER_FEDERATION].seq;
@@ -384,6 +395,7 @@ enum status control_log(struct request *request, struct mp_writer *writer)
         return AGAIN;
     if ((status = request_read(request, &log.txn)) != OK)
         return status;
+    log.finder = (struct tombstone_finder){ .node = log.node, .txn = log.txn };
     mp_writer_init_heap(&log.changes, CONTROL_SIZE_MAX);
     if ((status = walk(&log)) != OK)
         return request_store_error(request, status);

@@ -145,32 +145,47 @@ enum status store_set_person(struct store_txn *txn, const char *origin,
     return put_person(txn, key, &now);
 }
 
-enum status store_next_membership(struct store_txn *txn, struct store_membership *membership)
+enum status store_get_membership(struct store_txn *txn, struct store_membership *membership,
+                                 bool *out_hashed)
 {
-    uint8_t from[PERSON_OF_KEY_SIZE + 1] = { 0 }; /* the extra NUL skips the key itself */
-    struct packer packer = { from };
-    struct unpacker unpacker;
+    uint8_t key[PERSON_OF_KEY_SIZE];
+    struct packer packer = { key };
     struct person person;
-    struct slice key;
-    struct slice value;
     uint64_t count = 0;
     enum status status;
 
     pack_origin(&packer, membership->origin);
     pack_bytes(&packer, membership->id, ID_SIZE);
-    if ((status = table_seek(txn, TABLE_PERSON_OF, slice_of(from, sizeof from), &key,
-                             &value)) != OK ||
-        (status = get_person(txn, key, &person)) != OK)
+    if ((status = get_person(txn, slice_of(key, sizeof key), &person)) != OK)
+        return status;
+    *out_hashed = person.form == PERSON_HASHED;
+    if (*out_hashed)
+        status = get_memberships(txn, slice_of(person.hash, PERSON_HASH_SIZE), &count);
+    memcpy(membership->hash, person.hash, PERSON_HASH_SIZE);
+    membership->shared = count > 1;
+    return status;
+}
+
+enum status store_next_membership(struct store_txn *txn, struct store_membership *membership)
+{
+    uint8_t from[PERSON_OF_KEY_SIZE + 1] = { 0 }; /* the extra NUL skips the key itself */
+    struct packer packer = { from };
+    struct unpacker unpacker;
+    struct slice key;
+    struct slice value;
+    bool hashed;
+    enum status status;
+
+    pack_origin(&packer, membership->origin);
+    pack_bytes(&packer, membership->id, ID_SIZE);
+    if ((status =
+             table_seek(txn, TABLE_PERSON_OF, slice_of(from, sizeof from), &key, &value)) != OK)
         return status;
     unpacker = unpacker_of(key);
     if (key.size != PERSON_OF_KEY_SIZE || !unpack_origin(&unpacker, membership->origin))
         return STORE_DAMAGED;
     unpack_bytes(&unpacker, membership->id, ID_SIZE);
-    if (person.form == PERSON_HASHED)
-        status = get_memberships(txn, slice_of(person.hash, PERSON_HASH_SIZE), &count);
-    memcpy(membership->hash, person.hash, PERSON_HASH_SIZE);
-    membership->shared = count > 1;
-    return status;
+    return store_get_membership(txn, membership, &hashed);
 }
 
 enum status store_person_count(struct store_txn *txn, uint64_t *out_count)
