@@ -9,6 +9,7 @@
 #include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/expiry.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -135,6 +136,7 @@ enum status load_node(struct node *node)
         (status = epoch_load(node, &txn)) != OK || (status = retained_load(node, &txn)) != OK ||
         (status = erase_load(node, &txn)) != OK || (status = tiers_load(node, &txn)) != OK ||
         (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||
+        (status = expiry_load(node, &txn)) != OK ||
         (status = day_start_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;

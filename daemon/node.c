@@ -27,6 +27,7 @@
 #include "daemon/records/census.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -269,7 +270,7 @@ static void set_limits(struct node_config *config)
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
     X(follow_up) X(made_backup)                                                                \
-    X(compaction) X(daily) X(server) X(search_index) X(today)
+    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -606,6 +607,8 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
          * compaction may start only if the work before it has finished. */
         if (full_has_paused(node)) {
             (void)turn_check(node, today_turn(node));
+            (void)turn_check(node, expiry_turn(node));
+            (void)turn_check(node, enrol_turn(node));
             node->turn->more |= staging_merge_slice(node);
             node->turn->more |= persons_slice(node);
             keys_turn(node);

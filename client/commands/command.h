@@ -381,6 +381,14 @@
       "Checks the clock, file permissions, disk space, host names, ports (also from\n"         \
       "outside), other programs that read the database, and software versions. The\n"          \
       "exit code is 4 if something needs fixing.\n")                                           \
+    X(STATUS, command_clock_confirm, "clock", "confirm", "DATE",                               \
+      "confirm that this computer's clock is right", 0,                                        \
+      "Use this when chapterctl status doubts the clock and no other node can confirm\n"       \
+      "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"            \
+      "calendar, because members that a wrong date lapses stay lapsed.\n"                      \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl clock confirm 2027-03-10\n")                                               \
     X(STATUS, command_wait, "wait", "", "[--lag N] [--chapter C] [--timeout S]",               \
       "wait until this node has the other nodes' latest changes", 0,                           \
       "Waits until this node has the latest changes of every chapter. A chapter that\n"        \

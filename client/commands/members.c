@@ -434,6 +434,11 @@ enum exit_code command_members_lapse(struct session *session, int argc, char **a
                           "to mark all of them as lapsed, run: %s members lapse --confirm",
                           options->program);
     }
+    if (json_object_get(result, "clock_doubt") != NULL)
+        report_notice(options,
+                      "only memberships that expired before the last confirmed date were "
+                      "checked, because %s. See: %s status",
+                      json_text(result, "clock_doubt"), options->program);
     json_decref(result);
     return EXIT_OK;
 }

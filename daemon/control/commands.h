@@ -17,6 +17,7 @@
 #define COMMANDS(X)                                                                            \
     X("status", control_status, TAKES(chapter), 0, SHOWS)                                      \
     X("doctor", control_doctor, 0, 0, SHOWS)                                                   \
+    X("clock.confirm", control_clock_confirm, TAKES(date), TAKES(date), ACTS)                  \
     X("explain", control_explain, TAKES(chapter), TAKES(chapter), SHOWS)                       \
     X("counts", control_counts, TAKES(by) | TAKES(date), 0, SHOWS)                             \
     X("trend", control_trend, TAKES(by), 0, SHOWS)                                             \

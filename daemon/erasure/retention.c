@@ -5,6 +5,7 @@
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/expiry.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -161,7 +162,7 @@ bool retention_prune(struct node *node, uint64_t now_s)
         return false;
     prune->job.kind = &job_prune;
     prune->now_s = now_s;
-    prune->before_s = now_s - kept_s(node);
+    prune->before_s = expiry_before_s(node, kept_s(node));
     if (jobs_add(node, &prune->job) == OK)
         return true;
     free(prune);

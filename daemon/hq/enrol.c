@@ -9,6 +9,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
+#include "daemon/records/today.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -21,10 +22,12 @@
 #include "proto/words.h"
 
 #include <sodium.h>
+#include <stdlib.h>
 #include <string.h>
 
 #define TTL_S_MAX (366ull * 24 * 3600)
 #define STRANGERS_PER_SECOND_MAX 10
+#define SKEW_S_MIN 60
 #define FULL_TOLD_MS 5000
 #define INVITED_PER_SECOND_MAX 100
 
@@ -38,13 +41,51 @@ enum status enrol_load(struct node *node)
 
     if (status != OK || (status = invitation_find_open(&txn, clock_wall_s(), &open)) != OK)
         return status;
+    /* The clock cannot be judged before the roster is loaded, so enrol_turn() does that. */
+    node->enrolment->trusted = false;
+    node->enrolment->skew_s = 0;
     enrol_note_open(node, &open);
     return OK;
 }
 
+enum status enrol_turn(struct node *node)
+{
+    struct enrolment *enrolment = node->enrolment;
+    struct invitations_open open;
+    enum status status;
+
+    if (!node->self->is_hq)
+        return OK;
+    const uint64_t now_s = today_estimate_s(node);
+    const bool trusted = today_doubt(node) == TODAY_TRUSTED;
+    const int64_t skew_s = trusted ? 0 : clock_wall_ms() / 1000 - (int64_t)now_s;
+
+    if (trusted == enrolment->trusted && node->today->offset_ms == enrolment->offset_ms &&
+        llabs(skew_s - enrolment->skew_s) < SKEW_S_MIN)
+        return OK;
+    enrolment->trusted = trusted;
+    enrolment->skew_s = skew_s;
+    enrolment->offset_ms = node->today->offset_ms;
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    if ((trusted && (status = invitation_redate(node, now_s)) != OK) ||
+        (status = invitation_find_open(&node->turn->txn, now_s, &open)) != OK)
+        return status;
+    enrol_note_open(node, &open);
+    return OK;
+}
+
+/* The roster admits unknown keys by the wall clock. */
+static uint64_t by_wall_clock(const struct node *node, uint64_t time_s)
+{
+    const int64_t wall_s = (int64_t)time_s + node->enrolment->skew_s;
+
+    return time_s != 0 && wall_s > 0 ? (uint64_t)wall_s : 0;
+}
+
 void enrol_note_open(struct node *node, const struct invitations_open *open)
 {
-    node->roster->invites_open_until = open->until;
+    node->roster->invites_open_until = by_wall_clock(node, open->until);
     node->enrolment->waiting = open->waiting;
 }
 
@@ -142,7 +183,7 @@ static enum status store_invitation(struct node *node, const struct invitation *
 
     if (turn_write(node) == NULL)
         return objection(node->turn->error, "cannot write to the database", out_error);
-    if ((status = invitation_find_open(&node->turn->txn, clock_wall_s(), &open)) != OK)
+    if ((status = invitation_find_open(&node->turn->txn, today_estimate_s(node), &open)) != OK)
         return objection(turn_check(node, status), "cannot read the database", out_error);
     if (open.count >= INVITES_MAX)
         return objection(TOO_LARGE,
@@ -160,8 +201,8 @@ static enum status store_invitation(struct node *node, const struct invitation *
         return objection(turn_check(node, status), "cannot write to the database", out_error);
     /* This takes effect before the commit.  That is harmless, because the token is never handed
      * out if the turn fails. */
-    if (invitation->expires > node->roster->invites_open_until)
-        node->roster->invites_open_until = invitation->expires;
+    if (by_wall_clock(node, invitation->expires) > node->roster->invites_open_until)
+        node->roster->invites_open_until = by_wall_clock(node, invitation->expires);
     memcpy(out_token, text, sizeof text);
     sodium_memzero(text, sizeof text);
     return OK;
@@ -187,7 +228,9 @@ enum status enrol_invite(struct node *node, const char *code, const char *name,
     memcpy(invitation.code, code, strlen(code));
     memcpy(invitation.name, name, strlen(name));
     memcpy(invitation.country, country, strlen(country));
-    invitation.expires = clock_wall_s() + ttl_s;
+    invitation.created = today_estimate_s(node);
+    invitation.guessed = today_is_guess(node);
+    invitation.expires = invitation.created + ttl_s;
     invitation.approve = terms->approve;
     invitation.rekey = terms->rekey;
     invitation.records_max =
@@ -356,7 +399,7 @@ static enum status keep(struct node *node, const struct wire_enrol *enrol,
     if (turn_write(node) == NULL)
         return node->turn->error;
     if ((status = invitation_put(&node->turn->txn, hash, invitation)) == OK &&
-        (status = invitation_find_open(&node->turn->txn, clock_wall_s(), &open)) == OK)
+        (status = invitation_find_open(&node->turn->txn, today_estimate_s(node), &open)) == OK)
         enrol_note_open(node, &open);
     return turn_check(node, status);
 }
@@ -496,7 +539,7 @@ static enum wire_enrol_result judge(struct node *node, const struct wire_enrol *
         token_use_note(node, enrol->code, invitation.curve_key, enrol->curve_key);
         return ENROL_USED;
     }
-    if (invitation.expires <= clock_wall_s())
+    if (invitation.expires <= today_estimate_s(node))
         return ENROL_EXPIRED;
     if (present != NULL && !replaces_keys(node, enrol, &invitation) &&
         (!same_key(present->entry.sign_key, enrol->sign_key) ||

@@ -20,6 +20,10 @@ struct enrolment {
         unsigned count;    /* enrollment messages in that window */
     } rate[2];             /* without and with a valid invitation secret */
     uint64_t turn;         /* the last turn that enrolled a chapter */
+    /* The state of the clock when the summary of the open invitations was made. */
+    bool trusted;
+    int64_t skew_s;    /* the wall clock minus today_estimate_s() */
+    int64_t offset_ms; /* of the wall clock, as in today.h */
 };
 
 /* The operator's choices for an invitation.  0 selects the default. */
@@ -47,5 +51,7 @@ enum status enrol_invite(struct node *node, const char *code, const char *name,
                          const char **out_error) MUST_CHECK;
 /* Load the summary of the open invitations.  Unknown keys may connect while any is open. */
 enum status enrol_load(struct node *node) MUST_CHECK;
+/* HQ: Correct the invitations and their summary after a change of the clock. */
+enum status enrol_turn(struct node *node) MUST_CHECK;
 
 #endif

@@ -1,19 +1,20 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* invitation.c - Store invitations under the hash of their secret. */
 #include "daemon/hq/invitation.h"
-#include "daemon/io/clock.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>
 
-#define INVITATION_VERSION 4
+#define INVITATION_VERSION 5
 #define INVITATION_SIZE_MAX 1024
 /* kept after expiry, to answer late requests with a reason */
 #define KEPT_S (30ull * 24 * 3600)
+#define AHEAD_S 3600 /* an invitation created later than this from now had a wrong clock */
 
-/* The stored format is [4, code, name, country, expires, used, sign key, curve key,
- * records_max, bytes_max, approve, waiting, address, rekey].  The keys and the address are
+/* The stored format is [5, code, name, country, expires, used, sign key, curve key,
+ * records_max, bytes_max, approve, waiting, address, rekey, created, guessed].  The keys and the address are
  * those of the chapter that used the invitation or awaits approval. */
 enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                            const struct invitation *invitation)
@@ -22,7 +23,7 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 14);
+    mp_write_array(&writer, 16);
     mp_write_uint(&writer, INVITATION_VERSION);
     mp_write_text(&writer, invitation->code);
     mp_write_text(&writer, invitation->name);
@@ -37,6 +38,8 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
     mp_write_bool(&writer, invitation->waiting);
     mp_write_text(&writer, invitation->address);
     mp_write_bool(&writer, invitation->rekey);
+    mp_write_uint(&writer, invitation->created);
+    mp_write_bool(&writer, invitation->guessed);
     if (writer.status != OK)
         return writer.status;
     return store_put_invite(txn, hash, mp_writer_bytes(&writer));
@@ -44,7 +47,7 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
 
 enum status invitation_read(struct slice value, struct invitation *out_invitation)
 {
-    static const size_t counts[] = { 0, 8, 10, 13, 14 };
+    static const size_t counts[] = { 0, 8, 10, 13, 14, 16 };
     struct invitation invitation;
     struct mp_reader reader;
     uint64_t version;
@@ -52,7 +55,7 @@ enum status invitation_read(struct slice value, struct invitation *out_invitatio
 
     memset(&invitation, 0, sizeof invitation);
     mp_reader_init(&reader, value);
-    count = mp_read_array(&reader, 14);
+    count = mp_read_array(&reader, 16);
     version = mp_read_uint(&reader, INVITATION_VERSION);
     if (version == 0 || count != counts[version])
         mp_fail(&reader, INVALID);
@@ -74,6 +77,10 @@ enum status invitation_read(struct slice value, struct invitation *out_invitatio
     }
     if (version >= 4)
         invitation.rekey = mp_read_bool(&reader);
+    if (version >= 5) {
+        invitation.created = mp_read_uint(&reader, invitation.expires);
+        invitation.guessed = mp_read_bool(&reader);
+    }
     if (mp_reader_finish(&reader) != OK)
         return STORE_DAMAGED;
     *out_invitation = invitation;
@@ -147,7 +154,7 @@ enum status invitation_of(struct node *node, const char *code,
         if ((status = invitation_read(value, &invitation)) != OK)
             return status;
         if (strcmp(invitation.code, code) == 0 &&
-            invitation_is_open(&invitation, clock_wall_s())) {
+            invitation_is_open(&invitation, today_estimate_s(node))) {
             *out_invitation = invitation;
             return OK;
         }
@@ -156,9 +163,34 @@ enum status invitation_of(struct node *node, const char *code,
     return status;
 }
 
+enum status invitation_redate(struct node *node, uint64_t now_s)
+{
+    uint8_t hash[HASH_SIZE];
+    struct invitation invitation;
+    struct slice value;
+    enum status status;
+
+    if (turn_read(node) == NULL)
+        return node->turn->error;
+    status = store_next_invite(&node->turn->txn, NULL, hash, &value);
+    while (status == OK && (status = invitation_read(value, &invitation)) == OK) {
+        if (!invitation.used && (invitation.guessed || invitation.created > now_s + AHEAD_S)) {
+            invitation.expires = now_s + (invitation.expires - invitation.created);
+            invitation.created = now_s;
+            invitation.guessed = false;
+            if (turn_write(node) == NULL)
+                return node->turn->error;
+            status = invitation_put(&node->turn->txn, hash, &invitation);
+        }
+        if (status == OK)
+            status = store_next_invite(&node->turn->txn, hash, hash, &value);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
 enum status invitation_sweep(struct node *node)
 {
-    const uint64_t now_s = clock_wall_s();
+    const uint64_t now_s = today_begun_s(node);
     uint8_t hash[HASH_SIZE];
     struct invitation invitation;
     struct slice value;

@@ -25,6 +25,8 @@ struct invitation {
     char code[CODE_SIZE];
     char name[NAME_SIZE_MAX];
     char country[3];
+    uint64_t created; /* 0 if unknown */
+    bool guessed;     /* the clock was unusable, so `created` may be far too early */
     uint64_t expires;
     uint64_t records_max; /* limit of the feed, copied to the roster entry */
     uint64_t bytes_max;
@@ -48,6 +50,8 @@ enum status invitation_find_open(struct store_txn *txn, uint64_t now_s,
 /* Find an invitation by its id.  Returns NOT_FOUND if there is none. */
 enum status invitation_find(struct store_txn *txn, const char *id, uint8_t out_hash[HASH_SIZE],
                             struct invitation *out_invitation) MUST_CHECK;
+/* Restart the lifetime of the unused invitations that were created under a wrong clock. */
+enum status invitation_redate(struct node *node, uint64_t now_s) MUST_CHECK;
 /* Delete the invitations that expired more than 30 days ago. */
 enum status invitation_sweep(struct node *node) MUST_CHECK;
 /* Find an open invitation for the chapter `code`.  Returns NOT_FOUND if there is none. */

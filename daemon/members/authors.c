@@ -4,10 +4,10 @@
  * A note is {after, epoch, name, time}, keyed by its epoch and last sequence number.  So only
  * the first note at or after a sequence number can cover that change. */
 #include "daemon/members/authors.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/turn.h"
@@ -69,7 +69,7 @@ enum status authors_note(struct node *node, uint64_t after, struct slice name)
     mp_write_key_uint(&writer, "epoch", epoch);
     mp_write_text(&writer, "name");
     mp_write_str(&writer, name);
-    mp_write_key_uint(&writer, "time", clock_wall_s());
+    mp_write_key_uint(&writer, "time", expiry_stamp_s(node));
     return store_put_meta(&node->turn->txn, key_of(epoch, authors_seq(node), key),
                           mp_writer_bytes(&writer));
 }

@@ -10,9 +10,9 @@
  * Because marks are history entries, purging an erased member's history also removes them.  The
  * mark of a new member holds only a hash, under the empty name, which no field can have. */
 #include "daemon/members/imports.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
+#include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -23,7 +23,6 @@
 
 #define NAME_FORMAT META_IMPORT "%010" PRIu64
 #define VALUE_SIZE_MAX (IMPORT_FILE_SIZE + IMPORT_WHO_SIZE + 128)
-#define DAY_S 86400
 
 /* --- the numbers -------------------------------------------------------------------------- */
 
@@ -63,17 +62,20 @@ enum status imports_get(struct store_txn *txn, uint64_t number, struct import *o
     return status == OK ? decode(number, value, out) : status;
 }
 
-bool import_is_too_old(const struct import *import)
+bool import_is_too_old(struct node *node, const struct import *import)
 {
-    const uint64_t now_s = clock_wall_s();
+    const struct expiry_limit limit = expiry_limit_of(node, UNDO_DAYS);
 
-    return now_s > import->time_s && now_s - import->time_s > UNDO_DAYS * DAY_S;
+    return expiry_is_due(&limit, import->time_s);
 }
 
-enum status imports_before(struct store_txn *txn, uint64_t before, struct import *out)
+enum status imports_before(struct node *node, uint64_t before, struct import *out)
 {
+    struct store_txn *txn = turn_read(node);
     enum status status;
 
+    if (txn == NULL)
+        return node->turn->error;
     if (before == UINT64_MAX) {
         if ((status = store_get_meta_uint(txn, META_IMPORTS, &before)) != OK)
             return status;
@@ -82,7 +84,7 @@ enum status imports_before(struct store_txn *txn, uint64_t before, struct import
     if (before <= 1)
         return NOT_FOUND;
     status = imports_get(txn, before - 1, out);
-    return status == OK && import_is_too_old(out) ? NOT_FOUND : status;
+    return status == OK && import_is_too_old(node, out) ? NOT_FOUND : status;
 }
 
 enum status imports_put(struct node *node, const struct import *import)
@@ -110,19 +112,30 @@ enum status imports_put(struct node *node, const struct import *import)
     return turn_check(node, store_put_meta(&node->turn->txn, name, mp_writer_bytes(&writer)));
 }
 
-/* The scan meets the oldest imports first. */
+/* The scan meets the oldest imports first. A misdated import goes with the next one. */
 enum status imports_forget_old(struct node *node)
 {
+    const struct expiry_limit limit = expiry_limit_of(node, UNDO_DAYS);
     struct store_txn *txn = turn_write(node);
-    char name[META_NAME_SIZE];
+    char expired[META_NAME_SIZE] = "";
+    char name[META_NAME_SIZE] = "";
     struct import import;
     struct slice value;
     enum status status;
 
     if (txn == NULL)
         return node->turn->error;
+    while ((status = store_next_meta(txn, META_IMPORT, name, name, &value)) == OK &&
+           (status = decode(0, value, &import)) == OK) {
+        if (expiry_is_due(&limit, import.time_s))
+            memcpy(expired, name, sizeof expired);
+        else if (!expiry_is_misdated(&limit, import.time_s))
+            break;
+    }
+    if (status != OK && status != NOT_FOUND)
+        return turn_check(node, status);
     while ((status = store_next_meta(txn, META_IMPORT, "", name, &value)) == OK &&
-           (status = decode(0, value, &import)) == OK && import_is_too_old(&import))
+           strcmp(name, expired) <= 0)
         if ((status = store_delete_meta(txn, name)) != OK)
             break;
     return turn_check(node, status == NOT_FOUND ? OK : status);
@@ -164,7 +177,7 @@ static void copy_file(struct slice file, char out[IMPORT_FILE_SIZE])
 enum status imports_begin(struct node *node, const char *who, struct slice file,
                           uint64_t undoes, struct import *out)
 {
-    struct import import = { .time_s = clock_wall_s(), .undoes = undoes };
+    struct import import = { .time_s = expiry_stamp_s(node), .undoes = undoes };
     struct store_txn *txn = turn_write(node);
     enum status status;
 
@@ -250,7 +263,8 @@ static enum status append_mark(struct node *node, struct import *import,
     import->removed += op->remove;
     import->added += !op->remove && is_new;
     import->changed += !op->remove && !is_new;
-    status = store_append_history(&node->turn->txn, clock_wall_s(), mp_writer_bytes(&writer));
+    status =
+        store_append_history(&node->turn->txn, expiry_stamp_s(node), mp_writer_bytes(&writer));
     if (status == OK)
         status = store_last_history(&node->turn->txn, &import->last);
     if (import->first == 0)

@@ -31,7 +31,7 @@ struct import {
     uint64_t undone_by; /* the import that undid this one; 0 if none has */
 };
 
-bool import_is_too_old(const struct import *import); /* too old to be undone */
+bool import_is_too_old(struct node *node, const struct import *import); /* to be undone */
 /* Delete the records of imports that are too old to be undone. */
 enum status imports_forget_old(struct node *node) MUST_CHECK;
 /* Delete the records of imports that need a history entry up to the number `last_entry`. */
@@ -43,8 +43,7 @@ enum status imports_begin(struct node *node, const char *who, struct slice file,
 enum status imports_get(struct store_txn *txn, uint64_t number, struct import *out) MUST_CHECK;
 /* Read the newest import with a number below `before`.  Returns NOT_FOUND if there is none or
  * it is too old to be undone. */
-enum status imports_before(struct store_txn *txn, uint64_t before,
-                           struct import *out) MUST_CHECK;
+enum status imports_before(struct node *node, uint64_t before, struct import *out) MUST_CHECK;
 /* Store an import's record.  Call this after each run of changes, so that the counts are
  * committed together with the changes. */
 enum status imports_put(struct node *node, const struct import *import) MUST_CHECK;

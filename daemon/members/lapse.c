@@ -11,6 +11,7 @@
 #include "daemon/own/provisional.h"
 #include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
@@ -388,7 +389,7 @@ static enum status add_job(struct node *node, const struct lapse_job *model, int
 /* Return the date before which memberships may lapse, or 0 if the clock is wrong. */
 static int32_t lapse_date(struct node *node)
 {
-    return day_start_lapse_date(node, day_start_today());
+    return day_start_lapse_date(node, today_by_clock());
 }
 
 enum status lapse_begin(struct node *node, bool confirmed, lapse_done *done, void *context)

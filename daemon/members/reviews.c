@@ -7,9 +7,9 @@
  * The fields are nil if the row was skipped.  The rows contain personal data, so they are
  * deleted when the person is erased. */
 #include "daemon/members/reviews.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -18,8 +18,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-
-#define DAY_S 86400
 
 /* --- the store ---------------------------------------------------------------------------- */
 
@@ -128,7 +126,7 @@ enum status reviews_add(struct node *node, const struct review *review)
     if (txn == NULL)
         return node->turn->error;
     id_of(review->fields, added.id);
-    added.time_s = clock_wall_s();
+    added.time_s = expiry_stamp_s(node);
     status = get(txn, added.id, &known);
     if (status == OK && known.fields.size == 0)
         return OK;
@@ -303,9 +301,10 @@ enum status reviews_forget_import(struct node *node, uint64_t number)
     return forget_each(node, &number);
 }
 
+/* Reviews have no order, so the age of a misdated one counts from today. */
 enum status reviews_forget_old(struct node *node)
 {
-    const uint64_t now_s = clock_wall_s();
+    const struct expiry_limit limit = expiry_limit_of(node, HISTORY_DAYS);
     struct store_txn *txn = turn_write(node);
     char name[META_NAME_SIZE] = "";
     struct review review;
@@ -314,10 +313,16 @@ enum status reviews_forget_old(struct node *node)
 
     if (txn == NULL)
         return node->turn->error;
-    while ((status = store_next_meta(txn, META_REVIEW, name, name, &value)) == OK)
-        if ((status = decode(name, value, &review)) != OK ||
-            (now_s > review.time_s && now_s - review.time_s > HISTORY_DAYS * DAY_S &&
-             (status = store_delete_meta(txn, name)) != OK))
+    while ((status = store_next_meta(txn, META_REVIEW, name, name, &value)) == OK &&
+           (status = decode(name, value, &review)) == OK) {
+        if (expiry_is_due(&limit, review.time_s)) {
+            status = store_delete_meta(txn, name);
+        } else if (expiry_is_misdated(&limit, review.time_s)) {
+            review.time_s = expiry_stamp_s(node);
+            status = put(txn, &review);
+        }
+        if (status != OK)
             break;
+    }
     return turn_check(node, status == NOT_FOUND ? OK : status);
 }

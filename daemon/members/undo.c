@@ -3,10 +3,10 @@
  *
  * Undoing is idempotent.  Whatever an earlier run has already reverted is left alone. */
 #include "daemon/members/undo.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -14,7 +14,6 @@
 #include <string.h>
 
 #define ENTRIES_MAX 4096 /* history entries scanned before yielding to other work */
-#define DAY_S 86400
 
 /* Copies of data from the store, whose pointers the next write invalidates. */
 struct undo_buffers {
@@ -255,16 +254,18 @@ enum status undo_next(struct node *node, struct undo *undo)
 
 struct removal {
     const uint8_t *id;
-    uint64_t now_s;
+    struct expiry_limit limit;
     bool found;
     uint8_t entry[HISTORY_ENTRY_SIZE_MAX];
     size_t size;
     uint8_t fields[TIERS_ALL * RECORD_SIZE_MAX];
 };
 
-bool undo_removal_is_recent(uint64_t time_s, uint64_t now_s)
+bool undo_removal_is_recent(struct node *node, uint64_t time_s)
 {
-    return !history_time_is_possible(time_s, now_s) || time_s + UNDO_DAYS * DAY_S >= now_s;
+    const struct expiry_limit limit = expiry_limit_of(node, UNDO_DAYS);
+
+    return !expiry_is_due(&limit, time_s);
 }
 
 /* Only the member's newest version may come back.  If no removal holds it, the member was
@@ -276,7 +277,7 @@ static enum status find_removal(void *context, uint64_t number, uint64_t time_s,
     struct history_entry entry;
 
     (void)number;
-    if (!undo_removal_is_recent(time_s, removal->now_s))
+    if (expiry_is_due(&removal->limit, time_s))
         return AGAIN;
     if (!history_read_head(value, &entry) || memcmp(entry.id, removal->id, ID_SIZE) != 0 ||
         !history_read(value, &entry) || !history_tells_of_member(&entry))
@@ -341,7 +342,7 @@ enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const cha
     if ((removal = calloc(1, sizeof *removal)) == NULL)
         return turn_check(node, NO_MEMORY);
     removal->id = id;
-    removal->now_s = clock_wall_s();
+    removal->limit = expiry_limit_of(node, UNDO_DAYS);
     status = store_scan_history(&node->turn->txn, UINT64_MAX, find_removal, removal);
     if (status == OK && removal->found) {
         status = put_member_back(node, removal, who, out_result);

@@ -37,7 +37,7 @@ enum status undo_next(struct node *node, struct undo *undo) MUST_CHECK;
 void undo_done(struct undo *undo);
 
 /* Return true if a removal at that time is recent enough to be undone. */
-bool undo_removal_is_recent(uint64_t time_s, uint64_t now_s);
+bool undo_removal_is_recent(struct node *node, uint64_t time_s);
 /* Restore a removed member from the history. */
 enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result) MUST_CHECK;

@@ -13,6 +13,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/trust/roster.h"
@@ -202,7 +203,8 @@ static enum status append_history(struct node *node, const uint8_t id[ID_SIZE], 
             mp_write_nil(&writer);
     if (writer.status != OK)
         return writer.status;
-    return store_append_history(&node->turn->txn, clock_wall_s(), mp_writer_bytes(&writer));
+    return store_append_history(&node->turn->txn, expiry_stamp_s(node),
+                                mp_writer_bytes(&writer));
 }
 
 static enum status result_error(struct write_result *result, enum status status,

@@ -4,7 +4,9 @@
 #include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -16,8 +18,8 @@
 #include <string.h>
 
 #define DAY_MS (DATE_SECONDS * INT64_C(1000))
-#define FIRST_MS INT64_C(1704067200000) /* 2024-01-01; an earlier time means an unset clock */
-#define UNIT_MS 900000                  /* of a stated clock */
+#define FIRST_MS (TODAY_FIRST_S * INT64_C(1000))
+#define UNIT_MS 900000 /* of a stated clock */
 #define STATED_UNSET 1
 #define STATED_FIRST 2
 #define LAST_MS (FIRST_MS + (int64_t)(WIRE_CLOCK_MAX - STATED_FIRST) * UNIT_MS)
@@ -26,6 +28,7 @@
 #define STEP_MS 600000   /* a larger step makes the peers' votes obsolete */
 #define STORE_EVERY_S 900
 #define UNAIDED_DAYS 40      /* how far a clock may advance if no peer can confirm it */
+#define ESTIMATED_DAYS 400   /* how far an unconfirmed clock may advance an estimate */
 #define PEERS_WAIT_MS 10000  /* for more peers, after one has answered */
 #define ANYONE_WAIT_MS 60000 /* for the first peer */
 #define ASK_PAUSE_MS_MIN 2000
@@ -183,7 +186,7 @@ static bool is_lone_hq(const struct node *node)
         if (entry->state == CHAPTER_ENROLLED && strcmp(entry->code, "hq") != 0)
             return false;
     }
-    return node->self->is_hq;
+    return node->self->is_hq && !node->signing->recovering;
 }
 
 /* Judge a clock that neither the history nor a peer supports, and that no peer disputes. */
@@ -226,7 +229,7 @@ static enum today_doubt look(struct node *node, int64_t *out_wall_ms)
     const int64_t wall_ms = read_clock(node);
     const enum today_doubt doubt = judge(node, wall_ms);
 
-    if (doubt == TODAY_TRUSTED && (!today->anchored || today->agree != 0 || today->confirmed)) {
+    if (doubt == TODAY_TRUSTED && (!today->anchored || today_is_confirmed(node))) {
         today->anchored = true;
         today->known_offset_ms = today->offset_ms;
     }
@@ -265,7 +268,25 @@ bool today_is_pending(struct node *node)
 
     if (doubt == TODAY_UNCONFIRMED)
         return waited_ms < ANYONE_WAIT_MS;
-    return (doubt == TODAY_DISPUTED || doubt == TODAY_BEHIND) && waited_ms < PEERS_WAIT_MS;
+    return waited_ms < PEERS_WAIT_MS &&
+           (doubt == TODAY_DISPUTED || (doubt == TODAY_BEHIND && !is_lone_hq(node)) ||
+            (doubt == TODAY_TRUSTED && node->today->dissent != 0));
+}
+
+bool today_is_confirmed(const struct node *node)
+{
+    return node->today->agree != 0 || node->today->confirmed;
+}
+
+bool today_dissenter(const struct node *node, uint32_t *out_peer, int64_t *out_ahead_ms)
+{
+    const struct today *today = node->today;
+
+    if (today->dissent == 0)
+        return false;
+    *out_peer = today->dissenter;
+    *out_ahead_ms = today->peers[today->dissenter].offset_ms - today->offset_ms;
+    return true;
 }
 
 void today_confirm(struct node *node)
@@ -294,36 +315,63 @@ static int64_t dissent_ms(const struct today *today)
 }
 
 /* The history may be what is wrong, so take the earliest time that any clock shows. */
-int32_t today_begun(struct node *node)
+uint64_t today_begun_s(struct node *node)
 {
     const struct today *today = node->today;
     int64_t wall_ms;
     int64_t begun_ms;
 
     if (look(node, &wall_ms) == TODAY_TRUSTED)
-        return (int32_t)(wall_ms / DAY_MS);
+        return (uint64_t)wall_ms / 1000;
     begun_ms = today->known_offset_ms + clock_boot_ms();
     if (is_possible(wall_ms) && wall_ms < begun_ms)
         begun_ms = wall_ms;
     if (today->dissent != 0 && dissent_ms(today) < begun_ms)
         begun_ms = dissent_ms(today);
-    return is_possible(begun_ms) ? (int32_t)(begun_ms / DAY_MS) : 0;
+    return is_possible(begun_ms) ? (uint64_t)begun_ms / 1000 : 0;
 }
 
-uint64_t today_stamp_s(struct node *node)
+int32_t today_begun(struct node *node)
 {
-    const struct today *today = node->today;
+    return (int32_t)(today_begun_s(node) / DATE_SECONDS);
+}
+
+/* Return the time that a doubted clock or the peers suggest, or 0 if there is none. */
+static int64_t suggested_ms(const struct today *today, enum today_doubt doubt, int64_t wall_ms)
+{
     const int64_t known_ms = today->known_offset_ms + clock_boot_ms();
-    int64_t stamp_ms;
-    const enum today_doubt doubt = look(node, &stamp_ms);
+
+    if (today->dissent > 1)
+        return dissent_ms(today);
+    if (doubt == TODAY_JUMPED || doubt == TODAY_UNSET || wall_ms < known_ms ||
+        (is_possible(known_ms) && wall_ms > known_ms + ESTIMATED_DAYS * DAY_MS))
+        return 0;
+    return wall_ms;
+}
+
+uint64_t today_estimate_s(struct node *node)
+{
+    int64_t time_ms;
+    const enum today_doubt doubt = look(node, &time_ms);
+    const int64_t known_ms = node->today->known_offset_ms + clock_boot_ms();
 
     if (doubt == TODAY_TRUSTED)
-        return (uint64_t)stamp_ms / 1000;
-    if (today->dissent > 1)
-        stamp_ms = dissent_ms(today);
-    else if (doubt == TODAY_JUMPED || doubt == TODAY_UNSET)
-        stamp_ms = known_ms;
-    return (uint64_t)(stamp_ms > known_ms ? stamp_ms : known_ms) / 1000;
+        return (uint64_t)time_ms / 1000;
+    time_ms = suggested_ms(node->today, doubt, time_ms);
+    return (uint64_t)(time_ms > known_ms ? time_ms : known_ms) / 1000;
+}
+
+int32_t today_estimate(struct node *node)
+{
+    return (int32_t)(today_estimate_s(node) / DATE_SECONDS);
+}
+
+bool today_is_guess(struct node *node)
+{
+    int64_t wall_ms;
+    const enum today_doubt doubt = look(node, &wall_ms);
+
+    return doubt != TODAY_TRUSTED && suggested_ms(node->today, doubt, wall_ms) == 0;
 }
 
 bool today_peers_deny(struct node *node, int32_t date)
@@ -341,16 +389,14 @@ bool today_peers_deny(struct node *node, int32_t date)
 
 /* --- the store ---------------------------------------------------------------------------- */
 
-/* A store without a trusted time is new, or an earlier version wrote it. */
-static enum status guess_last_s(const struct node *node, struct store_txn *txn, uint64_t *out_s)
+/* An earlier version stored no trusted time, but the date of its last daily work. */
+static enum status guess_last_s(struct store_txn *txn, uint64_t *out_s)
 {
     uint64_t day = 0;
     const enum status status = store_get_meta_uint(txn, META_LAPSE_DAY, &day);
 
     if (status == OK)
-        *out_s = day > node->self->genesis.created / DATE_SECONDS && day < DATE_MAX
-                     ? day * DATE_SECONDS
-                     : node->self->genesis.created;
+        *out_s = day < LAST_MS / DAY_MS ? day * DATE_SECONDS : 0;
     return status;
 }
 
@@ -369,15 +415,28 @@ enum status today_load(struct node *node, struct store_txn *txn)
     today->stored_s = last_s;
     if (today->loaded)
         return OK;
-    if (last_s == 0 && (status = guess_last_s(node, txn, &last_s)) != OK)
+    if (last_s == 0 && (status = guess_last_s(txn, &last_s)) != OK)
         return status;
     today->loaded = true;
     today->changed_ms = clock_boot_ms();
     today->offset_ms = clock_wall_ms() - today->changed_ms;
-    today->known_offset_ms =
-        (last_s < LAST_MS / 1000 ? (int64_t)last_s * 1000 : 0) - today->changed_ms;
+    today->known_offset_ms = (int64_t)last_s * 1000 - today->changed_ms;
     today->former_offset_ms = (int64_t)offset_s * 1000;
     return OK;
+}
+
+static void log_verdict(struct node *node)
+{
+    const char *doubt = today_doubt_text(node);
+
+    if ((doubt != NULL) == node->today->logged || today_is_pending(node))
+        return;
+    node->today->logged = doubt != NULL;
+    if (doubt == NULL)
+        log_event(LOG_NOTICE, "event=clock_trusted");
+    else
+        log_event(LOG_WARNING, "event=clock_in_doubt error=\"%s\" remedy=\"chapterctl status\"",
+                  doubt);
 }
 
 enum status today_turn(struct node *node)
@@ -387,6 +446,7 @@ enum status today_turn(struct node *node)
     const uint64_t offset_s = today->offset_ms > 0 ? (uint64_t)today->offset_ms / 1000 : 0;
     enum status status;
 
+    log_verdict(node);
     if (now_s == 0 || llabs((int64_t)now_s - (int64_t)today->stored_s) < STORE_EVERY_S)
         return OK;
     if (turn_write(node) == NULL)

@@ -13,6 +13,8 @@
 
 struct node;
 
+#define TODAY_FIRST_S 1704067200 /* 2024-01-01; an earlier time means an unset clock */
+
 enum today_doubt {
     TODAY_TRUSTED,
     TODAY_UNSET,       /* the clock shows an impossible date, such as 1970 */
@@ -37,6 +39,7 @@ struct today {
     int64_t offset_ms;  /* this node's clock, when the votes were counted */
     int64_t changed_ms; /* clock_boot_ms() of the start or of the last step */
     bool confirmed;     /* the operator has confirmed the clock since then */
+    bool logged;        /* the log says that the clock is in doubt */
     /* History. */
     bool anchored;            /* the clock has been trusted since the daemon started */
     int64_t known_offset_ms;  /* the trusted clock, continued without any time switched off */
@@ -59,10 +62,14 @@ int32_t today_begun(struct node *node);
 /* Return the date that the wall clock shows, or 0 if it is impossible. Use it only for results
  * that can be taken back. */
 int32_t today_by_clock(void);
-/* Like today_trusted(), in seconds since 1970. */
+/* Like today_trusted() and today_begun(), in seconds since 1970. */
 uint64_t today_trusted_s(struct node *node);
-/* Return the best estimate of the time, for the timestamp of something that expires. */
-uint64_t today_stamp_s(struct node *node);
+uint64_t today_begun_s(struct node *node);
+/* Return the best estimate of the time, which is the wall clock's while that is trusted. */
+uint64_t today_estimate_s(struct node *node);
+int32_t today_estimate(struct node *node); /* its date */
+/* Check whether the estimate only continues the last trusted time, and may be far too early. */
+bool today_is_guess(struct node *node);
 /* Check whether the clocks of several nodes show that the date has not begun, whatever this
  * node's clock or HQ says. */
 bool today_peers_deny(struct node *node, int32_t date);
@@ -71,8 +78,12 @@ enum today_doubt today_doubt(struct node *node);
 /* Return why the clock is in doubt, as a clause that starts with "this machine's clock".
  * Return NULL if the clock is trusted. */
 const char *today_doubt_text(struct node *node);
-/* Check whether the clock is in doubt only because the peers have had no time to answer. */
+/* Check whether it is too early to report a doubt, because peers may still answer. */
 bool today_is_pending(struct node *node);
+/* Check whether a peer or the operator supports the clock, and not only its history. */
+bool today_is_confirmed(const struct node *node);
+/* Find a peer of the largest group whose clocks disagree with this node's. */
+bool today_dissenter(const struct node *node, uint32_t *out_peer, int64_t *out_ahead_ms);
 /* Record the operator's confirmation that the clock is right. */
 void today_confirm(struct node *node);
 
@@ -87,7 +98,7 @@ bool today_take_ask(struct node *node);
 bool today_is_unsettled(const struct node *node, uint32_t peer);
 
 enum status today_load(struct node *node, struct store_txn *txn) MUST_CHECK;
-/* Store the trusted time if that is due. */
+/* Log a change of the verdict, and store the trusted time if that is due. */
 enum status today_turn(struct node *node) MUST_CHECK;
 int64_t today_next_ms(const struct node *node);
 

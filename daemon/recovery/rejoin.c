@@ -6,7 +6,6 @@
  * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"
@@ -14,6 +13,7 @@
 #include "daemon/records/census.h"
 #include "daemon/records/retained.h"
 #include "daemon/records/rows.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -281,7 +281,7 @@ static enum status store_report(struct rejoin *rejoin)
     write_ids(&writer, "ids", report->ids, report->maybe_older);
     mp_write_key_uint(&writer, "refilled", report->refilled);
     write_ids(&writer, "refilled_ids", report->refilled_ids, report->refilled);
-    mp_write_key_uint(&writer, "time", clock_wall_s());
+    mp_write_key_uint(&writer, "time", today_estimate_s(node));
     mp_write_key_uint(&writer, "unsure", report->maybe_older);
     if (writer.status != OK)
         return writer.status;

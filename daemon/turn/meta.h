@@ -44,6 +44,8 @@
 
 #define META_CLOCK_TRUSTED "clock_trusted" /* the last trusted time, in seconds */
 #define META_CLOCK_OFFSET "clock_offset"   /* that time minus the boot clock */
+#define META_CLOCK_UNSURE "clock_unsure"   /* first timestamp made in doubt; 0: none */
+#define META_CLOCK_PERIODS "clock_periods" /* records/expiry.c */
 
 #define META_GENESIS "genesis"       /* bytes */
 #define META_CODE "code"             /* text: this chapter's code */

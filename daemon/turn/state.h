@@ -33,6 +33,7 @@ struct lapse;
 struct links;
 struct day_start;
 struct today;
+struct expiry;
 struct transfers;
 struct follow_up;
 struct made_backup;
@@ -71,6 +72,7 @@ struct node {
     struct retained *retained;
     struct calendar *calendar;
     struct today *today;
+    struct expiry *expiry;
     struct day_start *day_start;
     struct beats *beats;
     struct vector *vector;

@@ -27,6 +27,7 @@
     X("status", "show the state of this node, of each chapter's data and of each peer")        \
     X("explain", "explain why a chapter's data is or is not up to date on this node")          \
     X("doctor", "check this machine and its network for problems")                             \
+    X("clock.confirm", "confirm that this machine's clock shows the right date")               \
     X("counts", "count active members, now or on a past date")                                 \
     X("trend", "show the number of members over time")                                         \
     X("days.list", "list past and upcoming count dates")                                       \

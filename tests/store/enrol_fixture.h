@@ -94,7 +94,7 @@ static inline int hq_new(void **state)
     assert_non_null(hq);
     hq->place = place_new();
     monotonic_ms = 1000000;
-    wall_ms = 1700000000000;
+    wall_ms = 1710000000000;
     memset(&fake, 0, sizeof fake);
     log_set_level(LOG_ERROR);
     assert_ok(identity_create(hq->place->dir, &identity));

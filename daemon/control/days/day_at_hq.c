@@ -2,6 +2,7 @@
 /* day_at_hq.c - Handle "days.open" and "days.close", which only HQ may run. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/days/days.h"
@@ -9,6 +10,7 @@
 #include "daemon/days/result.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -54,12 +56,17 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
         return status;
     if (node->self->is_hq && calendar_is_opened(node->calendar, date))
         return day_show(request, writer);
-    if (node->self->is_hq && date > day_start_today())
+    if (node->self->is_hq && date > today_by_clock())
         return request_error(request, REFUSED,
                              "wait for the count to start automatically at 00:00 UTC, or "
                              "correct this machine's clock",
                              "%s has not begun yet according to HQ's clock",
                              date_format(date, text));
+    if (node->self->is_hq && today_peers_deny(node, date))
+        return request_error(
+            request, REFUSED, CLOCK_DOUBT_REMEDY,
+            "%s was not opened, because it has not begun by the chapters' clocks",
+            date_format(date, text));
     if (node->self->is_hq)
         day_start_confirm(node, date);
     if ((status = day_may_act(request)) != OK)

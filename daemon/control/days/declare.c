@@ -23,9 +23,9 @@
 static enum status get_today(struct request *request, int32_t *out_today)
 {
     const int32_t newest = calendar_of(request->node)->newest;
-    const int32_t today = day_start_today();
+    const int32_t today = today_estimate(request->node);
 
-    if (today == 0)
+    if (today_by_clock() == 0)
         return request_error(request, REFUSED, "set this machine's clock",
                              "this machine's clock shows a date before 2024");
     *out_today = today > newest ? today : newest;

@@ -7,6 +7,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "proto/date.h"
 #include "proto/tally.h"
@@ -83,7 +84,7 @@ enum status past_walk(struct request *request, joined_visit *visit, void *contex
     struct ledger_day held;
     enum status status;
 
-    *out = (struct past){ .estimated = date < first && date <= day_start_today() };
+    *out = (struct past){ .estimated = date < first && date <= today_by_clock() };
     out->as_of = (uint64_t)date_midnight(out->estimated ? date_of_month(walk.month) : date);
     if (out->estimated)
         status = joined_walk(request->node, true, visit_joined, &walk);

@@ -9,7 +9,7 @@
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
 #include "daemon/records/calendar.h"
-#include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -73,7 +73,7 @@ static void add(struct trend *trend, size_t point, uint32_t feed, size_t country
 static void lay_out(const struct calendar *calendar, struct trend *trend)
 {
     const size_t from = calendar->count > DAYS_MAX ? calendar->count - DAYS_MAX : 0;
-    const int32_t end = calendar->newest != 0 ? calendar_next(calendar, 0) : day_start_today();
+    const int32_t end = calendar->newest != 0 ? calendar_next(calendar, 0) : today_by_clock();
 
     for (int32_t i = MONTHS_MAX - 1; i >= 0 && from == 0; i--)
         trend->points[trend->count++].date = date_of_month(date_month(end - 1) - i);

@@ -2,6 +2,7 @@
 /* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/losses.h"
@@ -13,10 +14,8 @@
 #include "daemon/erasure/purge.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/token_use.h"
-#include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
 #include "daemon/own/tiers.h"
-#include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/today.h"
@@ -115,13 +114,14 @@ static void about_recovery(struct node *node, struct alarms *alarms)
 }
 
 /* Get the report of what the last recovery could not restore.  It is shown for a week. */
-static bool recovery_report(struct store_txn *txn, struct slice *out_report)
+static bool recovery_report(struct node *node, struct slice *out_report)
 {
+    struct store_txn *txn = turn_read(node);
     uint64_t time = 0;
 
     return txn != NULL && store_get_meta(txn, META_RECOVERED, out_report) == OK &&
            mp_map_get_uint(*out_report, "time", &time) &&
-           clock_wall_s() <= time + RECOVERED_TOLD_S;
+           today_estimate_s(node) <= time + RECOVERED_TOLD_S;
 }
 
 static bool erased_unknown(struct slice report)
@@ -135,7 +135,7 @@ bool alarms_erased_unknown(struct node *node)
 {
     struct slice report;
 
-    return recovery_report(turn_read(node), &report) && erased_unknown(report);
+    return recovery_report(node, &report) && erased_unknown(report);
 }
 
 /* Format the ids that the report lists under `key`.  Returns their number. */
@@ -192,7 +192,8 @@ static void about_recovered(struct request *request, struct alarms *alarms)
     uint64_t unsure = 0;
     uint64_t presumed = 0;
 
-    if (!recovery_report(txn, &report) || !mp_map_get_uint(report, "refilled", &refilled) ||
+    if (!recovery_report(request->node, &report) ||
+        !mp_map_get_uint(report, "refilled", &refilled) ||
         !mp_map_get_uint(report, "unsure", &unsure))
         return;
     if (refilled != 0) {
@@ -347,23 +348,10 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
 
 static void about_days(struct node *node, struct alarms *alarms)
 {
-    const char *doubt =
-        node->self->is_hq && !today_is_pending(node) ? today_doubt_text(node) : NULL;
-    const int32_t today = day_start_today();
-    int32_t date = day_start_coming(node);
-    char remedy[CONTROL_TEXT_SIZE];
-    char text[DATE_TEXT_SIZE];
+    struct finding finding = { .cause = CAUSE_NONE };
 
-    if (doubt != NULL && date != 0 && date <= today) {
-        while (calendar_next(node->calendar, date) <= today)
-            date = calendar_next(node->calendar, date);
-        (void)snprintf(remedy, sizeof remedy,
-                       "chapterctl days open %s   (if that date has really begun; otherwise "
-                       "correct the clock)",
-                       date_format(date, text));
-        alarm_add(alarms, remedy, "HQ did not start the count for %s automatically: %s", text,
-                  doubt);
-    }
+    if (clock_doubt_find(node, &finding))
+        alarm_add(alarms, finding.remedy, "%s", finding.text);
     if (node->day_start->no_room)
         alarm_add(alarms,
                   "at hq: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE   "

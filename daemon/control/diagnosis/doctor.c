@@ -5,6 +5,7 @@
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/cause_own.h"
+#include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -69,7 +70,8 @@ static void look_clock(struct diagnosis *diagnosis)
 {
     struct finding finding = { .cause = CAUSE_NONE };
 
-    if (cause_own_clock(diagnosis->node, &finding))
+    if (cause_own_clock(diagnosis->node, &finding) ||
+        clock_doubt_find(diagnosis->node, &finding))
         tell(diagnosis, "clock", finding.remedy, "%s", finding.text);
     else
         tell(diagnosis, "clock", "",

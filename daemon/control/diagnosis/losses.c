@@ -3,9 +3,9 @@
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/days/draft.h"
 #include "daemon/days/roll_custody.h"
-#include "daemon/io/clock.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/calendar.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -35,7 +35,7 @@ static void write_report(struct mp_writer *writer, const char *level, const char
 static bool has_just_recovered(struct node *node)
 {
     return node->signing->recovering ||
-           clock_wall_s() <= draft_recovered_s(node) + ROLL_ALARM_S;
+           today_estimate_s(node) <= draft_recovered_s(node) + ROLL_ALARM_S;
 }
 
 static size_t write_lost_rolls(struct node *node, const char *level, struct mp_writer *writer)

@@ -6,8 +6,8 @@
 #include "daemon/control/values.h"
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/invitation.h"
-#include "daemon/io/clock.h"
 #include "daemon/members/authors.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
@@ -135,7 +135,7 @@ static const char *state_of(const struct invitation *invitation, uint64_t now_s)
 }
 
 static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_SIZE],
-                             const struct invitation *invitation)
+                             const struct invitation *invitation, uint64_t now_s)
 {
     const bool known = invitation->used || invitation->waiting;
     char id[INVITATION_ID_SIZE];
@@ -153,7 +153,7 @@ static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_S
     else
         mp_write_nil(writer);
     mp_write_key_text(writer, "name", invitation->name);
-    mp_write_key_text(writer, "state", state_of(invitation, clock_wall_s()));
+    mp_write_key_text(writer, "state", state_of(invitation, now_s));
     mp_map_end(writer, map);
 }
 
@@ -181,7 +181,7 @@ enum status control_invite_list(struct request *request, struct mp_writer *write
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     status = store_next_invite(txn, NULL, hash, &value);
     while (status == OK && (status = invitation_read(value, &invitation)) == OK) {
-        write_invitation(&list, hash, &invitation);
+        write_invitation(&list, hash, &invitation, today_estimate_s(request->node));
         count++;
         status = store_next_invite(txn, hash, hash, &value);
     }
@@ -223,12 +223,13 @@ static enum status find(struct request *request, uint8_t out_hash[HASH_SIZE],
     return OK;
 }
 
-static void answer_invitation(struct mp_writer *writer, const uint8_t hash[HASH_SIZE],
+static void answer_invitation(struct request *request, struct mp_writer *writer,
+                              const uint8_t hash[HASH_SIZE],
                               const struct invitation *invitation)
 {
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "invitation");
-    write_invitation(writer, hash, invitation);
+    write_invitation(writer, hash, invitation, today_estimate_s(request->node));
     mp_map_end(writer, map);
 }
 
@@ -253,7 +254,7 @@ enum status control_invite_approve(struct request *request, struct mp_writer *wr
         return request_error(request, status, "chapterctl invite list", "%s", error);
     log_invitation(request, "approved", invitation.code);
     invitation.used = true;
-    answer_invitation(writer, hash, &invitation);
+    answer_invitation(request, writer, hash, &invitation);
     return OK;
 }
 
@@ -270,10 +271,11 @@ enum status control_invite_revoke(struct request *request, struct mp_writer *wri
     if (turn_write(node) == NULL)
         return request_store_error(request, node->turn->error);
     if ((status = store_delete_invite(&node->turn->txn, hash)) != OK ||
-        (status = invitation_find_open(&node->turn->txn, clock_wall_s(), &open)) != OK)
+        (status = invitation_find_open(&node->turn->txn, today_estimate_s(request->node),
+                                       &open)) != OK)
         return request_store_error(request, turn_check(node, status));
     enrol_note_open(node, &open);
     log_invitation(request, "invitation_revoked", invitation.code);
-    answer_invitation(writer, hash, &invitation);
+    answer_invitation(request, writer, hash, &invitation);
     return OK;
 }

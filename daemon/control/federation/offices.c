@@ -9,6 +9,7 @@
 #include "daemon/erasure/erase.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 
@@ -175,7 +176,7 @@ enum status control_offices_add(struct request *request, struct mp_writer *write
                                          "ends",         "holder", "seat" };
     struct office office = { .body = slice_of_text(request->node->self->is_hq ? "board"
                                                                               : "officers"),
-                             .begins = clock_wall_day(),
+                             .begins = today_estimate(request->node),
                              .ends = OFFICE_OPEN_END };
     enum status status;
 
@@ -202,7 +203,7 @@ enum status control_offices_end(struct request *request, struct mp_writer *write
 {
     const struct argument *ends = ARGUMENT(request, ends);
     struct node *node = request->node;
-    int32_t day = clock_wall_day();
+    int32_t day = today_estimate(request->node);
     struct change record;
     struct office office;
     enum status status;

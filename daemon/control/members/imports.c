@@ -76,7 +76,8 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     if ((status = request_read(request, &txn)) != OK)
         return status;
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
-    while (count < LISTED_MAX && (status = imports_before(txn, import.number, &import)) == OK) {
+    while (count < LISTED_MAX &&
+           (status = imports_before(request->node, import.number, &import)) == OK) {
         write_import(&list, &import);
         count++;
     }
@@ -138,7 +139,7 @@ static enum status open_undo(struct request *request, struct undo *undo)
     char file[IMPORT_FILE_SIZE];
     enum status status = imports_get(&node->turn->txn, number, &undo->undone);
 
-    if (status == NOT_FOUND || (status == OK && import_is_too_old(&undo->undone)))
+    if (status == NOT_FOUND || (status == OK && import_is_too_old(node, &undo->undone)))
         return request_error(request, NOT_FOUND, "chapterctl import list",
                              "there is no import %" PRIu64
                              " that can be undone. An import can be undone for %d days, and "

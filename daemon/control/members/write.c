@@ -3,6 +3,7 @@
  * turn that contains it has committed. */
 #include "daemon/own/write.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
@@ -11,6 +12,7 @@
 #include "daemon/members/reviews.h"
 #include "daemon/own/fields.h"
 #include "daemon/records/removals.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/words.h"
@@ -360,6 +362,9 @@ static void lapse_finished(struct node *node, void *context, const struct lapse_
     request->due_ms = turn_now(node);
 }
 
+#define CLOCK_WAIT_MS 12000 /* for a peer to confirm the date after a start */
+#define CLOCK_RETRY_MS 250
+
 enum status control_members_lapse(struct request *request, struct mp_writer *writer)
 {
     const bool confirmed = ARGUMENT(request, confirm)->flag;
@@ -372,7 +377,16 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
     if (!request->job_asked) {
         if ((status = server_may_write(request)) != OK)
             return status;
+        if (today_trusted(request->node) == 0 && today_is_pending(request->node) &&
+            turn_now(request->node) < request->arrived_ms + CLOCK_WAIT_MS) {
+            request->due_ms = turn_now(request->node) + CLOCK_RETRY_MS;
+            return AGAIN;
+        }
         status = lapse_begin(request->node, confirmed, lapse_finished, request);
+        if (status == REFUSED && today_by_clock() != 0)
+            return request_error(request, REFUSED, CLOCK_DOUBT_REMEDY,
+                                 "nobody was marked as lapsed, because %s",
+                                 today_doubt_text(request->node));
         if (status == REFUSED)
             return request_error(request, REFUSED, "set this machine's clock",
                                  "this machine's clock shows a date before 2024");
@@ -392,6 +406,8 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
                              (unsigned long long)request->lapsed.due,
                              words_plural(request->lapsed.due, "membership", "memberships"));
     const size_t map = mp_map_begin(writer);
+    if (today_doubt(request->node) != TODAY_TRUSTED)
+        mp_write_key_text(writer, "clock_doubt", today_doubt_text(request->node));
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);
     mp_write_key_uint(writer, "in_grace", request->lapsed.in_grace);

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* clock_doubt.h - Explain why this node does not trust its clock, for `status` and `doctor`. */
+#ifndef CHAPTERD_CONTROL_DIAGNOSIS_CLOCK_DOUBT_H
+#define CHAPTERD_CONTROL_DIAGNOSIS_CLOCK_DOUBT_H
+
+#include <stdbool.h>
+
+struct finding;
+struct node;
+
+#define CLOCK_DOUBT_REMEDY                                                                     \
+    "timedatectl   (correct the clock if it is wrong. If it is right, run chapterctl clock "   \
+    "confirm DATE with today's date.)"
+
+/* Describe a disagreement about the time that needs the operator. Return false if there is
+ * none, or if the peers have had no time to answer. */
+bool clock_doubt_find(struct node *node, struct finding *out);
+
+#endif
