@@ -107,7 +107,7 @@ bool days_await_surplus(struct node *node)
 {
     const uint64_t recovered_s = draft_recovered_s(node);
 
-    return recovered_s != 0 && today_estimate_s(node) - recovered_s < SURPLUS_WAIT_S;
+    return recovered_s != 0 && today_stamp_s(node) - recovered_s < SURPLUS_WAIT_S;
 }
 
 /* R23.10: sign only after HQ's hello, which would reveal that this node is an old copy. */

@@ -149,7 +149,7 @@ enum status files_forget_name(struct node *node, const char *name)
     }
     if (status != NOT_FOUND)
         return status;
-    while ((status = imports_before(txn, import.number, &import)) == OK) {
+    while ((status = imports_before(node, import.number, &import)) == OK) {
         if (!shares_word(import.file, name))
             continue;
         memcpy(import.file, FILES_NAME_ERASED, sizeof FILES_NAME_ERASED);

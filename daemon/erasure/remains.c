@@ -452,7 +452,7 @@ static enum status find_imports(const struct search *search)
     enum status status = OK;
 
     while (count < LISTED_MAX &&
-           (status = imports_before(&search->node->turn->txn, import.number, &import)) == OK) {
+           (status = imports_before(search->node, import.number, &import)) == OK) {
         const char *dot = strrchr(import.file, '.');
         char date[DATE_TEXT_SIZE];
         bool is_new = import.undoes == 0;

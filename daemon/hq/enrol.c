@@ -56,7 +56,7 @@ enum status enrol_turn(struct node *node)
 
     if (!node->self->is_hq)
         return OK;
-    const uint64_t now_s = today_estimate_s(node);
+    const uint64_t now_s = today_stamp_s(node);
     const bool trusted = today_doubt(node) == TODAY_TRUSTED;
     const int64_t skew_s = trusted ? 0 : clock_wall_ms() / 1000 - (int64_t)now_s;
 
@@ -183,7 +183,7 @@ static enum status store_invitation(struct node *node, const struct invitation *
 
     if (turn_write(node) == NULL)
         return objection(node->turn->error, "cannot write to the database", out_error);
-    if ((status = invitation_find_open(&node->turn->txn, today_estimate_s(node), &open)) != OK)
+    if ((status = invitation_find_open(&node->turn->txn, today_stamp_s(node), &open)) != OK)
         return objection(turn_check(node, status), "cannot read the database", out_error);
     if (open.count >= INVITES_MAX)
         return objection(TOO_LARGE,
@@ -228,7 +228,7 @@ enum status enrol_invite(struct node *node, const char *code, const char *name,
     memcpy(invitation.code, code, strlen(code));
     memcpy(invitation.name, name, strlen(name));
     memcpy(invitation.country, country, strlen(country));
-    invitation.created = today_estimate_s(node);
+    invitation.created = today_stamp_s(node);
     invitation.guessed = today_is_guess(node);
     invitation.expires = invitation.created + ttl_s;
     invitation.approve = terms->approve;
@@ -399,7 +399,7 @@ static enum status keep(struct node *node, const struct wire_enrol *enrol,
     if (turn_write(node) == NULL)
         return node->turn->error;
     if ((status = invitation_put(&node->turn->txn, hash, invitation)) == OK &&
-        (status = invitation_find_open(&node->turn->txn, today_estimate_s(node), &open)) == OK)
+        (status = invitation_find_open(&node->turn->txn, today_stamp_s(node), &open)) == OK)
         enrol_note_open(node, &open);
     return turn_check(node, status);
 }
@@ -539,7 +539,7 @@ static enum wire_enrol_result judge(struct node *node, const struct wire_enrol *
         token_use_note(node, enrol->code, invitation.curve_key, enrol->curve_key);
         return ENROL_USED;
     }
-    if (invitation.expires <= today_estimate_s(node))
+    if (invitation.expires <= today_stamp_s(node))
         return ENROL_EXPIRED;
     if (present != NULL && !replaces_keys(node, enrol, &invitation) &&
         (!same_key(present->entry.sign_key, enrol->sign_key) ||

@@ -22,7 +22,7 @@ struct enrolment {
     uint64_t turn;         /* the last turn that enrolled a chapter */
     /* The state of the clock when the summary of the open invitations was made. */
     bool trusted;
-    int64_t skew_s;    /* the wall clock minus today_estimate_s() */
+    int64_t skew_s;    /* the wall clock minus today_stamp_s() */
     int64_t offset_ms; /* of the wall clock, as in today.h */
 };
 

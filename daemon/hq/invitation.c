@@ -154,7 +154,7 @@ enum status invitation_of(struct node *node, const char *code,
         if ((status = invitation_read(value, &invitation)) != OK)
             return status;
         if (strcmp(invitation.code, code) == 0 &&
-            invitation_is_open(&invitation, today_estimate_s(node))) {
+            invitation_is_open(&invitation, today_stamp_s(node))) {
             *out_invitation = invitation;
             return OK;
         }

@@ -36,7 +36,7 @@ size_t token_use_told(struct node *node, struct token_use out_uses[TOKEN_USES_TO
         use->time = mp_read_uint(&reader, UINT64_MAX);
         if (reader.status != OK)
             return told;
-        told += today_estimate_s(node) <= use->time + TOLD_S;
+        told += today_stamp_s(node) <= use->time + TOLD_S;
     }
     return told;
 }
@@ -83,7 +83,7 @@ void token_use_note(struct node *node, const char *code, const uint8_t first_key
     memcpy(use->code, code, strlen(code));
     memcpy(use->first_key, first_key, KEY_SIZE);
     memcpy(use->other_key, other_key, KEY_SIZE);
-    use->time = today_estimate_s(node);
+    use->time = today_stamp_s(node);
     keep(node, uses, count < TOKEN_USES_TOLD ? count + 1 : TOKEN_USES_TOLD);
     hex_format(first_key, KEY_SIZE, first_hex);
     hex_format(other_key, KEY_SIZE, other_hex);

@@ -25,11 +25,6 @@
 #define UNDER_WAY_MS 10000
 #define DRAFTED_DAYS 400 /* how far past the latest count date a clock can trigger drafts */
 
-int32_t day_start_today(void)
-{
-    return today_by_clock();
-}
-
 /* --- news from HQ ------------------------------------------------------------------------- */
 
 void day_start_note_drained(struct node *node)

@@ -46,8 +46,6 @@ void day_start_note_beat(struct node *node, const struct beat *beat);
  * news from HQ. */
 void day_start_set_counting(struct node *node, bool counting);
 
-/* Return today's date by the local clock, or 0 if the clock is obviously wrong. */
-int32_t day_start_today(void);
 /* Return the first count date that HQ has not opened yet, or 0 if it is unknown. */
 int32_t day_start_coming(struct node *node);
 /* Check whether HQ has recently shown that the date has not begun, although the local clock

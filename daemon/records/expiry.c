@@ -71,7 +71,7 @@ static enum status add_period(struct node *node, uint64_t from_s, uint64_t until
 uint64_t expiry_stamp_s(struct node *node)
 {
     struct expiry *expiry = node->expiry;
-    const uint64_t stamp_s = today_estimate_s(node);
+    const uint64_t stamp_s = today_stamp_s(node);
     const bool in_doubt = today_doubt(node) != TODAY_TRUSTED;
 
     if (expiry->first_s == 0 || (in_doubt && !expiry->in_doubt)) {

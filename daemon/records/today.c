@@ -349,7 +349,7 @@ static int64_t suggested_ms(const struct today *today, enum today_doubt doubt, i
     return wall_ms;
 }
 
-uint64_t today_estimate_s(struct node *node)
+uint64_t today_stamp_s(struct node *node)
 {
     int64_t time_ms;
     const enum today_doubt doubt = look(node, &time_ms);
@@ -361,9 +361,9 @@ uint64_t today_estimate_s(struct node *node)
     return (uint64_t)(time_ms > known_ms ? time_ms : known_ms) / 1000;
 }
 
-int32_t today_estimate(struct node *node)
+int32_t today_stamp_date(struct node *node)
 {
-    return (int32_t)(today_estimate_s(node) / DATE_SECONDS);
+    return (int32_t)(today_stamp_s(node) / DATE_SECONDS);
 }
 
 bool today_is_guess(struct node *node)

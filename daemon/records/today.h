@@ -65,9 +65,10 @@ int32_t today_by_clock(void);
 /* Like today_trusted() and today_begun(), in seconds since 1970. */
 uint64_t today_trusted_s(struct node *node);
 uint64_t today_begun_s(struct node *node);
-/* Return the best estimate of the time, which is the wall clock's while that is trusted. */
-uint64_t today_estimate_s(struct node *node);
-int32_t today_estimate(struct node *node); /* its date */
+/* Return the best estimate of the time, for timestamps and for decisions that can be corrected.
+ * It is the wall clock's time while that is trusted. */
+uint64_t today_stamp_s(struct node *node);
+int32_t today_stamp_date(struct node *node); /* its date */
 /* Check whether the estimate only continues the last trusted time, and may be far too early. */
 bool today_is_guess(struct node *node);
 /* Check whether the clocks of several nodes show that the date has not begun, whatever this

@@ -281,7 +281,7 @@ static enum status store_report(struct rejoin *rejoin)
     write_ids(&writer, "ids", report->ids, report->maybe_older);
     mp_write_key_uint(&writer, "refilled", report->refilled);
     write_ids(&writer, "refilled_ids", report->refilled_ids, report->refilled);
-    mp_write_key_uint(&writer, "time", today_estimate_s(node));
+    mp_write_key_uint(&writer, "time", today_stamp_s(rejoin->node));
     mp_write_key_uint(&writer, "unsure", report->maybe_older);
     if (writer.status != OK)
         return writer.status;

@@ -23,7 +23,7 @@
 static enum status get_today(struct request *request, int32_t *out_today)
 {
     const int32_t newest = calendar_of(request->node)->newest;
-    const int32_t today = today_estimate(request->node);
+    const int32_t today = today_stamp_date(request->node);
 
     if (today_by_clock() == 0)
         return request_error(request, REFUSED, "set this machine's clock",

@@ -121,7 +121,7 @@ static bool recovery_report(struct node *node, struct slice *out_report)
 
     return txn != NULL && store_get_meta(txn, META_RECOVERED, out_report) == OK &&
            mp_map_get_uint(*out_report, "time", &time) &&
-           today_estimate_s(node) <= time + RECOVERED_TOLD_S;
+           today_stamp_s(node) <= time + RECOVERED_TOLD_S;
 }
 
 static bool erased_unknown(struct slice report)

@@ -35,7 +35,7 @@ static void write_report(struct mp_writer *writer, const char *level, const char
 static bool has_just_recovered(struct node *node)
 {
     return node->signing->recovering ||
-           today_estimate_s(node) <= draft_recovered_s(node) + ROLL_ALARM_S;
+           today_stamp_s(node) <= draft_recovered_s(node) + ROLL_ALARM_S;
 }
 
 static size_t write_lost_rolls(struct node *node, const char *level, struct mp_writer *writer)

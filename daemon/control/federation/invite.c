@@ -181,7 +181,7 @@ enum status control_invite_list(struct request *request, struct mp_writer *write
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     status = store_next_invite(txn, NULL, hash, &value);
     while (status == OK && (status = invitation_read(value, &invitation)) == OK) {
-        write_invitation(&list, hash, &invitation, today_estimate_s(request->node));
+        write_invitation(&list, hash, &invitation, today_stamp_s(request->node));
         count++;
         status = store_next_invite(txn, hash, hash, &value);
     }
@@ -229,7 +229,7 @@ static void answer_invitation(struct request *request, struct mp_writer *writer,
 {
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "invitation");
-    write_invitation(writer, hash, invitation, today_estimate_s(request->node));
+    write_invitation(writer, hash, invitation, today_stamp_s(request->node));
     mp_map_end(writer, map);
 }
 
@@ -271,7 +271,7 @@ enum status control_invite_revoke(struct request *request, struct mp_writer *wri
     if (turn_write(node) == NULL)
         return request_store_error(request, node->turn->error);
     if ((status = store_delete_invite(&node->turn->txn, hash)) != OK ||
-        (status = invitation_find_open(&node->turn->txn, today_estimate_s(request->node),
+        (status = invitation_find_open(&node->turn->txn, today_stamp_s(request->node),
                                        &open)) != OK)
         return request_store_error(request, turn_check(node, status));
     enrol_note_open(node, &open);

@@ -176,7 +176,7 @@ enum status control_offices_add(struct request *request, struct mp_writer *write
                                          "ends",         "holder", "seat" };
     struct office office = { .body = slice_of_text(request->node->self->is_hq ? "board"
                                                                               : "officers"),
-                             .begins = today_estimate(request->node),
+                             .begins = today_stamp_date(request->node),
                              .ends = OFFICE_OPEN_END };
     enum status status;
 
@@ -203,7 +203,7 @@ enum status control_offices_end(struct request *request, struct mp_writer *write
 {
     const struct argument *ends = ARGUMENT(request, ends);
     struct node *node = request->node;
-    int32_t day = today_estimate(request->node);
+    int32_t day = today_stamp_date(request->node);
     struct change record;
     struct office office;
     enum status status;
