@@ -271,8 +271,8 @@ enum status control_invite_revoke(struct request *request, struct mp_writer *wri
     if (turn_write(node) == NULL)
         return request_store_error(request, node->turn->error);
     if ((status = store_delete_invite(&node->turn->txn, hash)) != OK ||
-        (status = invitation_find_open(&node->turn->txn, today_stamp_s(request->node),
-                                       &open)) != OK)
+        (status =
+             invitation_find_open(&node->turn->txn, today_stamp_s(request->node), &open)) != OK)
         return request_store_error(request, turn_check(node, status));
     enrol_note_open(node, &open);
     log_invitation(request, "invitation_revoked", invitation.code);
