@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "client/import/own.h"
+#include "client/output/report.h"
 
 #define JOINS_LATER "joins-later"
 #define STAYS_LAPSED "stays-lapsed"
@@ -33,6 +34,7 @@ enum exit_code row_dates_ask(struct import *import)
                                                             : own_malformed(import->session);
     if (exit_code != EXIT_USAGE)
         return exit_code;
+    import->dates_unchecked = true;
     import->counts.warnings++;
     notices_add(&import->notices, 0, NULL, OLDER_DAEMON,
                 "the running chapterd is too old to check the dates in this list. A new end "
@@ -70,12 +72,27 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
                     "before that date, because older nodes compare tallies with statuses. To "
                     "prevent that, set the status to pending until the date");
     }
-    if (known && columns->status != COLUMN_NONE && new_text(plan, columns->expires).size != 0 &&
-        new_text(plan, columns->status).size == 0 &&
-        member_status_of(import->values[columns->status]) == MEMBER_LAPSED) {
-        import->counts.warnings++;
-        notices_add(&import->notices, line, label_of(import, columns->expires), STAYS_LAPSED,
-                    "the end date changes, but the member stays lapsed. A renewal needs a date "
-                    "that has not passed, and a status that is empty or active");
+    if (!known || columns->status == COLUMN_NONE ||
+        new_text(plan, columns->expires).size == 0 ||
+        new_text(plan, columns->status).size != 0 ||
+        member_status_of(import->values[columns->status]) != MEMBER_LAPSED)
+        return;
+    if (import->dates_unchecked) {
+        import->renews_unchecked = true;
+        return;
     }
+    import->counts.warnings++;
+    notices_add(&import->notices, line, label_of(import, columns->expires), STAYS_LAPSED,
+                "the end date changes, but the member stays lapsed. A renewal needs a date "
+                "that has not passed, and a status that is empty or active");
+}
+
+enum exit_code row_dates_check(const struct import *import)
+{
+    if (!import->apply || !import->renews_unchecked)
+        return EXIT_OK;
+    report_error(import->options, "upgrade and restart chapterd, then import the list again",
+                 "the running chapterd is too old to reactivate the lapsed members that this "
+                 "list renews. Nothing was changed");
+    return EXIT_FAILED;
 }

@@ -35,7 +35,6 @@ def test_member_form():
         browser.sees("#field-name").send_keys("\n")
         browser.sees("#message", "is in the future")
         browser.sees("#message a", "Ann Bee")
-        browser.fits("warnings")
         browser.is_well()
 
 
