@@ -26,8 +26,8 @@ static void print_codes(const json_t *report, const char *key, const char *lead)
         print_line("  %-14s %s%s", lead, text, used + 32 < sizeof text ? "" : " ...");
 }
 
-/* Print the remains that are in the nodes' files, or those that are not.  The lines that start with
- * "not yet" already name the nodes and databases that have not confirmed. */
+/* Print the remains that are in the nodes' files, or those that are not.  The "not yet" lines
+ * already name the nodes and databases that have not confirmed. */
 static void print_remains(const json_t *report, bool in_nodes, const char *heading)
 {
     const json_t *remains = json_object_get(report, "remains");

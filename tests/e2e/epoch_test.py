@@ -370,13 +370,15 @@ def test_two_that_run_side_by_side():
 
 def rolled_back(f, fr, others):
     """A whole machine is put back to an hour ago, and writes before it meets anybody: the others
-    have forgotten removals of a later time.  Returns two ids: of who was erased in that hour, and
-    of who was written after it was put back."""
+    have forgotten removals of a later time.  Returns three ids: of who was erased in that hour, of
+    who was only removed, and of who was written after it was put back."""
     erased = fr.add(name="Erased", email="erased@example.org", city="Erasetown")["id"]
+    removed = fr.add(name="Removed", email="removed@example.org", city="Removeton")["id"]
     f.agree()
     copy = copy_of(f, fr)
     fr.start()
     put(fr, people(100, 40))
+    fr.ctl("members", "remove", removed)
     check(fr.ctl("members", "erase", erased, "--wait", str(CLEARED), check=False,
                  timeout=CLEARED + 30)[0] == 0, "erased")
     put_back(f, fr, copy)
@@ -388,7 +390,7 @@ def rolled_back(f, fr, others):
     for node in others:
         node.start()
     wait_until(lambda: all(epoch_of(n, "fr") == 2 for n in f.running()), 60, "a new epoch")
-    return erased, untold
+    return erased, removed, untold
 
 
 def test_what_the_operator_decides():
@@ -396,16 +398,16 @@ def test_what_the_operator_decides():
         fr = f.join("fr")
         lu = f.join("lu")
         put(fr, people(0, 10))
-        erased, untold = rolled_back(f, fr, [f.hq, lu])
+        erased, removed, untold = rolled_back(f, fr, [f.hq, lu])
         f.agree()
         wait_until(lambda: len(fr.json("surplus", "list")) == 2, 45, "both wait")
         waiting = fr.json("surplus", "list")
         check({x["id"]: (x["op"], x["here"], x["name"]) for x in waiting} ==
-              {erased: ("put", "gone", "Erased"), untold: ("put", "gone", "Untold")}, waiting)
+              {removed: ("put", "gone", "Removed"), untold: ("put", "gone", "Untold")}, waiting)
         told = fr.json("explain", "fr")
         check(told["cause"] == "surplus" and "surplus list" in told["remedy"], told)
         check(any("surplus list" in a["remedy"] for a in fr.status()["alarms"]), "an alarm")
-        check(not {erased, untold} & set(members(f.hq, "fr")), "nothing happens by itself")
+        check(not {erased, removed, untold} & set(members(f.hq, "fr")), "nothing happens by itself")
         code, _, text = fr.ctl("surplus", "adopt", "0190a1b2-c3d4-7e5f-8a6b-7c8d9eafb0c1",
                                check=False)
         check(code == 1 and "surplus list" in text, text)
@@ -413,16 +415,19 @@ def test_what_the_operator_decides():
         fr.start()
         wait_until(lambda: fr.ctl("surplus", "adopt", untold, check=False)[0] == 0, 20, "adopted")
         check(fr.json("members", "show", untold)["city"] == "Nice", "fields of tier chapter")
-        check([x["id"] for x in fr.json("surplus", "list")] == [erased], "one is left")
+        check([x["id"] for x in fr.json("surplus", "list")] == [removed], "one is left")
         check(fr.json("surplus", "discard", "all") == {"done": 1, "left": 0}, "discarded")
         check(fr.json("surplus", "list") == [], "none is left")
         f.agree()
         f.verify_all()
         f.hq_has_all()
         there = members(f.hq, "fr")
-        check(there[untold]["name"] == "Untold" and erased not in there, "as was decided")
+        check(there[untold]["name"] == "Untold" and not {erased, removed} & set(there),
+              "as was decided")
         wait_until(lambda: not any(f.files_contain("fr", text) for text in
-                                   ("Erasetown", "erased@example.org")), 60, "he is gone", 0.3)
+                                   ("Erasetown", "erased@example.org", "Removeton", "removed@")),
+                   60, "both are gone", 0.3)
+        check(not fr.add(name="Removed", email="removed@example.org")["ok"], "presumed erased")
         check(not fr.add(name="Erased", email="erased@example.org")["ok"], "and may come back")
         check(not any("surplus" in a["remedy"] for a in fr.status()["alarms"]), "the alarm stays")
 
