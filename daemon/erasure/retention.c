@@ -23,8 +23,7 @@
 
 struct prune_job {
     struct job job;
-    uint64_t now_s;
-    uint64_t before_s;
+    struct expiry_limit limit;
     uint64_t examined; /* the entries up to this number were examined */
     uint64_t expired;  /* the entries up to this number are to be deleted */
     uint64_t edited_s; /* the time of the newest expired entry that a tally must know of */
@@ -69,8 +68,8 @@ static enum status examine(struct node *node, struct store_txn *txn, struct prun
             return status == NOT_FOUND ? OK : status;
         }
         lapse = is_count_lapse(stored.value, &date);
-        dated = history_time_is_possible(stored.time_s, prune->now_s);
-        prune->found_end = (dated && stored.time_s >= prune->before_s) ||
+        dated = !expiry_is_misdated(&prune->limit, stored.time_s);
+        prune->found_end = (dated && stored.time_s >= prune->limit.before_s) ||
                            (lapse && is_count_open(node, txn, date));
         prune->examined = stored.number;
         if (prune->found_end || !dated)
@@ -119,7 +118,7 @@ static enum status prune_some(struct node *node, struct prune_job *prune)
         return (status = delete_expired(node, prune)) == OK ? AGAIN : status;
     if (!prune->found_end)
         return AGAIN;
-    return authors_prune(node, prune->before_s, prune->now_s, PRUNE_ENTRIES);
+    return authors_prune(node, prune->limit.before_s, prune->limit.now_s, PRUNE_ENTRIES);
 }
 
 static bool prune_slice(struct node *node, struct job *job)
@@ -161,8 +160,8 @@ bool retention_prune(struct node *node, uint64_t now_s)
     if ((prune = calloc(1, sizeof *prune)) == NULL)
         return false;
     prune->job.kind = &job_prune;
-    prune->now_s = now_s;
-    prune->before_s = expiry_before_s(node, kept_s(node));
+    prune->limit.now_s = now_s;
+    prune->limit.before_s = expiry_before_s(node, kept_s(node));
     if (jobs_add(node, &prune->job) == OK)
         return true;
     free(prune);

@@ -9,8 +9,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define POSSIBLE_FROM_S 1704067200 /* 2024-01-01; an earlier time means an unset clock */
-
 unsigned history_days(const struct node *node)
 {
     const struct node_config *config = &node->self->config;
@@ -21,11 +19,6 @@ unsigned history_days(const struct node *node)
 unsigned history_undo_days(const struct node *node)
 {
     return history_days(node) < UNDO_DAYS ? history_days(node) : UNDO_DAYS;
-}
-
-bool history_time_is_possible(uint64_t time_s, uint64_t now_s)
-{
-    return time_s >= POSSIBLE_FROM_S && time_s <= now_s + DATE_SECONDS;
 }
 
 /* --- entries ------------------------------------------------------------------------------ */

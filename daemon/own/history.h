@@ -18,8 +18,6 @@ struct node;
 unsigned history_days(const struct node *node);
 /* Return for how many days a removal or an import can be undone. */
 unsigned history_undo_days(const struct node *node);
-/* Return false if an entry with this time must have been stamped by a wrong clock. */
-bool history_time_is_possible(uint64_t time_s, uint64_t now_s);
 
 /* Stored as [who, op, id, seq, previous value of each tier].  The slices point into the
  * entry. */

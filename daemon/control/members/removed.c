@@ -9,7 +9,6 @@
 #include "daemon/control/members/record.h"
 #include "daemon/control/members/search_query.h"
 #include "daemon/control/values.h"
-#include "daemon/io/clock.h"
 #include "daemon/members/undo.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
@@ -184,7 +183,7 @@ static enum status list_one(const struct page *page, uint64_t number, struct lis
     value_write_key_time(writer, "removed", removal ? stored.time_s : 0);
     mp_write_key_bool(writer, "restorable",
                       removal && !transferred &&
-                          undo_removal_is_recent(stored.time_s, clock_wall_s()));
+                          undo_removal_is_recent(page->node, stored.time_s));
     mp_write_key_bool(writer, "transferred", transferred);
     value_write_key_text(writer, "who", removal ? entry.who : SLICE_NONE);
     mp_map_end(writer, map);
