@@ -60,7 +60,7 @@ function changesOf(form, member) {
 function explainConflict(member, { field, value }) {
     member[field] = value;
     return new Problem(409, {
-        error: fillText(_("Nothing was saved, because someone else has changed “{field}” to “{value}”."),
+        error: fillText(_("Nothing was saved, because someone else has changed \"{field}\" to \"{value}\"."),
                         { field: fieldName(field),
                           value: value === null ? "" : fieldValue(field, value) }),
         remedy: _("To replace that value with yours, save again. To keep it, cancel."),

@@ -8,14 +8,14 @@ import { ask } from "./server.js";
 
 /* By the daemon's codes.  Its own texts name command-line fields and are not translated. */
 const warnings = {
-    "joins-later": _("The date in “Member since” (joined) is in the future. An active member is"
+    "joins-later": _("The date in \"Member since\" (joined) is in the future. An active member is"
       + " counted even before that date, because older nodes compare tallies with statuses. To"
-      + " prevent that, choose “Pending” until the date."),
-    "still-lapsed": _("The membership is still lapsed. To renew it, enter a date in “Paid until”"
-      + " that has not passed, or choose “Active”."),
+      + " prevent that, choose \"Pending\" until the date."),
+    "still-lapsed": _("The membership is still lapsed. To renew it, enter a date in \"Paid until\""
+      + " that has not passed, or choose \"Active\"."),
     "status-kept": _("The membership is still not active, because a new date reactivates only"
-      + " lapsed members. To count this member, choose “Active”."),
-    "overdue": _("The date in “Paid until” has passed, so the membership is due to lapse."),
+      + " lapsed members. To count this member, choose \"Active\"."),
+    "overdue": _("The date in \"Paid until\" has passed, so the membership is due to lapse."),
 };
 
 function drawNote(...content) {
@@ -24,7 +24,7 @@ function drawNote(...content) {
 
 export function drawConsequences(result) {
     return [result.status_change && drawNote(
-                fill(_("Because of the date in “Paid until”, the membership is now: {status}."),
+                fill(_("Because of the date in \"Paid until\", the membership is now: {status}."),
                      { status: fieldValue("status", result.status_change.to) })),
             ...(result.warnings ?? []).map(({ code, text }) => drawNote(warnings[code] ?? text))]
         .filter(Boolean);
@@ -35,7 +35,7 @@ export async function drawDuplicates(id) {
     const { similar } = await ask("members.similar", { id }).catch(() => ({ similar: [] }));
 
     return similar.map(({ field, member }) => drawNote(
-        fill(_("This may be a duplicate. Another member has the same value in “{field}”:"),
+        fill(_("This may be a duplicate. Another member has the same value in \"{field}\":"),
              { field: fieldName(field) }),
         " ", el("a", { href: `#/member/${member.id}` }, el("bdi", {}, member.name ?? ""))));
 }
