@@ -6,6 +6,7 @@
 
 #include "proto/bug.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_restores.h"
 
@@ -36,6 +37,7 @@ static int usage(void)
         "       sim --plan S [--nodes N]               prints what a seed draws\n"
         "       sim --case FILE... [--trace]           runs such files\n"
         "       --restores                             a restore of HQ in every seed\n"
+        "       --clocks                               wrong clocks in most seeds\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -281,6 +283,8 @@ static bool read_options(int argc, char **argv, struct options *options)
             sim_days_always = true;
         } else if (strcmp(argv[i], "--restores") == 0) {
             sim_restores_always = true;
+        } else if (strcmp(argv[i], "--clocks") == 0) {
+            sim_clocks_always = true;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {

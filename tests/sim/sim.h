@@ -20,6 +20,8 @@
  *   sim_transfers.c  Transfer members between chapters.
  *   sim_days.c       Check the member counts that are signed at midnight.
  *   sim_days_plan.c  Add midnights to a plan.
+ *   sim_clocks.c     Set wrong clocks, and check the nodes against the true time.
+ *   sim_clocks_plan.c  Add wrong clocks and long outages to a plan.
  *   sim_network.c    Implement transport.h, with network faults.
  *   sim_packets.c    Hold the packets that are in transit.
  *   sim_crypto.c     Cache verified signatures.
@@ -109,7 +111,8 @@ struct sim_seen {
         int64_t since_ms;
         uint64_t epoch, seq;
     } end;
-    struct feed_term term; /* of the roster, after the last turn */
+    struct feed_term term;       /* of the roster, after the last turn */
+    struct feed_term revocation; /* the term under which it may be rolling back */
 };
 
 struct sim_node {
@@ -126,7 +129,8 @@ struct sim_node {
     uint64_t entropy;
     uint64_t store_size;
     int64_t wall_offset_ms;
-    bool clock_moved; /* ever */
+    int64_t booted_ms; /* when its machine was last switched on, including sleep */
+    bool clock_moved;  /* ever */
     int64_t wake_at_ms;
     int64_t restart_at_ms;
     int64_t paused_until_ms;
@@ -292,7 +296,8 @@ void sim_check_rules_final(void); /* once all agree, at rest */
 struct sim_request *sim_open_request(int node);
 bool sim_answered(struct sim_request *request, int64_t within_ms);
 void sim_write(int index, uint32_t dice);
-bool sim_is_busy(size_t op); /* somebody waits for an answer about it */
+bool sim_written_lapsed(uint32_t value); /* the writer gives that member this status */
+bool sim_is_busy(size_t op);             /* somebody waits for an answer about it */
 size_t sim_place_of(const struct sim_op *op, uint32_t value);
 void sim_take_replies(void);
 void sim_check_reply(transport_link link, struct slice data);

@@ -13,6 +13,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -160,14 +161,12 @@ static void check_freeze(const struct sim_node *sim, const struct feed *feed, in
     seen->frozen_at = *mark;
 }
 
-/* Nor who stood beyond the head at which HQ ended a feed for good. */
-static bool is_where_it_ended(const struct sim_node *sim, const struct feed *feed,
-                              const struct feed_mark *mark)
+/* Check whether the feed is at the head at which HQ revoked it.  A restored HQ can take a
+ * revocation back while the node is already rolling back. */
+static bool is_where_it_ended(const struct sim_seen *seen, const struct feed_mark *mark)
 {
-    struct feed_term term;
-
-    roster_term_of(sim->node, feed->origin, &term);
-    return term.revoked && mark->epoch == term.until_epoch && mark->seq == term.until_seq;
+    return seen->revocation.revoked && mark->epoch == seen->revocation.until_epoch &&
+           mark->seq == seen->revocation.until_seq;
 }
 
 static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *held)
@@ -176,6 +175,8 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
     const int origin = sim_node_of(feed->origin);
     struct sim_seen *seen = &sim->seen[origin];
 
+    if (seen->term.revoked)
+        seen->revocation = seen->term;
     for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
         const struct feed_mark *mark = &feed->tier[tier];
 
@@ -183,7 +184,7 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         if (feed_compare(mark->epoch, mark->seq, seen->mark[tier].epoch, seen->mark[tier].seq) <
                 0 &&
             !(held->replica.own && sim->node->signing->recovering) &&
-            !is_where_it_ended(sim, feed, mark))
+            !is_where_it_ended(seen, mark))
             sim_fail("head of %s went down at %s, tier %d", feed->origin, sim->code, tier);
         if (mark->seq != 0 && !marks_equal(mark, &seen->mark[tier]) && !sim_lies(origin)) {
             if (held->replica.own) {
@@ -198,6 +199,8 @@ static void check_feed_in_memory(struct sim_node *sim, const struct node_feed *h
         }
         seen->mark[tier] = *mark;
     }
+    if (!held->building)
+        seen->revocation = seen->term;
     check_freeze(sim, feed, origin, seen);
     if (held->parked_count > PARKED_EVENTS_MAX || held->parked_bytes > PARKED_BYTES_MAX)
         sim_fail("%s parked %zu events of %s", sim->code, held->parked_count, feed->origin);
@@ -409,6 +412,7 @@ void sim_check_node(int index)
         check_stored(sim);
     sim_transfers_check(index);
     sim_days_check(index);
+    sim_clocks_check(index);
     for (const struct job *job = node->jobs->first; job != NULL; job = job->next)
         jobs++;
     if (jobs > JOBS_MAX || node->walks->count > WALKS_MAX ||

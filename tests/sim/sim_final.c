@@ -15,6 +15,7 @@
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -162,6 +163,8 @@ static const char *unsettled(void)
         return "a member who moves";
     if (!sim_days_settled())
         return "a day";
+    if (sim_clocks_unsettled() != NULL)
+        return sim_clocks_unsettled();
     if (!tiers_meet())
         return "HQ's tiers of a feed, or its persons";
     return sim_rules_settled() ? NULL : "what operators asked for";
@@ -355,7 +358,7 @@ void sim_check_final(bool at_rest)
         sim_trace("unsettled: %s", unsettled());
         explain_difference();
         sim_explain_rules();
-        sim_fail("no agreement after the faults stopped");
+        sim_fail("no agreement after the faults stopped (%s)", unsettled());
         return;
     }
     for (int i = 0; i < world.plan.nodes && !sim_failed(); i++) {
@@ -374,4 +377,6 @@ void sim_check_final(bool at_rest)
         sim_check_rules_final();
     if (!sim_failed() && at_rest)
         sim_days_check_final();
+    if (!sim_failed() && at_rest)
+        sim_clocks_check_final();
 }

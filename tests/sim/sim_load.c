@@ -6,6 +6,7 @@
 
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 
 #define CLIENT_LINK (1ull << 60)
@@ -75,27 +76,34 @@ static struct sim_op *op_of(int origin, uint64_t *dice)
     return op;
 }
 
+bool sim_written_lapsed(uint32_t value)
+{
+    return value % 7 == 0;
+}
+
 static void write_fields(struct mp_writer *writer, uint32_t value)
 {
     static const char *const countries[] = { "FR", "LU", "CA", "SN", "JP" };
     static const char *const kinds[] = { "individual", "individual", "individual",
                                          "organization", "affiliate" };
     static const char *const months[] = { "2019-03-01", "2024-02-29", "2026-01-31" };
+    const char *expires =
+        sim_days_expires(value) != NULL ? sim_days_expires(value) : sim_clocks_expires(value);
     char text[64];
 
-    mp_write_map(writer, 7u + (sim_days_expires(value) != NULL));
+    mp_write_map(writer, 7u + (expires != NULL));
     mp_write_key_text(writer, "country", countries[value % 5]);
     (void)snprintf(text, sizeof text, "P%u@example.org", value % 37);
     mp_write_key_text(writer, "email", text);
-    if (sim_days_expires(value) != NULL)
-        mp_write_key_text(writer, "expires", sim_days_expires(value));
+    if (expires != NULL)
+        mp_write_key_text(writer, "expires", expires);
     mp_write_key_text(writer, "joined", months[value % 3]);
     mp_write_key_text(writer, "kind", kinds[value % 11 % 5]);
     (void)snprintf(text, sizeof text, "name %u", value);
     mp_write_key_text(writer, "name", text);
     (void)snprintf(text, sizeof text, "note %u", value);
     mp_write_key_text(writer, "notes", text);
-    mp_write_key_text(writer, "status", value % 7 == 0 ? "lapsed" : "active");
+    mp_write_key_text(writer, "status", sim_written_lapsed(value) ? "lapsed" : "active");
 }
 
 void sim_write(int index, uint32_t draw)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_plan.c - drawing plans. */
 #include "tests/sim/sim_plan.h"
+#include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_restores.h"
 #include "tests/sim/sim_transfers.h"
@@ -519,6 +520,7 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     sim_restores_draw(out_plan, allowed);
     sim_transfers_draw(out_plan, allowed);
     sim_days_draw(out_plan, allowed);
+    sim_clocks_draw(out_plan, allowed);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,
           compare_actions);
 }

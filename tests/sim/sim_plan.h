@@ -66,7 +66,9 @@
     X(HQ_TWICE, "hq-twice")                                                                    \
     X(ADDRESS, "new-address")                                                                  \
     X(TRANSFER, "transfers")                                                                   \
-    X(MIDNIGHT, "midnight")
+    X(MIDNIGHT, "midnight")                                                                    \
+    X(WRONG_CLOCK, "wrong-clock")                                                              \
+    X(MONTHS_OFF, "off-for-months")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -95,7 +97,8 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
 
 /* Drawn last, for the same reason. */
 #define FAULTS_OF_PLACES                                                                       \
-    (1ull << FAULT_ADDRESS | 1ull << FAULT_TRANSFER | 1ull << FAULT_MIDNIGHT)
+    (1ull << FAULT_ADDRESS | 1ull << FAULT_TRANSFER | 1ull << FAULT_MIDNIGHT |                 \
+     1ull << FAULT_WRONG_CLOCK | 1ull << FAULT_MONTHS_OFF)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -134,7 +137,11 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
       "weeks pass, as on machines that sleep, until value ms before the first of a month")     \
     X(DECLARE, "declare", "HQ declares the first of those for an election")                    \
     X(CLOSE, "close", "HQ closes the days that are open, without who is missing")              \
-    X(TALLY, "tally", "chapter a signs its last day once more")
+    X(TALLY, "tally", "chapter a signs its last day once more")                                \
+    X(BOOT, "boot", "the machine of a boots with a clock that is off by value - 2^31 s")       \
+    X(STEP, "step", "the clock of a is set so that it is off by value - 2^31 s")               \
+    X(MONTHS, "months", "value days pass while a is switched off (b = 1: all are)")            \
+    X(PROMISE, "promise", "node a begins an import, and HQ also creates an invitation")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

@@ -8,6 +8,7 @@
 
 #include "daemon/io/clock.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -27,12 +28,13 @@ int64_t clock_monotonic_ms(void)
 
 int64_t clock_boot_ms(void)
 {
-    return world.now_ms + world.slept_ms;
+    return world.now_ms + world.slept_ms - world.nodes[world.active].booted_ms;
 }
 
 int64_t clock_wall_ms(void)
 {
-    return SIM_BEGINS_MS + clock_boot_ms() + world.nodes[world.active].wall_offset_ms;
+    return SIM_BEGINS_MS + world.now_ms + world.slept_ms +
+           world.nodes[world.active].wall_offset_ms;
 }
 
 static const char *entropy_name(void)
@@ -299,6 +301,12 @@ static void act(const struct sim_action *action)
     case ACTION_TALLY:
         sim_days_act(action);
         break;
+    case ACTION_BOOT:
+    case ACTION_STEP:
+    case ACTION_MONTHS:
+    case ACTION_PROMISE:
+        sim_clocks_act(action);
+        break;
     case ACTION_TRANSFER:
         sim_transfers_begin(action);
         break;
@@ -333,6 +341,7 @@ static void heal(void)
         if (sim->node == NULL && !world.disk_is_gone[i])
             sim->restart_at_ms = world.now_ms + 1;
     }
+    sim_clocks_heal();
     sim_trace("healing");
 }
 
@@ -451,6 +460,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     sim_transfers_forget();
     world.plan = *plan;
     sim_days_forget();
+    sim_clocks_forget();
     world.node_count = plan->nodes;
     world.trace = trace;
     randombytes_set_implementation(&entropy);
