@@ -92,7 +92,7 @@ static bool ask_to_erase(const struct options *options, const json_t *member)
     if (used < sizeof subject)
         (void)snprintf(subject + used, sizeof subject - used,
                        ". Erasing deletes this member from every node and cannot be undone. (A "
-                       "removal with members remove can be undone for 30 days.)");
+                       "removal with members remove can be undone for up to 30 days.)");
     return ask(options, subject, "Erase this member?");
 }
 

@@ -4,7 +4,6 @@
 #include "daemon/days/draft.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
-#include "daemon/records/day_start.h"
 #include "daemon/records/expiry.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
@@ -32,50 +31,34 @@ struct prune_job {
 
 /* --- finding what has expired ------------------------------------------------------------- */
 
-/* Check whether the entry is a lapse that was made for a count date. */
-static bool is_count_lapse(struct slice value, int32_t *out_date)
+/* The lapses of a count do not make a later tally late (days/draft.c). */
+static bool is_by_count(struct slice value)
 {
-    const struct slice lead = slice_of_text(DRAFT_WRITER);
     struct history_entry entry;
 
-    return history_read_head(value, &entry) && slice_begins(entry.who, lead) &&
-           date_parse(slice_of(entry.who.data + lead.size, entry.who.size - lead.size),
-                      out_date);
-}
-
-/* A count that is not signed yet still needs the entries of its lapses. */
-static bool is_count_open(struct node *node, struct store_txn *txn, int32_t date)
-{
-    char name[META_NAME_SIZE];
-    struct slice draft;
-
-    return store_get_meta(txn, day_start_draft_name(date, name), &draft) != NOT_FOUND ||
-           day_start_uncounted(node) == date;
+    return history_read_head(value, &entry) &&
+           slice_begins(entry.who, slice_of_text(DRAFT_WRITER));
 }
 
 /* An entry that a wrong clock has stamped expires together with the next entry. */
-static enum status examine(struct node *node, struct store_txn *txn, struct prune_job *prune)
+static enum status examine(struct store_txn *txn, struct prune_job *prune)
 {
     for (size_t i = 0; i < PRUNE_ENTRIES && !prune->found_end; i++) {
         struct store_history_entry stored;
         const enum status status = store_next_history(txn, prune->examined, &stored);
-        int32_t date = 0;
-        bool lapse;
         bool dated;
 
         if (status != OK) {
             prune->found_end = true;
             return status == NOT_FOUND ? OK : status;
         }
-        lapse = is_count_lapse(stored.value, &date);
         dated = !expiry_is_misdated(&prune->limit, stored.time_s);
-        prune->found_end = (dated && stored.time_s >= prune->limit.before_s) ||
-                           (lapse && is_count_open(node, txn, date));
+        prune->found_end = dated && stored.time_s >= prune->limit.before_s;
         prune->examined = stored.number;
         if (prune->found_end || !dated)
             continue;
         prune->expired = stored.number;
-        if (!lapse && stored.time_s > prune->edited_s)
+        if (!is_by_count(stored.value) && stored.time_s > prune->edited_s)
             prune->edited_s = stored.time_s;
     }
     return OK;
@@ -110,7 +93,7 @@ static enum status prune_some(struct node *node, struct prune_job *prune)
 
     if (txn == NULL)
         return node->turn->error;
-    if ((status = examine(node, txn, prune)) != OK)
+    if ((status = examine(txn, prune)) != OK)
         return status;
     if ((status = store_next_history(txn, 0, &oldest)) != OK && status != NOT_FOUND)
         return status;

@@ -35,6 +35,14 @@ enum status provisional_put(struct store_txn *txn, const struct provisional *lap
     return store_put_meta(txn, name_of(lapse->id, name), mp_writer_bytes(&writer));
 }
 
+enum status provisional_find(struct store_txn *txn, const uint8_t id[ID_SIZE])
+{
+    char name[META_NAME_SIZE];
+    struct slice value;
+
+    return store_get_meta(txn, name_of(id, name), &value);
+}
+
 enum status provisional_forget(struct store_txn *txn, const uint8_t id[ID_SIZE])
 {
     char name[META_NAME_SIZE];

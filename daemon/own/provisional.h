@@ -18,6 +18,8 @@ struct provisional {
 };
 
 enum status provisional_put(struct store_txn *txn, const struct provisional *lapse) MUST_CHECK;
+/* Return NOT_FOUND if the member has no note. */
+enum status provisional_find(struct store_txn *txn, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Return OK even if the member has no note. */
 enum status provisional_forget(struct store_txn *txn, const uint8_t id[ID_SIZE]) MUST_CHECK;
 /* Read the note after `cursor`, and advance the cursor. Start with "". Return NOT_FOUND at the

@@ -4,12 +4,10 @@
 #include "tests/store/node_fixture.h"
 
 #include "daemon/days/draft.h"
-#include "daemon/erasure/retention.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
 #include "daemon/own/write.h"
 #include "daemon/records/day_start.h"
-#include "daemon/turn/jobs.h"
 #include "daemon/turn/turn.h"
 #include "proto/tally.h"
 
@@ -36,15 +34,6 @@ static void pass_days(struct hq *hq, int days)
         wall_ms += DAY_S * 1000;
         turns(hq, 20);
     }
-}
-
-/* Run the job at once, without the rest of the event loop. */
-static void prune_at(struct hq *hq, uint64_t time_s)
-{
-    assert_true(retention_prune(hq->node, time_s));
-    while (jobs_turn(hq->node))
-        continue;
-    assert_false(hq->node->turn->failed);
 }
 
 static size_t history_size(struct hq *hq)
@@ -74,15 +63,6 @@ static void write_ann(struct hq *hq, struct import *import, const char *who, con
     assert_ok(result.status);
     if (import != NULL)
         assert_ok(imports_put(hq->node, import));
-}
-
-static void write_ann_at(struct hq *hq, int64_t time_ms, const char *name)
-{
-    const int64_t true_ms = wall_ms;
-
-    wall_ms = time_ms;
-    write_ann(hq, NULL, "uid 0", name);
-    wall_ms = true_ms;
 }
 
 static struct reply restore_ann(struct hq *hq)
@@ -116,12 +96,12 @@ static void test_a_wrong_time_neither_blocks_nor_hastens(void **state)
 
     keep_days(hq, 3);
     pass_days(hq, 4);
-    write_ann_at(hq, 1000, "Ann of 1970");
-    write_ann_at(hq, wall_ms * 2, "Ann of the future");
+    assert_ok(store_append_history(turn_write(hq->node), 1, slice_of_text("of 1970")));
+    assert_ok(store_append_history(turn_write(hq->node), 2 * now_s(), slice_of_text("ahead")));
     write_ann(hq, NULL, "uid 0", "Ann");
-    prune_at(hq, now_s() + 2 * DAY_S);
+    pass_days(hq, 2);
     assert_int_equal(history_size(hq), 3);
-    prune_at(hq, now_s() + 4 * DAY_S);
+    pass_days(hq, 2);
     assert_int_equal(history_size(hq), 0);
 }
 
@@ -186,32 +166,18 @@ static void test_a_late_count_still_says_that_it_is_late(void **state)
 {
     struct hq *hq = *state;
     const int32_t date = (int32_t)(now_s() / DAY_S) + 1;
+    char writer[DRAFT_WRITER_SIZE];
     uint64_t edited_s;
 
     keep_days(hq, 1);
     pass_days(hq, 2);
     write_ann(hq, NULL, "uid 0", "Ann");
     edited_s = now_s();
+    pass_days(hq, 1);
+    write_ann(hq, NULL, draft_writer(date, writer), "Anne"); /* a lapse is no edit */
     pass_days(hq, 2);
     assert_int_equal(history_size(hq), 0);
     assert_int_equal(count(hq, date).at, edited_s);
-}
-
-static void test_the_lapses_of_an_unsigned_count_stay(void **state)
-{
-    struct hq *hq = *state;
-    const int32_t date = (int32_t)(now_s() / DAY_S);
-    char writer[DRAFT_WRITER_SIZE];
-    char name[META_NAME_SIZE];
-
-    keep_days(hq, 1);
-    write_ann(hq, NULL, draft_writer(date, writer), "Ann");
-    (void)count(hq, date);
-    prune_at(hq, now_s() + 9 * DAY_S);
-    assert_int_equal(history_size(hq), 1);
-    assert_ok(store_delete_meta(turn_write(hq->node), day_start_draft_name(date, name)));
-    prune_at(hq, now_s() + 9 * DAY_S);
-    assert_int_equal(history_size(hq), 0);
 }
 
 #define WITH_HQ(test) cmocka_unit_test_setup_teardown(test, hq_new, hq_free)
@@ -224,7 +190,6 @@ int main(void)
         WITH_HQ(test_an_import_is_never_undone_in_part),
         WITH_HQ(test_an_outdated_version_is_not_restored),
         WITH_HQ(test_a_late_count_still_says_that_it_is_late),
-        WITH_HQ(test_the_lapses_of_an_unsigned_count_stay),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

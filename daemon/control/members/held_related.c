@@ -8,6 +8,7 @@
 #include "daemon/days/rolls.h"
 #include "daemon/governance/offices.h"
 #include "daemon/members/reviews.h"
+#include "daemon/own/provisional.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/trail.h"
 #include "daemon/transfers/transfer_view.h"
@@ -467,6 +468,12 @@ enum status held_notes(struct held *held)
         (status = list_web_links(held)) != OK || (status = list_earlier_erasure(held)) != OK ||
         (status = store_get_offered(held->txn, held->id, &offered)) != OK)
         return status;
+    if ((status = provisional_find(held->txn, held->id)) != OK && status != NOT_FOUND)
+        return status;
+    if (status == OK)
+        add_other(held, "provisional",
+                  "It is noted that the membership was lapsed for a count date that may not "
+                  "have begun. The lapse is undone if the count was early.");
     if (offered.seq != 0)
         add_other(held, "offered",
                   "It is noted that another node offered this record back after a recovery.");
