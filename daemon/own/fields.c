@@ -2,7 +2,6 @@
 /* fields.c - Merge new fields into a member's existing ones, and pack the value of each
  * tier. */
 #include "daemon/own/fields.h"
-#include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
 
 #include <stdlib.h>
@@ -31,7 +30,7 @@ struct slice fields_value(const struct write_scratch *scratch, enum tier tier)
     return slice_of(scratch->values[tier], scratch->value_size[tier]);
 }
 
-static bool fail(struct write_result *result, enum status status, struct slice field,
+bool fields_fail(struct write_result *result, enum status status, struct slice field,
                  const char *error)
 {
     result->status = status;
@@ -112,40 +111,10 @@ static struct slice text_or_none(struct slice raw)
     return raw.size != 0 && text_of(raw, &text) ? text : SLICE_NONE;
 }
 
-static bool is_supplied(struct slice name)
+bool fields_is_supplied(struct slice name)
 {
     return slice_is_text(name, "id") || slice_is_text(name, "chapter") ||
            slice_is_text(name, "seq");
-}
-
-bool fields_expect(const struct write_scratch *scratch, struct slice expected,
-                   struct write_result *out_result)
-{
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count;
-
-    mp_reader_init(&reader, expected);
-    count = mp_read_map(&reader, RECORD_FIELDS_MAX);
-    for (size_t i = 0; i < count; i++) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-        struct slice text = SLICE_NONE;
-
-        if (reader.status != OK)
-            break;
-        if (is_supplied(name) || slice_is_text(name, "updated"))
-            return fail(out_result, INVALID, name,
-                        "is set automatically and cannot be expected");
-        if (!is_nil(raw) && !text_of(raw, &text))
-            return fail(out_result, INVALID, name, "the expected value must be text or null");
-        out_result->found = text_or_none(history_field(scratch->old, name));
-        out_result->conflict = !slice_equal(out_result->found, text);
-        if (out_result->conflict)
-            return fail(out_result, REFUSED, name, "does not have the expected value");
-    }
-    return mp_reader_finish(&reader) == OK ||
-           fail(out_result, INVALID, SLICE_NONE, "\"expect\" must be a map of text values");
 }
 
 /* Apply one new field on top of the old one.  nil deletes the field. */
@@ -158,27 +127,27 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
     struct slice text;
 
     if (name.size == 0 || name.size > FIELD_NAME_MAX)
-        return fail(result, INVALID, name, "a field name must be 1 to 64 bytes long");
+        return fields_fail(result, INVALID, name, "a field name must be 1 to 64 bytes long");
     if (rule != NULL && rule->form == FIELD_TIME)
-        return fail(result, INVALID, name, "is set automatically and cannot be changed");
-    if (is_supplied(name))
-        return fail(result, INVALID, name, "cannot be changed");
+        return fields_fail(result, INVALID, name, "is set automatically and cannot be changed");
+    if (fields_is_supplied(name))
+        return fields_fail(result, INVALID, name, "cannot be changed");
     if (is_nil(raw)) {
         if (field != NULL)
             field->dropped = field->given = true;
         return true;
     }
     if (!text_of(raw, &text))
-        return fail(result, INVALID, name, "must be text or null");
+        return fields_fail(result, INVALID, name, "must be text or null");
     if (rule != NULL && field_check(rule, text, &reason) != OK)
-        return fail(result, INVALID, name, reason);
+        return fields_fail(result, INVALID, name, reason);
     if (rule == NULL && text.size > 4096)
-        return fail(result, TOO_LARGE, name, "is longer than 4096 bytes");
+        return fields_fail(result, TOO_LARGE, name, "is longer than 4096 bytes");
     if (field == NULL) {
         /* reserve kind, status and updated */
         if (scratch->field_count >= RECORD_FIELDS_MAX - 3)
-            return fail(result, TOO_LARGE, name,
-                        "cannot be added because the member has too many fields");
+            return fields_fail(result, TOO_LARGE, name,
+                               "cannot be added because the member has too many fields");
         field = new_field(scratch, name);
     }
     field->name = name;
@@ -277,18 +246,19 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
 
         if (reader.status == TOO_LARGE && key.size != 0)
-            return fail(out_result, TOO_LARGE, key, "is too long");
+            return fields_fail(out_result, TOO_LARGE, key, "is too long");
         if (reader.status != OK)
             break;
         if (!take_new(scratch, key, raw, out_result))
             return false;
     }
     if (mp_reader_finish(&reader) != OK)
-        return fail(out_result, INVALID, SLICE_NONE, "the fields must be a map of text values");
+        return fields_fail(out_result, INVALID, SLICE_NONE,
+                           "the fields must be a map of text values");
     add_default(scratch, "kind", slice_of(individual, sizeof individual));
     add_default(scratch, "status", slice_of(active, sizeof active));
     if (field_is(scratch, "name", &name) ? name.size == 0 : !name_was_lost)
-        return fail(out_result, INVALID, slice_of_text("name"), "is required");
+        return fields_fail(out_result, INVALID, slice_of_text("name"), "is required");
     give_tiers(scratch);
     return true;
 }
@@ -386,7 +356,7 @@ bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_publis
             pack_tier(scratch, (enum tier)tier, scratch->values[tier], RECORD_SIZE_MAX);
 
         if (size == SIZE_MAX)
-            return fail(out_result, TOO_LARGE, SLICE_NONE, too_large);
+            return fields_fail(out_result, TOO_LARGE, SLICE_NONE, too_large);
         scratch->value_size[tier] = size;
     }
     *out_published = published;

@@ -68,10 +68,11 @@ struct field_edit {
 void fields_clear(struct write_scratch *scratch);
 /* Copy one tier's previous value out of the store's memory map. */
 void fields_keep(struct write_scratch *scratch, enum tier tier, struct slice value);
-/* Check the previous values against `expected`, a map of name -> text | nil.  If one differs or
- * the map is invalid, returns false with the error in `out_result`. */
-bool fields_expect(const struct write_scratch *scratch, struct slice expected,
-                   struct write_result *out_result);
+/* Record an error about a field, which may be empty, and return false. */
+bool fields_fail(struct write_result *result, enum status status, struct slice field,
+                 const char *error);
+/* Return true for the names that the daemon adds to a member in its replies. */
+bool fields_is_supplied(struct slice name);
 /* Apply `fields` on top of the old ones.  If one is invalid, returns false with the error in
  * `out_result`. */
 bool fields_merge(struct write_scratch *scratch, struct slice fields,

@@ -7,6 +7,7 @@
 #include "daemon/core/census.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/expected.h"
 #include "daemon/own/fields.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
@@ -348,18 +349,6 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     return OK;
 }
 
-/* Return false, with the error in `out_result`, if the member is not as the writer expects. */
-static bool is_as_expected(const struct write_scratch *scratch, const struct write_op *op,
-                           struct write_result *out_result)
-{
-    if (op->expect.size == 0)
-        return true;
-    if (scratch->exists && !scratch->removed && scratch->type == op->type)
-        return fields_expect(scratch, op->expect, out_result);
-    (void)result_error(out_result, NOT_FOUND, "this chapter has no member with that id");
-    return false;
-}
-
 enum status write_apply(struct node *node, const struct write_op *op, const char *who,
                         struct write_result *out_result)
 {
@@ -392,7 +381,7 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
     if (op->has_id && !op->transfers && !node->batch->scratch.exists &&
         write_belongs_elsewhere(node, op->id))
         return result_error(out_result, REFUSED, "that member belongs to another chapter");
-    if (!is_as_expected(&node->batch->scratch, op, out_result))
+    if (op->expect.size != 0 && !expected_holds(&node->batch->scratch, op->expect, out_result))
         return OK;
     status = op->remove ? apply_removal(node, op, who, out_result)
                         : apply_put(node, out_result->id, op, who, out_result);
