@@ -34,7 +34,8 @@ def figures(day, code):
 
 
 def having(node, status):
-    return {member["id"] for member in node.json("members", "list", "--status", status)}
+    members = node.json("members", "list", "--chapter", node.code, "--status", status)
+    return {member["id"] for member in members}
 
 
 def told(node, kind, text):

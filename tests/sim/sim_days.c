@@ -28,7 +28,7 @@
 static const int32_t dates[DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
 
 struct origins_day {
-    struct figures truth;          /* of its last turn before midnight, with the lapses */
+    struct sim_truth truth;        /* of its last turn before midnight, with the lapses */
     bool knew_days;                /* by then */
     uint64_t denied_seq;           /* where it stood when HQ last denied the day */
     bool in_feed;                  /* its tally, after its last turn */
@@ -162,40 +162,10 @@ void sim_days_act(const struct sim_action *action)
 
 /* --- after each turn ---------------------------------------------------------------------- */
 
-static void count_truth(struct node *node, int32_t date, struct figures *out)
+static bool is_true(const struct tally_record *record, const struct sim_truth *truth)
 {
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    const uint32_t generation = feeds_own(node)->stored.tier[0].generation;
-    struct change change;
-
-    memset(out, 0, sizeof *out);
-    if (generation == 0 ||
-        store_cursor_open(turn_read(node), generation, TIERS_FEDERATION, 0, &cursor) != OK)
-        return;
-    while (store_cursor_next(&cursor, &change) == OK) {
-        struct member_facts facts;
-        struct slice text;
-        int32_t expires;
-
-        member_facts_of(change.value[0], &facts);
-        if (facts.status == MEMBER_ACTIVE &&
-            mp_map_get_text(change.value[0], "expires", &text) && date_parse(text, &expires) &&
-            expires < date)
-            facts.status = MEMBER_LAPSED;
-        if (change.type == RECORD_MEMBER)
-            figures_add(out, &facts, 1);
-    }
-}
-
-static bool is_true(const struct tally_record *record, const struct figures *truth)
-{
-    uint64_t active = 0;
-
-    if (record->waiting == 0)
-        return memcmp(&record->figures, truth, sizeof *truth) == 0;
-    for (int kind = 0; kind < KINDS; kind++)
-        active += truth->by_status[kind][MEMBER_ACTIVE - 1];
-    return kinds_sum(record->tally.active) == active + record->waiting;
+    return record->waiting == truth->expired &&
+           memcmp(&record->figures, &truth->figures, sizeof truth->figures) == 0;
 }
 
 static bool is_linked_with_hq(struct node *node)
@@ -282,6 +252,7 @@ void sim_days_check(int index)
     if (!has_days() || index == world.plan.nodes)
         return;
     world.active = index;
+    node->self->config.setting = sim_days_setting;
     for (int day = 0; day < DAYS; day++) {
         struct origins_day *own = &origins[index][day];
 
@@ -293,7 +264,7 @@ void sim_days_check(int index)
         if (commits == days.commits[index])
             continue;
         if (!is_past(day, sim->ran_ms)) {
-            count_truth(node, dates[day], &own->truth);
+            sim_days_count(node, dates[day], &own->truth);
             own->knew_days = node->day_start->known;
         }
         check_own(index, day);

@@ -6,7 +6,20 @@
 #ifndef CHAPTERD_SIM_SIM_DAYS_H
 #define CHAPTERD_SIM_SIM_DAYS_H
 
+#include "proto/tally.h"
 #include "tests/sim/sim_plan.h"
+
+struct node;
+
+struct sim_truth {
+    struct figures figures;
+    uint64_t expired; /* active members who expired before the date */
+};
+
+/* Compute the tally that the node's present members must give on the date (sim_days_model.c). */
+void sim_days_count(struct node *node, int32_t date, struct sim_truth *out);
+/* Return a setting of the nodes.  Some seeds choose a grace period. */
+const char *sim_days_setting(const char *name);
 
 extern bool sim_days_always; /* in every plan, not in one of three */
 

@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sim_days_model.c - Compute a tally from the rule in client/doc/days.md, without the daemon's
+ * code for lapses. */
+#include "daemon/io/store.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/turn.h"
+#include "tests/sim/sim_days.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "tests/sim/sim.h"
+
+#define MEMBERS_MAX (2 * SIM_OPS_MAX) /* a transfer gives a member a second id */
+
+enum group { EXPIRED_TOGETHER, ENTERED_LATE, GROUP_KINDS };
+
+/* The active members. */
+static struct member {
+    struct member_facts facts;
+    int32_t expires;
+    int32_t last_day;
+    int32_t group_day[GROUP_KINDS]; /* 0 if the member is in no such group */
+    bool seen[GROUP_KINDS];         /* the group has been measured */
+    bool waits;
+} members[MEMBERS_MAX];
+static size_t member_count;
+
+const char *sim_days_setting(const char *name)
+{
+    static const char *const graces[] = { "", "", "", "", "0", "1" };
+
+    return strcmp(name, "lapse_after_days") == 0 ? graces[sim_mix(world.plan.seed, 238) % 6]
+                                                 : "";
+}
+
+static void add_active(const struct member_facts *facts, struct slice value, int32_t date)
+{
+    const char *grace = sim_days_setting("lapse_after_days");
+    struct member *member = &members[member_count++];
+    uint64_t updated_s = 0;
+    struct slice text;
+
+    ASSERT(member_count <= MEMBERS_MAX);
+    *member = (struct member){ .facts = *facts, .expires = DATE_MAX };
+    if (mp_map_get_text(value, "expires", &text) && !date_parse(text, &member->expires))
+        sim_fail("a member has a malformed expiry date");
+    member->last_day = member->expires + (int32_t)strtol(grace, NULL, 10);
+    if (member->last_day >= date)
+        return;
+    if (grace[0] == '\0')
+        member->group_day[EXPIRED_TOGETHER] = member->last_day;
+    if (mp_map_get_uint(value, "updated", &updated_s) &&
+        (int32_t)(updated_s / DATE_SECONDS) > member->last_day)
+        member->group_day[ENTERED_LATE] = (int32_t)(updated_s / DATE_SECONDS);
+}
+
+static void measure_group(enum group kind, int32_t day, int32_t date)
+{
+    size_t size = 0;
+    size_t others = 0;
+
+    for (size_t i = 0; i < member_count; i++) {
+        size += members[i].group_day[kind] == day;
+        others += members[i].last_day >= date || members[i].last_day > day;
+    }
+    for (size_t i = 0; i < member_count; i++)
+        if (members[i].group_day[kind] == day) {
+            members[i].seen[kind] = true;
+            members[i].waits |= size > 5 && size * 10 > size + others;
+        }
+}
+
+static void read_members(struct node *node, int32_t date, struct figures *inactive)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    const uint32_t generation = feeds_own(node)->stored.tier[0].generation;
+    struct member_facts facts;
+    struct change change;
+
+    member_count = 0;
+    if (generation == 0 ||
+        store_cursor_open(turn_read(node), generation, TIERS_FEDERATION, 0, &cursor) != OK)
+        return;
+    while (store_cursor_next(&cursor, &change) == OK) {
+        member_facts_of(change.value[0], &facts);
+        if (change.type != RECORD_MEMBER || facts.kind == KIND_NONE)
+            continue;
+        if (facts.status == MEMBER_ACTIVE)
+            add_active(&facts, change.value[0], date);
+        else
+            figures_add(inactive, &facts, 1);
+    }
+}
+
+void sim_days_count(struct node *node, int32_t date, struct sim_truth *out)
+{
+    memset(out, 0, sizeof *out);
+    read_members(node, date, &out->figures);
+    for (size_t i = 0; i < member_count; i++) {
+        struct member *member = &members[i];
+
+        for (int kind = 0; kind < GROUP_KINDS; kind++)
+            if (member->group_day[kind] != 0 && !member->seen[kind])
+                measure_group((enum group)kind, member->group_day[kind], date);
+        if (member->last_day < date && !member->waits)
+            member->facts.status = MEMBER_LAPSED;
+        else
+            out->expired += member->expires < date;
+        figures_add(&out->figures, &member->facts, 1);
+    }
+}
