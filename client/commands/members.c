@@ -431,7 +431,9 @@ enum exit_code command_members_lapse(struct session *session, int argc, char **a
                        json_plural(result, "in_grace", "is", "are"));
         if (due > json_count(result, "lapsed"))
             report_notice(options,
-                          "to mark all of them as lapsed, run: %s members lapse --confirm",
+                          "to mark all of them as lapsed, run: %s members lapse --confirm\n"
+                          "If your memberships normally end together, set lapse_after_days in "
+                          "chapterd.conf.",
                           options->program);
     }
     if (json_object_get(result, "clock_doubt") != NULL)

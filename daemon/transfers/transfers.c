@@ -6,6 +6,7 @@
  * id. */
 #include "daemon/transfers/transfers.h"
 #include "daemon/io/clock.h"
+#include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
@@ -404,8 +405,8 @@ static void look(struct node *node)
                                             ? transfer_next_at_new(&view)
                                             : transfer_next_at_old(&view);
 
-        steps +=
-            step != STEP_WAIT && !day_start_holds(node) && take_step(node, &view, step) == OK;
+        steps += step != STEP_WAIT && !day_start_holds(node) && !lapse_holds(node) &&
+                 take_step(node, &view, step) == OK;
     }
 }
 
