@@ -35,7 +35,7 @@ static int64_t credible_now_s(struct node *node)
 
     if (doubt == TODAY_TRUSTED || doubt == TODAY_UNCONFIRMED || doubt == TODAY_FAR_AHEAD)
         return (int64_t)clock_wall_s();
-    return node->today->dissent > 1 ? (int64_t)today_stamp_s(node) : 0;
+    return today_is_outvoted(node) ? (int64_t)today_stamp_s(node) : 0;
 }
 
 enum status early_note_count(struct node *node, int32_t date)

@@ -374,17 +374,21 @@ bool today_is_guess(struct node *node)
     return doubt != TODAY_TRUSTED && suggested_ms(node->today, doubt, wall_ms) == 0;
 }
 
+/* One hello that waited in a socket while this machine slept can dispute a steady clock. */
+bool today_is_outvoted(struct node *node)
+{
+    return today_doubt(node) != TODAY_TRUSTED && node->today->dissent > 1 &&
+           !is_steady(node->today);
+}
+
 bool today_peers_deny(struct node *node, int32_t date)
 {
     const struct today *today = node->today;
     const uint32_t hq = feeds_find_peer(node, "hq");
     int64_t wall_ms;
 
-    /* A hello that was under way while this machine slept states an old time. A missed count
-     * cannot be made up, so peers do not overrule a clock that has run steadily. */
     if (look(node, &wall_ms) != TODAY_TRUSTED)
-        return today->dissent > 1 && !is_steady(today) &&
-               dissent_ms(today) + AGREE_MS < date * DAY_MS;
+        return today_is_outvoted(node) && dissent_ms(today) + AGREE_MS < date * DAY_MS;
     /* An HQ whose clock agrees decides on the exact moment. */
     return !node->self->is_hq && today->agree != 0 && wall_ms < date * DAY_MS &&
            (hq == NO_PEER || !today->peers[hq].known || dissents(today, &today->peers[hq]));

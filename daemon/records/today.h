@@ -71,6 +71,8 @@ uint64_t today_stamp_s(struct node *node);
 int32_t today_stamp_date(struct node *node); /* its date */
 /* Check whether the estimate only continues the last trusted time, and may be far too early. */
 bool today_is_guess(struct node *node);
+/* Check whether several votes contradict the clock, and its history does not support it. */
+bool today_is_outvoted(struct node *node);
 /* Check whether the clocks of several nodes show that the date has not begun, whatever this
  * node's clock or HQ says. */
 bool today_peers_deny(struct node *node, int32_t date);
