@@ -29,7 +29,7 @@ enum status authors_note(struct node *node, uint64_t after, struct slice name) M
 /* Find the author of a change in the current epoch.  Returns false if none was recorded. */
 bool authors_find(const struct node *node, struct store_txn *txn, uint64_t seq,
                   struct slice *out_name);
-/* Delete up to `max` notes that are older than `before_s`.  Returns AGAIN if more may remain. */
+/* Delete up to `max` notes from before `before_s`.  Returns AGAIN if more may remain. */
 enum status authors_prune(struct node *node, uint64_t before_s, uint64_t now_s,
                           size_t max) MUST_CHECK;
 

@@ -141,8 +141,8 @@ enum status imports_forget_old(struct node *node)
     return turn_check(node, status == NOT_FOUND ? OK : status);
 }
 
-/* An import's first entry is the one before its first mark.  All earlier imports go too, so that
- * the numbers that remain have no gap. */
+/* An import's first entry is the one before its first mark.  All earlier imports go too, so
+ * that the numbers that remain have no gap. */
 enum status imports_forget_through(struct store_txn *txn, uint64_t last_entry)
 {
     char newest[META_NAME_SIZE] = "";

@@ -7,12 +7,12 @@
 #ifndef CHAPTERD_MEMBERS_IMPORTS_H
 #define CHAPTERD_MEMBERS_IMPORTS_H
 
+#include "daemon/own/fields.h"
 #include "daemon/own/history.h"
 
 struct node;
 struct store_txn;
 struct write_op;
-struct write_result;
 
 #define IMPORT_FILE_SIZE 256 /* the file name without its directory, and a NUL */
 #define IMPORT_WHO_SIZE 32

@@ -7,7 +7,7 @@
 #ifndef CHAPTERD_OWN_HISTORY_H
 #define CHAPTERD_OWN_HISTORY_H
 
-#include "daemon/own/fields.h"
+#include "proto/record.h"
 
 #define HISTORY_BY_TRANSFER "transfer" /* the author of changes made by a transfer */
 #define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */

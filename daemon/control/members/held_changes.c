@@ -28,8 +28,8 @@ static void write_value(struct mp_writer *writer, const char *key, struct slice 
         value_write(writer, raw);
 }
 
-/* List the fields of `values` that `other` lacks.  If `values` is the earlier version, also list
- * those that differ. */
+/* List the fields of `values` that `other` lacks.  If `values` is the earlier version, also
+ * list those that differ. */
 static enum status list_fields(struct listing *listing, const struct slice values[TIERS_ALL],
                                const struct slice other[TIERS_ALL], bool is_earlier)
 {

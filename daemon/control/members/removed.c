@@ -159,7 +159,7 @@ static enum status find(struct page *page)
 
 /* --- the reply ---------------------------------------------------------------------------- */
 
-/* The entry is not a removal if this node was restored from a backup made before the removal. */
+/* The entry is an edit if this node was restored from a backup made before the removal. */
 static enum status list_one(const struct page *page, uint64_t number, struct listing *listing)
 {
     struct store_history_entry stored;
