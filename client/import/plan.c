@@ -121,25 +121,10 @@ static struct plan_change *find_change(struct plan *plan, size_t column)
     return NULL;
 }
 
-/* Return the status that the row names, or the one that the mode promises to keep. */
-static struct slice given_status(const struct import_columns *columns, enum plan_mode mode,
-                                 const struct csv_row *row, struct slice had, struct plan *plan)
-{
-    const struct plan_change *status = find_change(plan, columns->status);
-
-    if (status != NULL)
-        return status->text;
-    return mode == PLAN_FILL || (!columns->column[columns->status].for_new &&
-                                 columns_cell(row, columns->status).size != 0)
-               ? had
-               : SLICE_NONE;
-}
-
 /* Show the status that the daemon will derive from the end date, and note what it needs for
  * that. */
 static void foresee_status(const struct import_columns *columns, enum plan_mode mode,
-                           const struct csv_row *row, const struct slice *old,
-                           struct plan *plan)
+                           const struct slice *old, struct plan *plan)
 {
     struct plan_change *status = find_change(plan, columns->status);
     const struct plan_change *expires = find_change(plan, columns->expires);
@@ -154,7 +139,10 @@ static void foresee_status(const struct import_columns *columns, enum plan_mode 
         return;
     if (old != NULL)
         had = old[columns->status];
-    plan->status = given_status(columns, mode, row, had, plan);
+    /* A cell that repeats the member's status is not sent, so an exported list in which only
+     * the date was edited renews the member.  Filling promises to keep the status. */
+    if (status == NULL && mode == PLAN_FILL)
+        plan->status = had;
     plan->expires = expires != NULL ? expires->text
                     : old != NULL   ? old[columns->expires]
                                     : SLICE_NONE;
@@ -234,7 +222,7 @@ void plan_row(const struct import_columns *columns, enum plan_mode mode,
                        plan))
             return;
     }
-    foresee_status(columns, old == NULL ? PLAN_UPDATE : mode, row, old, plan);
+    foresee_status(columns, old == NULL ? PLAN_UPDATE : mode, old, plan);
     if (old == NULL && columns_cell(row, columns->name).size == 0)
         reject(plan, "name", N_("is missing"));
     else if (!fits(columns, plan))

@@ -9,12 +9,13 @@
 
 #define JOINS_LATER "joins-later"
 #define STAYS_LAPSED "stays-lapsed"
+#define LAPSES_PAID "lapses-paid"
 #define OLDER_DAEMON "older-daemon"
 
 bool row_dates_is_warning(const char *code)
 {
     return strcmp(code, JOINS_LATER) == 0 || strcmp(code, STAYS_LAPSED) == 0 ||
-           strcmp(code, OLDER_DAEMON) == 0;
+           strcmp(code, LAPSES_PAID) == 0 || strcmp(code, OLDER_DAEMON) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)
@@ -63,6 +64,7 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
     const struct import_columns *columns = &import->columns;
     const struct plan *plan = &import->plan;
     int32_t joined;
+    int32_t expires;
 
     if (plan->statuses.today != 0 && date_parse(new_text(plan, columns->joined), &joined) &&
         joined > plan->statuses.today) {
@@ -72,8 +74,17 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
                     "before that date, because older nodes compare tallies with statuses. To "
                     "prevent that, set the status to pending until the date");
     }
-    if (!known || columns->status == COLUMN_NONE ||
-        new_text(plan, columns->expires).size == 0 ||
+    if (!known || columns->status == COLUMN_NONE)
+        return;
+    if (member_status_of(new_text(plan, columns->status)) == MEMBER_LAPSED &&
+        plan->statuses.today != 0 && date_parse(plan->expires, &expires) &&
+        expires >= plan->statuses.today) {
+        import->counts.warnings++;
+        notices_add(&import->notices, line, label_of(import, columns->status), LAPSES_PAID,
+                    "the row sets the member to lapsed, although the end date has not passed. "
+                    "If the member has renewed, change the status in the list to active");
+    }
+    if (new_text(plan, columns->expires).size == 0 ||
         new_text(plan, columns->status).size != 0 ||
         member_status_of(import->values[columns->status]) != MEMBER_LAPSED)
         return;
@@ -84,7 +95,7 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
     import->counts.warnings++;
     notices_add(&import->notices, line, label_of(import, columns->expires), STAYS_LAPSED,
                 "the end date changes, but the member stays lapsed. A renewal needs a date "
-                "that has not passed, and a status that is empty or active");
+                "that has not passed, and an import that may replace values");
 }
 
 enum exit_code row_dates_check(const struct import *import)

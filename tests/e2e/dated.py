@@ -5,6 +5,7 @@ import datetime
 import os
 import struct
 import time
+from unittest import mock
 
 from federation import BIN, HEARD, Federation, wait_until
 
@@ -35,6 +36,14 @@ class Dated(Federation):
         return ["env", "LD_PRELOAD=" + os.path.abspath(os.path.join(BIN, "libclocks.so")),
                 "CLOCKS_PAGE=" + self.write_clock(node.code),
                 "ASAN_OPTIONS=" + ":".join(filter(None, options))]
+
+    def daemon(self, *args, **options):
+        """Found the federation under the test's clock, so that a lone HQ trusts its date."""
+        if args[0] != "init":
+            return super().daemon(*args, **options)
+        clock = dict(word.split("=", 1) for word in self.run_under(self.hq)[1:])
+        with mock.patch.dict(os.environ, clock):
+            return super().daemon(*args, **options)
 
     def pass_to(self, moment):
         """Time passes, as on machines that sleep."""

@@ -3,13 +3,13 @@
 
 from browser import MISSING, Browser, start_driver
 from federation import check, main
-from membership_test import Founded
+from dated import Dated
 from page_server import page_of
 from skips import skip_all
 
 
 def test_member_form():
-    with Founded() as f, start_driver() as driver, page_of(f.hq) as page:
+    with Dated() as f, start_driver() as driver, page_of(f.hq) as page:
         ann = f.hq.add(name="Ann Bee", city="Paris", status="lapsed", expires="2030-01-31")["id"]
         browser = Browser(driver, page)
         browser.press("Members")

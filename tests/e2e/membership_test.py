@@ -4,7 +4,6 @@ duplicates, and edits that expect a value."""
 
 import json
 import os
-from unittest import mock
 
 from dated import Dated
 from federation import HEARD, check, main, wait_until
@@ -21,15 +20,6 @@ CASES = [("lapsed", FUTURE, None, "active"), ("lapsed", TODAY, None, "active"),
          ("suspended", YESTERDAY, None, "suspended"), ("left", FUTURE, None, "left"),
          ("pending", FUTURE, None, "pending"), ("active", YESTERDAY, None, "lapsed"),
          ("active", TODAY, None, "active")]
-
-
-class Founded(Dated):
-    """Created under the test's clock, so that an HQ without chapters trusts its date."""
-
-    def daemon(self, *args, **options):
-        clock = dict(word.split("=", 1) for word in self.run_under(self.hq)[1:])
-        with mock.patch.dict(os.environ, clock):
-            return super().daemon(*args, **options)
 
 
 def add(node, **fields):
@@ -57,20 +47,20 @@ def write(f, *lines):
     return path
 
 
-def add_cases(node, prefix):
+def add_cases(node, prefix, cases=CASES):
     return [add(node, name="%s %d" % (prefix, i), status=was,
                 expires=FUTURE if was == "active" else PAST)
-            for i, (was, _, _, _) in enumerate(CASES)]
+            for i, (was, _, _, _) in enumerate(cases)]
 
 
-def check_cases(node, ids, way):
-    for member, case in zip(ids, CASES):
+def check_cases(node, ids, way, cases=CASES):
+    for member, case in zip(ids, cases):
         found = show(node, member)
         check((found["status"], found["expires"]) == (case[3], case[1]), (way, case, found))
 
 
 def test_every_way_of_writing_agrees():
-    with Founded() as f:
+    with Dated() as f:
         changes = [{"expires": expires, **({"status": status} if status else {})}
                    for _, expires, status, _ in CASES]
         ids = add_cases(f.hq, "Edit")
@@ -89,20 +79,22 @@ def test_every_way_of_writing_agrees():
         check(codes(results[2]) == ["still-lapsed"], results[2])
         check("status_change" not in results[4], results[4])
 
-        ids = add_cases(f.hq, "Import")
+        # A cell that only repeats the status is no instruction: see test_an_edited_export_renews.
+        listed = [case for case in CASES if case[2] != case[0]]
+        ids = add_cases(f.hq, "Import", listed)
         before = [show(f.hq, member) for member in ids]
         path = write(f, "id,name,expires,status", *(
             "%s,Import %d,%s,%s" % (ids[i], i, case[1], case[2] or "")
-            for i, case in enumerate(CASES)))
+            for i, case in enumerate(listed)))
         _, preview, notices = f.hq.ctl("-v", "import", path)
-        for member, (was, _, _, after) in zip(ids, CASES):
+        for member, (was, _, _, after) in zip(ids, listed):
             shown = preview.split(member)[1].split("change ")[0]
             check(('status: "%s" -> "%s"' % (was, after) in shown) if was != after
                   else "status:" not in shown, (was, after, shown))
-        check(flat(notices).count("stays lapsed") == 2, notices)
+        check(flat(notices).count("stays lapsed") == 1, notices)
         f.hq.ctl("import", path, "--apply")
-        check_cases(f.hq, ids, "import")
-        check(f.hq.json("import", path)["same"] == len(CASES), "the same list changes nothing")
+        check_cases(f.hq, ids, "import", listed)
+        check(f.hq.json("import", path)["same"] == len(listed), "the same list changes nothing")
 
         f.hq.ctl("import", "undo", "1")
         for old in before:
@@ -110,8 +102,18 @@ def test_every_way_of_writing_agrees():
             check((found["status"], found["expires"]) == (old["status"], old["expires"]), found)
 
 
+def test_an_edited_export_renews():
+    with Dated() as f:
+        ann = add(f.hq, name="Ann", status="lapsed", expires=PAST)
+        path = write(f, *f.hq.ctl("export")[1].replace(PAST, FUTURE).splitlines())
+        f.hq.ctl("import", path, "--apply")
+        check(show(f.hq, ann)["status"] == "active", show(f.hq, ann))
+        again = f.hq.json("import", path)
+        check([x["code"] for x in again["notices"]] == ["lapses-paid"], again)
+
+
 def test_undo_and_restore_are_exact():
-    with Founded() as f:
+    with Dated() as f:
         # The rule would reactivate the first when the date goes back, and lapse the second.
         ann = add(f.hq, name="Ann", status="lapsed", expires=FUTURE)
         bob = add(f.hq, name="Bob", status="active", expires=PAST)
@@ -126,7 +128,7 @@ def test_undo_and_restore_are_exact():
 
 
 def test_reviews_and_filling():
-    with Founded() as f:
+    with Dated() as f:
         ann = add(f.hq, name="Ann Bee", email="a@x.org", status="lapsed", expires=PAST)
         bob = add(f.hq, name="Bob Cox", email="b@x.org", status="suspended", expires=FUTURE)
         f.hq.ctl("import", write(f, "name,email,expires", "Eve Fox,a@x.org," + FUTURE,
@@ -143,7 +145,7 @@ def test_reviews_and_filling():
 
 
 def test_renew():
-    with Founded() as f:
+    with Dated() as f:
         for fields, options, until, status in [
                 ({"expires": "2031-12-31"}, [], "2032-12-31", "active"),
                 ({"expires": TODAY}, ["--years", "3"], "2034-06-20", "active"),
@@ -185,7 +187,7 @@ def test_renew():
 
 
 def test_grace_period():
-    with Founded() as f:
+    with Dated() as f:
         f.hq.stop()
         with open(os.path.join(f.hq.dir, "chapterd.conf"), "a") as file:
             file.write("lapse_after_days = 30\n")
@@ -199,7 +201,7 @@ def test_grace_period():
 
 
 def test_a_wrong_clock_ends_and_renews_nothing():
-    with Founded() as f:
+    with Dated() as f:
         ann = add(f.hq, name="Ann", expires=FUTURE)
         f.set_wrong("hq", 3 * 365 * 86400)
         f.hq.ctl("members", "edit", ann, "expires=2032-12-31")
@@ -214,7 +216,7 @@ def test_expires_before_and_transfers():
         _, out, error = node.ctl("--json", "members", "list", "--expires-before", FUTURE, *options)
         return sorted(member.get("name", "") for member in json.loads(out)), error
 
-    with Founded() as f:
+    with Dated() as f:
         fr = f.join("fr")
         add(fr, name="Soon", expires="2032-01-30", country="FR", joined="2031-09-01")
         add(fr, name="Gone", expires=PAST, status="lapsed")
@@ -237,7 +239,7 @@ def test_expires_before_and_transfers():
 
 
 def test_warnings():
-    with Founded() as f:
+    with Dated() as f:
         _, out, error = f.hq.ctl("members", "add", "name=Odile", "joined=2031-06-21")
         check('"joined"' in error and "is counted" in flat(error), error)
         check(f.hq.ask("counts")["memberships"] == 1, "she counts")
@@ -260,7 +262,7 @@ def test_warnings():
 
 
 def test_duplicates():
-    with Founded() as f:
+    with Dated() as f:
         f.hq.apply({"op": "put", "fields": {"name": "Person %d" % i}} for i in range(6000))
         zoe = add(f.hq, name="Zoé Petit", email="zoe@example.org", external_id="7")
         for fields, field in [(["name=PETIT, Zoe"], "name"),
@@ -277,7 +279,7 @@ def test_duplicates():
 
 
 def test_expect():
-    with Founded() as f:
+    with Dated() as f:
         ann = add(f.hq, name="Ann", city="Paris", notes="private")
         f.hq.ctl("members", "edit", ann, "city=Nice", "--expect", "city=Paris",
                  "--expect", "notes=private", "--expect", "phone=")
@@ -297,7 +299,8 @@ def test_expect():
 
 
 if __name__ == "__main__":
-    main(test_every_way_of_writing_agrees, test_undo_and_restore_are_exact,
+    main(test_every_way_of_writing_agrees, test_an_edited_export_renews,
+         test_undo_and_restore_are_exact,
          test_reviews_and_filling, test_renew, test_grace_period,
          test_a_wrong_clock_ends_and_renews_nothing, test_expires_before_and_transfers,
          test_warnings, test_duplicates, test_expect)

@@ -99,7 +99,8 @@ class Run:
         with open(path, "w") as file:
             file.write("name,email,expires\n")
             for key in self.some(model, 8):
-                file.write("%s,%s,%s\n" % (model.members[key].name, model.members[key].email, until))
+                member = model.members[key]
+                file.write("%s,%s,%s\n" % (member.name, member.email, until))
                 model.edit(key, expires=until)
         node.ctl("import", path, "--apply")
 
