@@ -374,11 +374,26 @@ bool today_is_guess(struct node *node)
     return doubt != TODAY_TRUSTED && suggested_ms(node->today, doubt, wall_ms) == 0;
 }
 
+static int64_t slept_ms(void)
+{
+    return clock_boot_ms() - clock_monotonic_ms();
+}
+
+/* Check whether the sleep of this machine explains why the peers' hellos state an earlier time.
+ * This matters only while the clock has no history to rely on. */
+static bool slept_through_hellos(const struct today *today)
+{
+    const int64_t lag_ms = today->offset_ms - today->peers[today->dissenter].offset_ms;
+
+    return !today->anchored && lag_ms > 0 &&
+           lag_ms <= slept_ms() - today->slept_before_ms + AGREE_MS;
+}
+
 /* One hello that waited in a socket while this machine slept can dispute a steady clock. */
 bool today_is_outvoted(struct node *node)
 {
     return today_doubt(node) != TODAY_TRUSTED && node->today->dissent > 1 &&
-           !is_steady(node->today);
+           !is_steady(node->today) && !slept_through_hellos(node->today);
 }
 
 bool today_peers_deny(struct node *node, int32_t date)
@@ -425,6 +440,7 @@ enum status today_load(struct node *node, struct store_txn *txn)
     if (last_s == 0 && (status = guess_last_s(txn, &last_s)) != OK)
         return status;
     today->loaded = true;
+    today->slept_before_ms = slept_ms();
     today->changed_ms = clock_boot_ms();
     today->offset_ms = clock_wall_ms() - today->changed_ms;
     today->known_offset_ms = (int64_t)last_s * 1000 - today->changed_ms;

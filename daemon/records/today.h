@@ -36,10 +36,11 @@ struct today_peer {
 
 struct today {
     bool loaded;
-    int64_t offset_ms;  /* this node's clock, when the votes were counted */
-    int64_t changed_ms; /* clock_boot_ms() of the start or of the last step */
-    bool confirmed;     /* the operator has confirmed the clock since then */
-    bool logged;        /* the log says that the clock is in doubt */
+    int64_t offset_ms;       /* this node's clock, when the votes were counted */
+    int64_t changed_ms;      /* clock_boot_ms() of the start or of the last step */
+    bool confirmed;          /* the operator has confirmed the clock since then */
+    bool logged;             /* the log says that the clock is in doubt */
+    int64_t slept_before_ms; /* how long the machine had slept when the daemon started */
     /* History. */
     bool anchored;            /* the clock has been trusted since the daemon started */
     int64_t known_offset_ms;  /* the trusted clock, continued without any time switched off */
