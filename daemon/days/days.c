@@ -107,7 +107,9 @@ bool days_await_surplus(struct node *node)
 {
     const uint64_t recovered_s = draft_recovered_s(node);
 
-    return recovered_s != 0 && today_stamp_s(node) - recovered_s < SURPLUS_WAIT_S;
+    /* A time that is estimated from the peers' hellos can stand still for a while. */
+    return recovered_s != 0 && today_stamp_s(node) - recovered_s < SURPLUS_WAIT_S &&
+           clock_boot_ms() - node->signing->began_ms < SURPLUS_WAIT_S * 1000;
 }
 
 /* R23.10: sign only after HQ's hello, which would reveal that this node is an old copy. */

@@ -6,6 +6,7 @@
  * store, the links and the clock.  It is one of several modules that update `struct
  * signing`. */
 #include "daemon/recovery/epoch.h"
+#include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
 #include "daemon/recovery/rejoin.h"
 #include "daemon/recovery/surplus.h"
@@ -52,6 +53,8 @@ enum status epoch_load(struct node *node, struct store_txn *txn)
     own.reason = (enum epoch_reason)reason;
     node->signing->own_epoch = own;
     node->signing->epoch_first = first;
+    if (node->signing->began_ms == 0)
+        node->signing->began_ms = clock_boot_ms();
     return OK;
 }
 
@@ -300,6 +303,7 @@ static void begin(struct node *node)
     node->signing->phase = EPOCH_SIGNING;
     node->signing->locked_out = false;
     node->signing->hello_done = true;
+    node->signing->began_ms = clock_boot_ms();
     set_fetching(node);
     log_event(LOG_NOTICE, "event=recovered reason=%s epoch=%llu seq=%llu",
               epoch_reason_name(reason), (unsigned long long)feeds_own_mark(node)->epoch,

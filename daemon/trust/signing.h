@@ -35,6 +35,8 @@ struct signing {
     bool fork_seen;       /* this node's feed is forked, even if the store does not say so */
     bool locked_out;      /* HQ reports that the instance in the roster is running elsewhere */
     uint64_t epoch_first; /* the first sequence number of the epoch that this node signs in */
+    int64_t
+        began_ms; /* clock_boot_ms() when that epoch began or, if later, the daemon started */
     struct void_key voids[VOID_KEYS_MAX];
     size_t void_count;
     bool has_next; /* `next` has been generated, but is not in force yet */

@@ -20,6 +20,8 @@
 
 #define DAY_MS (DATE_SECONDS * INT64_C(1000))
 #define BOOT_MS 300 /* from switching a machine on until its daemon starts */
+/* Clocks agree if they are an hour apart, and a hello states one to a quarter of an hour. */
+#define TOLERANCE_MS 4500000
 #define PROMISES_MAX 16
 #define INVITED_DAYS 30
 
@@ -31,7 +33,7 @@ struct promise {
     int64_t until_ms; /* by the true time */
 };
 
-/* A node's last turn in which its clock was right and it knew so. */
+/* A node's last turn in which its clock was right and it knew so, unless midnight was near. */
 struct sure {
     int32_t date;
     uint64_t seq; /* of its own feed */
@@ -214,7 +216,8 @@ void sim_clocks_check(int index)
         sim_fail("%s has signed %s before its time", sim->code,
                  date_format(node->day_start->last, text));
     world.active = index;
-    if (sim->wall_offset_ms == 0 && today_trusted(node) != 0) {
+    if (sim->wall_offset_ms == 0 && today_trusted(node) != 0 &&
+        true_ms() % DAY_MS < DAY_MS - TOLERANCE_MS) {
         if (clocks.sure[index].date != clocks.date)
             clocks.sure_before[index] = clocks.sure[index];
         clocks.sure[index] = (struct sure){ clocks.date, feeds_own_mark(node)->seq };
