@@ -341,8 +341,8 @@ static int64_t suggested_ms(const struct today *today, enum today_doubt doubt, i
 {
     const int64_t known_ms = today->known_offset_ms + clock_boot_ms();
 
-    if (today->dissent > 1)
-        return dissent_ms(today);
+    if (today->dissent > 1) /* a stated clock is less precise than the history */
+        return agree(dissent_ms(today), known_ms) ? known_ms : dissent_ms(today);
     if (doubt == TODAY_JUMPED || doubt == TODAY_UNSET || wall_ms < known_ms ||
         (is_possible(known_ms) && wall_ms > known_ms + ESTIMATED_DAYS * DAY_MS))
         return 0;

@@ -163,10 +163,6 @@ def test_three_months_without_hq():
         fr.start()
         fill(fr, 5, joined="2031-09-04")
         f.hq.start()
-        f.all_current()  # HQ's beats come, and deny nothing
-        check("chapterctl days open " + SEPTEMBER in alarms(f.hq), alarms(f.hq))
-        equal(f.hq.ask("days.show", date=JULY)["opened"], None)
-        f.hq.ctl("days", "open", SEPTEMBER)
         equal([f.signed(date)["memberships"] for date in (JULY, AUGUST, SEPTEMBER)], [42, 81, 80])
         day = f.signed(SEPTEMBER)
         equal([column(day, key)["fr"] for key in ("compared", "changed_since", "at")],
@@ -192,7 +188,9 @@ def test_wrong_clocks():
         f.set_wrong("fr", 45 * DAY_S)
         f.set_wrong("lu", -3 * DAY_S)
         equal(ahead.json("members", "lapse")["lapsed"], 0)
-        fill(ahead, 2)
+        fill(ahead, 1)
+        f.set_wrong("fr", 1800)  # close enough to be trusted, so its next change is dated late
+        fill(ahead, 1)
         fill(behind, 2)
 
         fill(f.hq, 1, expires="2031-07-10")

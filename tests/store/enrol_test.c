@@ -139,6 +139,7 @@ static void test_expired_ones_are_forgotten(void **state)
     invite(hq, "lu", 60 * 24 * HOUR_S);
     assert_int_equal(invitations(hq), 2);
     wall_ms += 29 * 24 * HOUR_S * 1000LL;
+    monotonic_ms += 29 * 24 * HOUR_S * 1000LL;
     assert_ok(invitation_sweep(hq->node));
     assert_ok(node_turn(hq->node, 0));
     assert_int_equal(invitations(hq), 2);
@@ -148,6 +149,7 @@ static void test_expired_ones_are_forgotten(void **state)
         assert_int_equal(ask(hq, &fr), ENROL_EXPIRED);
     }
     wall_ms += 3 * 24 * HOUR_S * 1000LL;
+    monotonic_ms += 3 * 24 * HOUR_S * 1000LL;
     assert_ok(invitation_sweep(hq->node));
     assert_ok(node_turn(hq->node, 0));
     assert_int_equal(invitations(hq), 1);

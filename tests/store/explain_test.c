@@ -258,6 +258,7 @@ static void test_who_is_meant(void **state)
     assert_refused(answer_to(hq, ask(hq, "explain", "chapter", "be", NULL, NULL)), NOT_FOUND,
                    "has not joined yet");
     wall_ms += 1000ll * INVITE_TTL_S_DEFAULT;
+    monotonic_ms += 1000ll * INVITE_TTL_S_DEFAULT;
     assert_refused(answer_to(hq, ask(hq, "explain", "chapter", "be", NULL, NULL)), NOT_FOUND,
                    "no chapter has the code be");
 }
