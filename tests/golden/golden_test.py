@@ -266,6 +266,7 @@ COMMANDS = [
     ("members-list-removed-wrong", "fr", ["members", "list", "--removed", "--status", "left"], 2),
     ("members-history", "fr", ["members", "history", IDS[7]], 0),
     ("members-history-json", "fr", ["--json", "members", "history", IDS[7]], 0),
+    ("members-history-unknown", "fr", ["members", "history", IDS[0].replace("4", "5")], 1),
     ("members-restore", "fr", ["members", "restore", IDS[7]], 0),
     ("members-restore-json", "fr", ["--json", "members", "restore", IDS[8]], 0),
     ("members-restore-there", "fr", ["members", "restore", IDS[6]], 1),

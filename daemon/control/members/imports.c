@@ -268,8 +268,10 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
         return status;
     if (result.status != OK)
         return request_error(request, result.status,
-                             "chapterctl members list --removed --search TEXT", "%s",
-                             result.error);
+                             result.status == NOT_FOUND
+                                 ? "chapterctl members list --removed --search TEXT"
+                                 : "chapterctl members list --search TEXT",
+                             "%s", result.error);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, result.id);
