@@ -51,7 +51,7 @@ struct tally_record {
     struct tally tally;
     struct figures figures;
     uint8_t salt[SALT_SIZE];
-    /* expired members still counted as active, in their grace period or awaiting confirmation */
+    /* expired members still counted as active, in grace or awaiting confirmation */
     uint64_t waiting;
     /* These slices point into the value that was read. */
     struct slice envelope;

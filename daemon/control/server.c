@@ -313,8 +313,8 @@ static bool must_queue(struct request *request)
     return true;
 }
 
-/* R23.6, R23.8: when a count date begins, writes wait until the members have been counted.  They
- * also wait for the day's lapses, unless the request is to make those. */
+/* R23.6, R23.8: when a count date begins, writes wait until the members have been counted.
+ * They also wait for the day's lapses, unless the request is to make those. */
 static enum status await_count(struct request *request)
 {
     struct node *node = request->node;

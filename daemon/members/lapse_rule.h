@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* lapse_rule.h - Decide which expired members lapse without the operator's confirmation (R23.8).
+/* lapse_rule.h - Decide which expired members lapse without confirmation (R23.8).
  *
  * The answer depends only on the active members, the grace period and the date. Applying the
  * rule every day gives the same members as applying it once on the last day. lapse.c adds every

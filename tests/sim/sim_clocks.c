@@ -258,6 +258,7 @@ static const char *members_unsettled(int index)
     const int32_t lapsed_before = world.nodes[index].started_ms >= clocks.date_since_ms
                                       ? clocks.date
                                       : node->calendar->newest;
+    const int32_t grace = lapse_grace_days(node) == LAPSE_NO_GRACE ? 0 : lapse_grace_days(node);
 
     for (size_t i = 0; i < world.op_count; i++) {
         const struct sim_op *op = &world.ops[i];
@@ -268,7 +269,7 @@ static const char *members_unsettled(int index)
             continue;
         if (!active && expires >= clocks.date)
             return "a member is lapsed before their time";
-        if (active && expires < lapsed_before && clocks.old[i] &&
+        if (active && expires + grace < lapsed_before && clocks.old[i] &&
             clocks.told[i] == op->told_count && is_sound(index) && node->lapse->asked == 0)
             return "an expired member has not lapsed";
     }

@@ -16,7 +16,7 @@ struct sim_truth {
     uint64_t expired; /* active members who expired before the date */
 };
 
-/* Compute the tally that the node's present members must give on the date (sim_days_model.c). */
+/* Compute the tally that the node's members must give on the date (sim_days_model.c). */
 void sim_days_count(struct node *node, int32_t date, struct sim_truth *out);
 /* Return a setting of the nodes.  Some seeds choose a grace period. */
 const char *sim_days_setting(const char *name);
