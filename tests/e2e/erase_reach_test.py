@@ -120,6 +120,9 @@ def test_a_chapter_is_restored():
         wait_until(lambda: is_ok(fr), CLEARED, "fr has recovered")
         code, _, error = fr.ctl("members", "restore", removed, check=False)
         check(code == 1 and "erased" in error, error)
+        shown = fr.ctl("members", "list", "--removed")[1]
+        check("Only Removed" in shown and "uennevat" not in shown, shown)
+        check("uennevat" not in fr.ctl("members", "history", removed, check=False)[1], "history")
         fr.ctl("import", "undo", "2", check=False)
         wait_until(lambda: not holders(f, removed, moved), CLEARED, "erased again", 0.1)
         check(not fr.add(email=CANARY["email"], name="O")["ok"], "she is not recognized")

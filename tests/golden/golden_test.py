@@ -304,6 +304,7 @@ COMMANDS = [
 
 WORDS = [
     (r"\b0063640[-0-9a-f]{29}|(?<=\"member\":\").{14}8[-0-9a-f]{21}", "NEW-ID"),
+    (r"(was imported on |backup \S+ of )20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"(at-risk +|at-risk since |no +|\"since\":\")20\d\d-\d\d-\d\d\b", r"\1TODAY"),
     (r"\b[0-9a-f]{64}\b", "DIGEST"),
     (r"\b(?=[0-9a-f]*[a-f])(?=[0-9a-f]*[0-9])[0-9a-f]{16}\b", "SHORT-DIGEST"),
