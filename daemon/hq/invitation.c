@@ -14,8 +14,8 @@
 #define AHEAD_S 3600 /* an invitation created later than this from now had a wrong clock */
 
 /* The stored format is [5, code, name, country, expires, used, sign key, curve key,
- * records_max, bytes_max, approve, waiting, address, rekey, created, guessed].  The keys and the address are
- * those of the chapter that used the invitation or awaits approval. */
+ * records_max, bytes_max, approve, waiting, address, rekey, created, guessed].  The keys and
+ * the address are those of the chapter that used the invitation or awaits approval. */
 enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                            const struct invitation *invitation)
 {
