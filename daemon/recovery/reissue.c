@@ -5,6 +5,7 @@
  * Changes that this node's feed lacks are written again.  The operator decides the unclear
  * cases. */
 #include "daemon/recovery/reissue.h"
+#include "daemon/own/batch.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"
@@ -297,6 +298,10 @@ static enum status look_through(struct node *node, const struct store_retained *
     if (status == OK)
         status = rows_status(rows);
     rows_close(&rows);
+    /* R23.7: if HQ's tally came back, a heartbeat that named the previous head would deny that
+     * count date. */
+    if (status == OK && node->self->is_hq)
+        status = batch_seal(node);
     log_event(LOG_NOTICE, "event=surplus_seen epoch=%llu seq=%llu written_again=%llu manual=%s",
               (unsigned long long)head->epoch, (unsigned long long)head->seq,
               (unsigned long long)(node->turn->counters.reissued - before),
