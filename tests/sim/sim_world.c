@@ -409,11 +409,49 @@ static uint64_t messages_too_many(void)
     return count;
 }
 
+static uint64_t reissued_by_hq(void)
+{
+    return world.nodes[0].node != NULL ? world.nodes[0].node->turn->counters.reissued : 0;
+}
+
+/* Wait until all agree, and check that they then stay quiet.  Returns false if HQ took up surplus
+ * in that time.  sim_settled() does not wait for the surplus of an HQ that may have forked, but
+ * a roster entry in it gives the operators more to do. */
+static bool come_to_rest(int64_t heal_until)
+{
+    uint64_t messages;
+    uint64_t too_many;
+    uint64_t reissued;
+
+    while (world.now_ms < heal_until && !sim_failed() && !sim_settled()) {
+        sim_operators_help();
+        sim_run_until(world.now_ms + 500);
+    }
+    if (sim_failed())
+        return true;
+    sim_check_final(false);
+    reissued = reissued_by_hq();
+    sim_run_until(world.now_ms + 2000);
+    messages = world.messages;
+    too_many = messages_too_many();
+    sim_run_until(world.now_ms + QUIET_MS);
+    if (world.tainted[0] && reissued_by_hq() != reissued && world.now_ms < heal_until)
+        return false;
+    messages = world.messages - messages;
+    /* A beat of each origin, two vectors of each node, over every link; where a feed is frozen
+     * at two heads, vectors differ for ever and lead to hellos. */
+    if (messages > 30ull * (uint64_t)(world.plan.nodes * world.plan.nodes))
+        sim_fail("%llu messages in %d quiet seconds", (unsigned long long)messages,
+                 QUIET_MS / 1000);
+    if (messages_too_many() > too_many)
+        sim_fail("%llu messages of honest nodes were too many",
+                 (unsigned long long)(messages_too_many() - too_many));
+    return true;
+}
+
 static void run(void)
 {
     int64_t heal_until;
-    uint64_t messages;
-    uint64_t too_many;
 
     sim_found();
     if (!sim_failed())
@@ -427,26 +465,8 @@ static void run(void)
     sim_run_until(world.now_ms + 4000); /* a start may wait 3 s before it signs */
     write_once_more();
     sim_run_until(world.now_ms + 1000);
-    while (world.now_ms < heal_until && !sim_failed() && !sim_settled()) {
-        sim_operators_help();
-        sim_run_until(world.now_ms + 500);
-    }
-    if (sim_failed())
-        return;
-    sim_check_final(false);
-    sim_run_until(world.now_ms + 2000);
-    messages = world.messages;
-    too_many = messages_too_many();
-    sim_run_until(world.now_ms + QUIET_MS);
-    messages = world.messages - messages;
-    /* A beat of each origin, two vectors of each node, over every link; where a feed is frozen
-     * at two heads, vectors differ for ever and lead to hellos. */
-    if (messages > 30ull * (uint64_t)(world.plan.nodes * world.plan.nodes))
-        sim_fail("%llu messages in %d quiet seconds", (unsigned long long)messages,
-                 QUIET_MS / 1000);
-    if (messages_too_many() > too_many)
-        sim_fail("%llu messages of honest nodes were too many",
-                 (unsigned long long)(messages_too_many() - too_many));
+    while (!come_to_rest(heal_until))
+        ;
     sim_check_final(true);
 }
 
