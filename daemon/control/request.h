@@ -140,9 +140,10 @@ struct request {
     bool job_done;
     struct verify_result *verified;
     struct lapse_result lapsed;
-    int64_t greeted_ms; /* when a hello was sent to the peer; 0: not yet */
-    uint64_t hellos;    /* the hello counter at that time */
-    uint64_t asked;     /* the compaction counter when one was requested */
+    const char *clock_doubt; /* why the clock was in doubt when the lapses began, or NULL */
+    int64_t greeted_ms;      /* when a hello was sent to the peer; 0: not yet */
+    uint64_t hellos;         /* the hello counter at that time */
+    uint64_t asked;          /* the compaction counter when one was requested */
 };
 
 /* A command handler writes its result and returns OK.  To park the request, it sets due_ms and

@@ -382,11 +382,12 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
             request->due_ms = turn_now(request->node) + CLOCK_RETRY_MS;
             return AGAIN;
         }
+        request->clock_doubt = today_doubt_text(request->node);
         status = lapse_begin(request->node, confirmed, lapse_finished, request);
         if (status == REFUSED && today_by_clock() != 0)
             return request_error(request, REFUSED, CLOCK_DOUBT_REMEDY,
                                  "nobody was marked as lapsed, because %s",
-                                 today_doubt_text(request->node));
+                                 request->clock_doubt);
         if (status == REFUSED)
             return request_error(request, REFUSED, "set this machine's clock",
                                  "this machine's clock shows a date before 2024");
@@ -406,8 +407,8 @@ enum status control_members_lapse(struct request *request, struct mp_writer *wri
                              (unsigned long long)request->lapsed.due,
                              words_plural(request->lapsed.due, "membership", "memberships"));
     const size_t map = mp_map_begin(writer);
-    if (today_doubt(request->node) != TODAY_TRUSTED)
-        mp_write_key_text(writer, "clock_doubt", today_doubt_text(request->node));
+    if (request->clock_doubt != NULL)
+        mp_write_key_text(writer, "clock_doubt", request->clock_doubt);
     mp_write_key_bool(writer, "confirmed", confirmed);
     mp_write_key_uint(writer, "due", request->lapsed.due);
     mp_write_key_uint(writer, "in_grace", request->lapsed.in_grace);
