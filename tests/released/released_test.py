@@ -27,7 +27,8 @@ SIOCGIFFLAGS, SIOCSIFFLAGS, IFF_UP = 0x8913, 0x8914, 1
 WIDE = sys.maxsize > 2**32  # the stores are of a machine with 64-bit addresses
 FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
                  if name.startswith("store-"))
-ADDED_TO_COUNTS = {"revoked": 0, "source": "now"}  # keys that store 1's version did not tell
+# keys that store 1's version did not tell
+ADDED_TO_COUNTS = {"missing": 0, "revoked": 0, "source": "now"}
 
 
 def own_network():
