@@ -23,22 +23,24 @@ void derived_add(struct derived *derived, const struct pg *pg, const char *chapt
     const struct change *open = &tiers[TIER_FEDERATION];
     const struct record record = { pg->federation, chapter, open,
                                    tiers[TIER_HQ].seq != 0 ? tiers[TIER_HQ].value[TIER_HQ]
-                                                           : SLICE_NONE };
+                                                           : SLICE_NONE,
+                                   pg->schema };
 
     if (open->seq == 0 || value_is_removal(open->value[TIER_FEDERATION]))
         return;
-    for (size_t i = 0; i < TABLE_COUNT; i++)
+    for (size_t i = 0; i < tables_count(pg->schema); i++)
         if (tables[i].type == open->type)
             tables[i].write(&derived->rows[i], &record);
 }
 
 bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
 {
-    for (size_t i = 0; i < TABLE_COUNT; i++) {
+    for (size_t i = 0; i < tables_count(pg->schema); i++) {
+        const char *newer = pg->schema > TABLES_FORMER_SCHEMA ? tables[i].newer_columns : NULL;
         char target[SQL_SIZE / 2];
 
-        (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s)", schema,
-                       tables[i].name, tables[i].columns);
+        (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s%s)", schema,
+                       tables[i].name, tables[i].columns, newer != NULL ? newer : "");
         if (!sql_copy(pg, target, &derived->rows[i]))
             return false;
     }
@@ -47,7 +49,7 @@ bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
 
 bool derived_delete(struct pg *pg, const char *chapter)
 {
-    for (size_t i = 0; i < TABLE_COUNT; i++) {
+    for (size_t i = 0; i < tables_count(pg->schema); i++) {
         char statement[SQL_SIZE];
 
         (void)snprintf(statement, sizeof statement, "DELETE FROM chapterd.%s WHERE %s = $1",

@@ -30,6 +30,7 @@ struct pg {
     char node[CODE_SIZE]; /* node and federation are set by heads_of_node() */
     char federation[2 * HASH_SIZE + 1];
     PGconn *connection;
+    unsigned schema;               /* the schema's version, as schema.c read it last */
     char name[DATABASE_NAME_SIZE]; /* the name under which the node registers the database */
     char address[ADDRESS_SIZE];
     enum failure failure;

@@ -68,7 +68,7 @@ static bool is_usable(struct pg *pg, const struct about *about)
     if (about->version == 0)
         return pg_fail(pg, FAILURE_SETUP, init, "the database %s has no chapterd tables yet",
                        pg->name);
-    if (about->version < VERSION)
+    if (about->version < TABLES_FORMER_SCHEMA)
         return pg_fail(pg, FAILURE_SETUP, init,
                        "the schema in %s has version %u and must be migrated to version %u",
                        pg->name, about->version, VERSION);
@@ -82,6 +82,13 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        "the database %s mirrors the node %s of federation %.8s, but this node "
                        "is %s of federation %.8s",
                        pg->name, about->node, about->federation, pg->node, pg->federation);
+    if (about->version < VERSION && about->version != pg->schema)
+        pg_log(
+            pg,
+            "the schema in %s has version %u. It is kept up to date, but its views can count "
+            "differently from chapterctl. To migrate it, %s.",
+            pg->name, about->version, init);
+    pg->schema = about->version;
     return true;
 }
 
@@ -141,6 +148,7 @@ static bool make_rows_anew(struct pg *pg)
 static bool migrate(struct pg *pg, const struct about *about)
 {
     memcpy(pg->federation, about->federation, sizeof pg->federation);
+    pg->schema = VERSION;
     for (unsigned version = about->version; version < VERSION; version++)
         if (!sql_script(pg, versions[version]))
             return false;

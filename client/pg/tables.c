@@ -235,9 +235,10 @@ static void write_shared(struct mp_writer *rows, struct slice value)
 
 static void write_member(struct mp_writer *rows, const struct record *record)
 {
+    const bool newer = record->schema > TABLES_FORMER_SCHEMA;
     struct fields fields;
 
-    begin_fields(&fields, rows, record, 18);
+    begin_fields(&fields, rows, record, newer ? 18 : 16);
     (void)take_text(&fields, "kind", is_kind);
     (void)take_text(&fields, "status", is_status);
     (void)take_text(&fields, "name", NULL);
@@ -253,7 +254,8 @@ static void write_member(struct mp_writer *rows, const struct record *record)
     (void)take_text(&fields, "notes", NULL);
     take_time(&fields, "updated");
     take_others(&fields);
-    write_shared(rows, record->open->value[TIER_FEDERATION]);
+    if (newer)
+        write_shared(rows, record->open->value[TIER_FEDERATION]);
 }
 
 /* --- the others --------------------------------------------------------------------------- */
@@ -328,6 +330,7 @@ static void write_countries(struct mp_writer *rows, const struct figures *figure
 /* Only HQ may publish a tally for another chapter. */
 static void write_tally(struct mp_writer *rows, const struct record *record)
 {
+    const bool newer = record->schema > TABLES_FORMER_SCHEMA;
     char mark[2 * DAY_MARK_SIZE + 1];
     uint8_t hash[HASH_SIZE];
     struct tally_record read;
@@ -335,7 +338,7 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
         (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
         return;
-    begin_row(rows, record->chapter, record, 5 + KINDS);
+    begin_row(rows, record->chapter, record, (newer ? 5 : 4) + KINDS);
     row_date(rows, read.tally.date);
     row_text(rows, read.tally.code);
     if (read.tally.at == 0)
@@ -345,6 +348,8 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     for (size_t kind = 0; kind < KINDS; kind++)
         row_bigint(rows, read.tally.active[kind]);
     write_countries(rows, &read.figures);
+    if (!newer)
+        return;
     crypto_hash_sha256(hash, read.envelope.data, read.envelope.size);
     hex_format(hash, DAY_MARK_SIZE, mark);
     row_text(rows, mark);
@@ -377,16 +382,21 @@ static void write_result(struct mp_writer *rows, const struct record *record)
 const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
-      " city, phone, external_id, notes, updated, other, shared_country, shared_joined",
-      "chapter", write_member },
-    { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter },
+      " city, phone, external_id, notes, updated, other",
+      "chapter", write_member, ", shared_country, shared_joined" },
+    { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, NULL },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
-      "chapter", write_office },
-    { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter",
-      write_income },
+      "chapter", write_office, NULL },
+    { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter", write_income,
+      NULL },
     { "tally", RECORD_TALLY,
-      "date, counted, counted_at, individuals, organizations, affiliates, countries, mark",
-      "chapter", write_tally },
+      "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
+      write_tally, ", mark" },
     { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
-      "chapter", write_result },
+      "chapter", write_result, NULL },
 };
+
+size_t tables_count(unsigned schema)
+{
+    return schema > TABLES_FORMER_SCHEMA ? TABLE_COUNT : TABLE_COUNT - 1;
+}

@@ -9,12 +9,17 @@
 
 #include "proto/record.h"
 
+/* Only the database's administrator can migrate the schema.  Until that happens, this program
+ * keeps a schema of this version up to date, and leaves out the newer tables and columns. */
+#define TABLES_FORMER_SCHEMA 2
+
 /* A record in the tiers that are held. */
 struct record {
     const char *federation; /* in hexadecimal digits */
     const char *chapter;
     const struct change *open; /* the record in tier federation; never a tombstone */
     struct slice hq;           /* the value in tier hq; empty if there is none */
+    unsigned schema;           /* the version of the schema that gets the row */
 };
 
 struct derived_table {
@@ -24,9 +29,12 @@ struct derived_table {
     const char *origin;  /* an SQL expression for the feed that a row comes from */
     /* writes one row or none */
     void (*write)(struct mp_writer *rows, const struct record *record);
+    const char *newer_columns; /* further columns that the former schema lacks; may be NULL */
 };
 
 #define TABLE_COUNT 6
 extern const struct derived_table tables[TABLE_COUNT];
+/* Return how many of the tables, from the first on, a schema of that version has. */
+size_t tables_count(unsigned schema);
 
 #endif

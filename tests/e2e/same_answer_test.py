@@ -130,7 +130,16 @@ def columns_of(db):
 def migrate(old):
     before = columns_of(old)
     check("LU|3" in old.psql("TABLE counts_by_country").stdout, "schema 2 counts differently")
+    old.psql("DELETE FROM member WHERE chapter = 'lu'")
+    check("chapterd-pg init" in old.pg("verify", "--repair").stderr, "it asks for the migration")
+    old.node.ctl("members", "add", "name=Pending", "status=pending")
+    old.start()
+    wait_until(lambda: old.column("SELECT name FROM member WHERE status = 'pending'"), MENDED,
+               "schema 2 is kept up to date")
     same(old.init()["former_version"], 2)
+    old.node.ctl("members", "add", "name=Left", "status=left", "country=FR")
+    wait_until(lambda: old.column("SELECT shared_country FROM member WHERE status = 'left'") ==
+               ["FR"], MENDED, "the running program fills the new columns")
     check(before < columns_of(old), "every column keeps its place and type")
     same(set(old.column("SELECT country FROM public.mine")), {None, "FR", "BE", "US"})
     old.pg("verify")
