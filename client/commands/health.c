@@ -52,6 +52,24 @@ static void split_seats(json_t *object, const char *key)
         (void)json_object_set(object, key, seats);
 }
 
+/* The date of an undated violation is always today, which people would take for its start. */
+static void hide_undated(const struct options *options, json_t *object)
+{
+    if (options->form == OUTPUT_TEXT && json_is_true(json_object_get(object, "undated")))
+        (void)json_object_set_new(object, "since", json_null());
+}
+
+static void explain_undated(const struct options *options, const json_t *chapters)
+{
+    for (size_t i = 0; i < json_array_size(chapters) && options->form == OUTPUT_TEXT; i++)
+        if (json_is_true(json_object_get(json_array_get(chapters, i), "undated"))) {
+            print_wrapped("",
+                          "A violation without a date starts on the next count date, if the "
+                          "chapter still breaks the rule then.");
+            return;
+        }
+}
+
 static void gather_remedies(json_t *chapter)
 {
     const json_t *rules = json_object_get(chapter, "rules");
@@ -112,6 +130,7 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
     for (size_t i = 0; i < json_array_size(rules); i++) {
         json_t *rule = json_array_get(rules, i);
 
+        hide_undated(options, rule);
         join_seats(rule, "wanted");
         join_seats(rule, "found");
         if (options->form == OUTPUT_TEXT && json_text(rule, "remedy")[0] != '\0')
@@ -137,11 +156,14 @@ enum exit_code command_health(struct session *session, int argc, char **argv)
         EXIT_OK)
         return code;
     first = json_array_get(chapters, 0);
+    for (size_t i = 0; i < json_array_size(chapters); i++)
+        hide_undated(options, json_array_get(chapters, i));
     if (options->form == OUTPUT_JSON)
         print_json(stdout, chapters);
     else
         code = arguments.word_count == 1 ? print_one(options, first)
                                          : print_all(options, chapters);
+    explain_undated(options, chapters);
     if (first != NULL && json_array_size(json_object_get(first, "rules")) == 0)
         report_notice(options, "There are no rules yet. To set one, run chapterctl health "
                                "rules set RULE=VALUE at HQ.");

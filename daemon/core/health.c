@@ -2,6 +2,8 @@
 /* health.c - Check a chapter against each of the federation's rules. */
 #include "daemon/core/health.h"
 
+#define UNDATED INT32_MAX /* nothing shows when a violation began */
+
 /* Return the index of the first count date at or after `index` that has a figure. */
 static size_t next_counted(const struct health_facts *facts, size_t index)
 {
@@ -13,7 +15,7 @@ static size_t next_counted(const struct health_facts *facts, size_t index)
 /* Go back in time until the chapter had enough members for the minimum of that time. */
 static int32_t too_few_since(const struct rules *rules, const struct health_facts *facts)
 {
-    int32_t since = facts->today;
+    int32_t since = UNDATED;
     uint64_t members = facts->members;
     size_t day = next_counted(facts, 0);
     const struct rule *rule;
@@ -40,13 +42,13 @@ static struct health_finding judge_members(const struct rules *rules,
                                            const struct health_facts *facts)
 {
     return (struct health_finding){ facts->members < rules->rule[RULE_MEMBERS_MIN].number,
-                                    facts->members, too_few_since(rules, facts) };
+                                    facts->members, too_few_since(rules, facts), false };
 }
 
 static struct health_finding judge_days(const struct rules *rules,
                                         const struct health_facts *facts)
 {
-    struct health_finding finding = { .since = INT32_MAX };
+    struct health_finding finding = { .since = UNDATED };
     const struct rule *rule;
 
     while (finding.found < facts->day_count && facts->days[finding.found].missed)
@@ -71,9 +73,9 @@ static struct health_finding judge_seats(const struct rules *rules,
 {
     /* A vacancy cannot start before the chapter's first count date. */
     const int32_t first =
-        facts->day_count == 0 ? facts->today : facts->days[facts->day_count - 1].date;
+        facts->day_count == 0 ? UNDATED : facts->days[facts->day_count - 1].date;
     const struct rule *rule = &rules->rule[RULE_OFFICES];
-    struct health_finding finding = { .since = facts->today };
+    struct health_finding finding = { .since = UNDATED };
 
     for (size_t i = 0; i < rule->number; i++) {
         const struct health_seat *seat = &facts->seats[i];
@@ -125,6 +127,10 @@ void health_judge(const struct rules *rules, const struct health_facts *facts,
         finding->broken &= rules->rule[kind].set;
         if (!finding->broken)
             continue;
+        finding->undated = finding->since == UNDATED;
+        if (finding->undated)
+            finding->since = facts->today;
+        health.undated = finding->undated && (health.state == HEALTH_GOOD || health.undated);
         if (health.state == HEALTH_GOOD || finding->since < health.since)
             health.since = finding->since;
         health.state = HEALTH_AT_RISK;

@@ -36,10 +36,12 @@ enum health_state { HEALTH_GOOD, HEALTH_AT_RISK, HEALTH_FAILING };
 struct health {
     enum health_state state;
     int32_t since; /* when the state began; unused for HEALTH_GOOD */
+    bool undated;  /* all of the violations are undated */
     struct health_finding {
         bool broken;
         uint64_t found;
         int32_t since; /* the first date on which the rule is known to be broken */
+        bool undated;  /* no count date has seen the violation yet, so `since` is today */
     } findings[RULE_KINDS];
 };
 

@@ -31,7 +31,11 @@ def test_changed_rules():
         small.add(name="Bob")
         set_rules(f, "members_min=3", "grace_days=7")
         f.agree()
+        text = f.hq.ctl("health")[1] + f.hq.ctl("health", "small")[1]
+        check("2031" not in text and text.count("next count date") == 2, text)
+        check([row["undated"] for row in f.hq.json("health")] == [False, True], "no count yet")
         count(f, "2031-07-01")
+        check("at-risk since 2031-07-01" in f.hq.ctl("health", "small")[1], "the count dates it")
         f.pass_to("2031-07-10")
         good, failing = ("good", None), ("failing", "2031-07-08")
         is_everywhere(f, good, failing)

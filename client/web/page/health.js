@@ -40,7 +40,7 @@ function sayRule({ rule, kept, wanted, found, remedy }) {
 export function drawHealth(health) {
     return health.rules.length > 0 && el("section", { class: "card health" },
         el("div", { class: "apart" }, el("h2", {}, _("Health")),
-           el("span", {}, markHealth(health), health.since &&
+           el("span", {}, markHealth(health), !health.undated && health.since &&
               [" ", fill(_("since {day}"), { day: date(health.since.slice(0, 10)) })])),
         health.rules.map((rule) => verdict(rule.kept, sayRule(rule))));
 }

@@ -164,6 +164,7 @@ static void write_finding(struct mp_writer *writer, const struct verdict *verdic
     value_write_key_text(writer, "remedy", slice_of_text(remedy));
     mp_write_key_text(writer, "rule", rule_name(kind));
     write_since(writer, finding->broken, finding->since);
+    mp_write_key_bool(writer, "undated", finding->undated);
     mp_write_text(writer, "wanted");
     rule_write(writer, &verdict->rules, kind);
     mp_map_end(writer, map);
@@ -187,6 +188,7 @@ static void write_chapter(struct mp_writer *writer, const struct roster_entry *e
     listing_write(writer, "rules", &findings);
     write_since(writer, verdict->health.state != HEALTH_GOOD, verdict->health.since);
     mp_write_key_text(writer, "state", states[verdict->health.state]);
+    mp_write_key_bool(writer, "undated", verdict->health.undated);
     mp_map_end(writer, map);
 }
 
