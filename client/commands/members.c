@@ -430,11 +430,12 @@ enum exit_code command_members_lapse(struct session *session, int argc, char **a
                        json_count(result, "in_grace"),
                        json_plural(result, "in_grace", "is", "are"));
         if (due > json_count(result, "lapsed"))
-            report_notice(options,
-                          "to mark all of them as lapsed, run: %s members lapse --confirm\n"
-                          "If your memberships normally end together, set lapse_after_days in "
-                          "chapterd.conf.",
-                          options->program);
+            report_notice(
+                options,
+                "to mark all of them as lapsed, run: %s members lapse --confirm   (if your "
+                "memberships normally end together, set lapse_after_days in "
+                "chapterd.conf)",
+                options->program);
     }
     if (json_object_get(result, "clock_doubt") != NULL)
         report_notice(options,
