@@ -156,8 +156,7 @@ static enum exit_code run_steps(struct import *import)
         return exit_code;
     import->checked = true;
     note_erased_unknown(import);
-    if ((exit_code = row_dates_check(import)) != EXIT_OK ||
-        (exit_code = check_lapse(import)) != EXIT_OK || !import->apply)
+    if ((exit_code = check_lapse(import)) != EXIT_OK || !import->apply)
         return exit_code;
     tell_notices(import);
     join_done(&import->join);

@@ -140,7 +140,7 @@ static void foresee_status(const struct import_columns *columns, enum plan_mode 
     if (old != NULL)
         had = old[columns->status];
     /* A cell that repeats the member's status is not sent, so an exported list in which only
-     * the date was edited renews the member.  Filling promises to keep the status. */
+     * the date was edited renews the member.  Filling sends the status, in order to keep it. */
     if (status == NULL && mode == PLAN_FILL)
         plan->status = had;
     plan->expires = expires != NULL ? expires->text
@@ -160,6 +160,8 @@ static void foresee_status(const struct import_columns *columns, enum plan_mode 
         *status = (struct plan_change){ columns->status, had, SLICE_NONE };
     }
     status->text = slice_of_text(member_status_name(outcome));
+    if (plan->statuses.older_daemon)
+        plan->status = status->text;
     if (slice_equal(status->text, had))
         *status = plan->changes[--plan->change_count];
 }

@@ -3,19 +3,19 @@
 #include "client/import/row_dates.h"
 
 #include <string.h>
+#include <time.h>
 
 #include "client/import/own.h"
-#include "client/output/report.h"
+#include "proto/date.h"
 
 #define JOINS_LATER "joins-later"
 #define STAYS_LAPSED "stays-lapsed"
 #define LAPSES_PAID "lapses-paid"
-#define OLDER_DAEMON "older-daemon"
 
 bool row_dates_is_warning(const char *code)
 {
     return strcmp(code, JOINS_LATER) == 0 || strcmp(code, STAYS_LAPSED) == 0 ||
-           strcmp(code, LAPSES_PAID) == 0 || strcmp(code, OLDER_DAEMON) == 0;
+           strcmp(code, LAPSES_PAID) == 0;
 }
 
 enum exit_code row_dates_ask(struct import *import)
@@ -35,12 +35,7 @@ enum exit_code row_dates_ask(struct import *import)
                                                             : own_malformed(import->session);
     if (exit_code != EXIT_USAGE)
         return exit_code;
-    import->dates_unchecked = true;
-    import->counts.warnings++;
-    notices_add(&import->notices, 0, NULL, OLDER_DAEMON,
-                "the running chapterd is too old to check the dates in this list. A new end "
-                "date will not change a member's status. Upgrade and restart chapterd before "
-                "you import renewals");
+    statuses_for_older_daemon((int32_t)(time(NULL) / DATE_SECONDS), &import->plan.statuses);
     return EXIT_OK;
 }
 
@@ -69,10 +64,11 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
     if (plan->statuses.today != 0 && date_parse(new_text(plan, columns->joined), &joined) &&
         joined > plan->statuses.today) {
         import->counts.warnings++;
-        notices_add(&import->notices, line, label_of(import, columns->joined), JOINS_LATER,
-                    "the date in \"joined\" is in the future. An active member is counted even "
-                    "before that date, because older nodes compare tallies with statuses. To "
-                    "prevent that, set the status to pending until the date");
+        notices_add(
+            &import->notices, line, label_of(import, columns->joined), JOINS_LATER,
+            "the date in \"joined\" is in the future, but an active member is counted from "
+            "today on. To avoid that, set the status to pending, and change it to active "
+            "on that date");
     }
     if (!known || columns->status == COLUMN_NONE)
         return;
@@ -88,22 +84,8 @@ void row_dates_note_row(struct import *import, uint64_t line, bool known)
         new_text(plan, columns->status).size != 0 ||
         member_status_of(import->values[columns->status]) != MEMBER_LAPSED)
         return;
-    if (import->dates_unchecked) {
-        import->renews_unchecked = true;
-        return;
-    }
     import->counts.warnings++;
     notices_add(&import->notices, line, label_of(import, columns->expires), STAYS_LAPSED,
                 "the end date changes, but the member stays lapsed. A renewal needs a date "
                 "that has not passed, and an import that may replace values");
-}
-
-enum exit_code row_dates_check(const struct import *import)
-{
-    if (!import->apply || !import->renews_unchecked)
-        return EXIT_OK;
-    report_error(import->options, "upgrade and restart chapterd, then import the list again",
-                 "the running chapterd is too old to reactivate the lapsed members that this "
-                 "list renews. Nothing was changed");
-    return EXIT_FAILED;
 }

@@ -12,9 +12,6 @@
 enum exit_code row_dates_ask(struct import *import) MUST_CHECK;
 /* Warn about the row in import->plan.  `known` says whether it matches a member. */
 void row_dates_note_row(struct import *import, uint64_t line, bool known);
-/* Refuse to apply renewals that an older daemon would leave lapsed.  Call this after the last
- * row. */
-enum exit_code row_dates_check(const struct import *import) MUST_CHECK;
 /* Check whether a notice's code is one of this module's warnings. */
 bool row_dates_is_warning(const char *code);
 

@@ -82,8 +82,6 @@ struct import {
     struct progress progress; /* of the current pass */
     bool decided;             /* the columns have been identified */
     bool checked;             /* every row has been checked */
-    bool dates_unchecked;     /* the daemon is too old to derive statuses from dates */
-    bool renews_unchecked;    /* ... and a row gives a lapsed member a new end date */
     bool erased_unknown;      /* see struct own_chapter */
 };
 

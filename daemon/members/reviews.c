@@ -167,9 +167,11 @@ static enum status import_of(struct node *node, uint64_t number, const char *who
 static enum status write(struct node *node, const struct review *review, bool same,
                          const char *who, struct write_result *out_result, uint64_t *out_import)
 {
-    struct write_op op = {
-        .listed = true, .has_id = true, .type = RECORD_MEMBER, .fields = review->fields
-    };
+    struct write_op op = { .listed = true,
+                           .whole_row = true,
+                           .has_id = true,
+                           .type = RECORD_MEMBER,
+                           .fields = review->fields };
     struct import import;
     enum status status;
 

@@ -2,6 +2,7 @@
 /* membership.c - Derive a member's status from a write, and compute the end of a renewal. */
 #include "daemon/own/membership.h"
 #include "daemon/own/fields.h"
+#include "daemon/own/write.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -53,8 +54,10 @@ enum member_status membership_status(const struct membership_change *change,
     const enum member_status status = chosen != MEMBER_NONE ? chosen : change->was;
 
     /* Lists from other programs call everybody who ever joined "active" or "current", so that
-     * word does not outweigh the date beside it. */
-    if (chosen != MEMBER_NONE && !(change->listed && chosen == MEMBER_ACTIVE))
+     * word does not outweigh the date beside it.  An import repeats a member's own status only
+     * in order to keep it. */
+    if (chosen != MEMBER_NONE &&
+        !(change->listed && chosen == MEMBER_ACTIVE && change->was != MEMBER_ACTIVE))
         return chosen;
     if (!change->date_changed && status == change->was)
         return status;
@@ -89,20 +92,21 @@ static unsigned expiry_warnings(const struct membership_change *change, bool dat
     return change->date_changed && is_paid_up(expires, dates) ? 1u << WARNING_STATUS_KEPT : 0;
 }
 
-void membership_apply(struct node *node, struct write_scratch *scratch, bool listed,
-                      bool renews, struct write_result *result)
+void membership_apply(struct node *node, struct write_scratch *scratch,
+                      const struct write_op *op, struct write_result *result)
 {
     const struct field_edit status = fields_edit(scratch, "status");
     const struct field_edit expires = fields_edit(scratch, "expires");
     const struct field_edit joined = fields_edit(scratch, "joined");
     const struct membership_dates dates = membership_dates(node);
     const int32_t expiry = date_of(expires.text);
+    const bool repeats = op->whole_row && slice_equal(status.text, status.old);
     const struct membership_change change = {
         .was = member_status_of(status.old),
-        .given = status.given ? member_status_of(status.text) : MEMBER_NONE,
+        .given = status.given && !repeats ? member_status_of(status.text) : MEMBER_NONE,
         .expires = expires.given ? expiry : MEMBERSHIP_NO_DATE,
-        .date_changed = renews || !slice_equal(expires.text, expires.old),
-        .listed = listed
+        .date_changed = op->renews || !slice_equal(expires.text, expires.old),
+        .listed = op->listed
     };
 
     result->status_before = change.was;

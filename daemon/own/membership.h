@@ -11,6 +11,7 @@
 #include "proto/record.h"
 
 struct node;
+struct write_op;
 struct write_result;
 struct write_scratch;
 
@@ -51,9 +52,9 @@ struct membership_dates membership_dates(struct node *node);
 enum member_status membership_status(const struct membership_change *change,
                                      const struct membership_dates *dates);
 /* Apply membership_status() to the merged fields in `scratch`.  Report the status and the
- * warnings in `result`.  With `renews`, even an unchanged expiry date counts as new. */
-void membership_apply(struct node *node, struct write_scratch *scratch, bool listed,
-                      bool renews, struct write_result *result);
+ * warnings in `result`. */
+void membership_apply(struct node *node, struct write_scratch *scratch,
+                      const struct write_op *op, struct write_result *result);
 
 /* Return the expiry date after a renewal by `years`. */
 int32_t membership_extended(int32_t expires, unsigned years,

@@ -19,6 +19,7 @@ struct write_op {
     bool transfers; /* part of a transfer, so the id is prescribed */
     bool exact;     /* put back an earlier state, without the rule in membership.h */
     bool listed;    /* the put is a row of an imported list */
+    bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
     bool renews;    /* the put is a renewal, even if the expiry date stays the same */
     bool has_id;
     uint8_t id[ID_SIZE];

@@ -23,6 +23,9 @@ def test_member_form():
         alert = browser.sees("[role=alert]", "someone else has changed").text
         check("City" in alert and "Nice" in alert, alert)
         check(f.hq.ask("members.get", id=ann)["member"]["city"] == "Nice", "nothing was saved")
+        f.hq.ctl("members", "edit", ann, "city=")
+        browser.press("Save")
+        browser.sees("[role=alert]", "someone else has emptied")
         browser.press("Save")
         browser.sees("#message", "the membership is now: Active")
         found = f.hq.ask("members.get", id=ann)["member"]

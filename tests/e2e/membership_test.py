@@ -131,17 +131,21 @@ def test_reviews_and_filling():
     with Dated() as f:
         ann = add(f.hq, name="Ann Bee", email="a@x.org", status="lapsed", expires=PAST)
         bob = add(f.hq, name="Bob Cox", email="b@x.org", status="suspended", expires=FUTURE)
-        f.hq.ctl("import", write(f, "name,email,expires", "Eve Fox,a@x.org," + FUTURE,
-                                 "Gus Hay,b@x.org," + PAST), "--apply", check=False)
+        dan = add(f.hq, name="Dan Orr", email="d@x.org", expires=FUTURE)
+        f.hq.ctl("import", write(f, "name,email,status,expires", "Eve Fox,a@x.org,lapsed," + FUTURE,
+                                 "Gus Hay,b@x.org,," + PAST, "Ida Jay,d@x.org,active," + PAST),
+                 "--apply", check=False)
         out = f.hq.ctl("import", "review", "all", "same")[1]
-        check("from lapsed to active" in out and "answered: 2" in out, out)
-        check([show(f.hq, x)["status"] for x in (ann, bob)] == ["active", "suspended"], out)
+        check("from lapsed to active" in out and "answered: 3" in out, out)
+        check([show(f.hq, x)["status"] for x in (ann, bob, dan)] ==
+              ["active", "suspended", "lapsed"], out)
 
-        cid = add(f.hq, name="Cid", status="lapsed")
-        f.hq.ctl("import", write(f, "id,name,expires", "%s,Cid,%s" % (cid, FUTURE)), "--apply",
-                 "--mode", "fill")
-        found = show(f.hq, cid)
-        check((found["status"], found["expires"]) == ("lapsed", FUTURE), found)
+        for status, expires in (("lapsed", FUTURE), ("active", PAST)):
+            cid = add(f.hq, name="Cid", status=status)
+            f.hq.ctl("import", write(f, "id,name,expires", "%s,Cid,%s" % (cid, expires)), "--apply",
+                     "--mode", "fill")
+            found = show(f.hq, cid)
+            check((found["status"], found["expires"]) == (status, expires), found)
 
 
 def test_renew():

@@ -60,9 +60,11 @@ function changesOf(form, member) {
 function explainConflict(member, { field, value }) {
     member[field] = value;
     return new Problem(409, {
-        error: fillText(_("Nothing was saved, because someone else has changed \"{field}\" to \"{value}\"."),
-                        { field: fieldName(field),
-                          value: value === null ? "" : fieldValue(field, value) }),
+        error: value === null
+            ? fillText(_("Nothing was saved, because someone else has emptied \"{field}\"."),
+                       { field: fieldName(field) })
+            : fillText(_("Nothing was saved, because someone else has changed \"{field}\" to \"{value}\"."),
+                       { field: fieldName(field), value: fieldValue(field, value) }),
         remedy: _("To replace that value with yours, save again. To keep it, cancel."),
     });
 }

@@ -15,7 +15,7 @@ const SIZE_MAX = 64 * 1024 * 1024;
 const quiet = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read",
                        "map-remembered", "reviews-wait", "erased-unknown"]);
 /* Notices that must be seen without a click. */
-const warns = new Set(["joins-later", "stays-lapsed", "lapses-paid", "older-daemon"]);
+const warns = new Set(["joins-later", "stays-lapsed", "lapses-paid"]);
 
 /* --- changes ------------------------------------------------------------------------------ */
 

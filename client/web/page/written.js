@@ -8,9 +8,9 @@ import { ask } from "./server.js";
 
 /* By the daemon's codes.  Its own texts name command-line fields and are not translated. */
 const warnings = {
-    "joins-later": _("The date in \"Member since\" (joined) is in the future. An active member is"
-      + " counted even before that date, because older nodes compare tallies with statuses. To"
-      + " prevent that, choose \"Pending\" until the date."),
+    "joins-later": _("The date in \"Member since\" is in the future, but an active member is"
+      + " counted from today on. To avoid that, choose \"Pending\", and choose \"Active\" on that"
+      + " date."),
     "still-lapsed": _("The membership is still lapsed. To renew it, enter a date in \"Paid until\""
       + " that has not passed, or choose \"Active\"."),
     "status-kept": _("The membership is still not active, because a new date reactivates only"

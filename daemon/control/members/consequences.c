@@ -8,10 +8,10 @@ static const struct {
     const char *text;
 } warnings[WARNING_COUNT] = {
     [WARNING_JOINS_LATER] = { "joins-later", "joined",
-                              "the date in \"joined\" is in the future. An active member is "
-                              "counted, is billed and may vote even before that date, because "
-                              "older nodes compare tallies with statuses. To prevent that, set "
-                              "status=pending until the date." },
+                              "the date in \"joined\" is in the future, but an active member "
+                              "is counted, is billed and may vote from today on. To avoid "
+                              "that, "
+                              "set status=pending, and set status=active on that date." },
     [WARNING_STILL_LAPSED] = { "still-lapsed", "expires",
                                "the member stays lapsed and is not counted. To record a "
                                "renewal, set \"expires\" to today or later without naming a "
