@@ -61,7 +61,7 @@ static enum status put_entry(struct node *node, const struct roster_entry *entry
 
 /* Close an epoch without changing its instance.  A former key from an earlier epoch stays in
  * the entry (R21.10). */
-static void close_where_hq_stands(struct node *node, struct roster_entry *entry)
+static void close_where_hq_stands(const struct node *node, struct roster_entry *entry)
 {
     const struct roster_entry was = *entry;
 
@@ -75,7 +75,7 @@ static void close_where_hq_stands(struct node *node, struct roster_entry *entry)
 
 /* R4.1: end the feed at the head that HQ holds.  R4.6: if a restored HQ holds a head that its
  * own roster forbids, that head becomes the closed head, which all nodes accept. */
-static void end_here(struct node *node, struct roster_entry *entry)
+static void end_here(const struct node *node, struct roster_entry *entry)
 {
     const uint32_t index = feeds_find(node, entry->code);
     const struct feed_mark *mark;
@@ -90,6 +90,21 @@ static void end_here(struct node *node, struct roster_entry *entry)
         close_where_hq_stands(node, entry);
     entry->until_epoch = mark->seq != 0 ? mark->epoch : 0;
     entry->until_seq = mark->seq;
+}
+
+/* R4.6: other nodes roll a revoked feed back to its last head.  If the key that signed that head
+ * has left the roster, they can verify it only as the closed head. */
+static void keep_end_provable(struct node *node, struct roster_entry *entry)
+{
+    const struct node_feed *feed = node->feeds->list[feeds_find(node, entry->code)];
+    const struct slice envelope = signed_head_bytes(&feed->stored.tier[TIER_FEDERATION].head);
+    struct head head;
+
+    if (envelope.size != 0 && head_read(envelope, &head) == OK &&
+        head.epoch == entry->until_epoch && head.seq == entry->until_seq &&
+        memcmp(head.hash, entry->closed_hash, HASH_SIZE) != 0 &&
+        !roster_head_proven(node, envelope, &head))
+        close_where_hq_stands(node, entry);
 }
 
 static enum status check_state(const struct roster_entry *entry, enum chapter_state state,
@@ -128,6 +143,8 @@ enum status chapters_set_state(struct node *node, const char *code, enum chapter
         entry.until_epoch = entry.until_seq = 0;
     else if (entry.state == CHAPTER_ENROLLED)
         end_here(node, &entry);
+    if (state == CHAPTER_REVOKED)
+        keep_end_provable(node, &entry);
     entry.state = state;
     return put_entry(node, &entry, out_error);
 }

@@ -60,24 +60,25 @@ bool epochs_is_moving(const struct node *node, const char *code)
 }
 
 /* R21.9: name the head of HQ's copy of tier hq.  That copy may be the only one, and the key that
- * signed its head may be about to leave the roster. */
-static void name_tier_hq(struct node *node, uint32_t index, struct roster_entry *entry)
+ * signed its head may no longer be in the roster.  HQ verified the head when it accepted it, so
+ * only a head that has since turned out to be past the end of its key is left out. */
+static void name_tier_hq(const struct node *node, uint32_t index, struct roster_entry *entry)
 {
-    const struct feed_mark *closed = feeds_mark(node, index, TIER_FEDERATION);
+    const struct feed_mark *held = feeds_mark(node, index, TIER_HQ);
+    const uint8_t *former_key = roster_find(node, entry->code)->entry.former_key;
     struct slice envelope;
-    struct head head;
 
     memset(entry->closed_hq_hash, 0, HASH_SIZE);
-    if (feeds_mark(node, index, TIER_HQ)->seq == 0)
+    if (held->seq == 0 || memcmp(held->hash, entry->closed_hash, HASH_SIZE) == 0)
         return;
     envelope = signed_head_bytes(&node->feeds->list[index]->stored.tier[TIER_HQ].head);
-    if (head_read(envelope, &head) == OK && memcmp(head.hash, closed->hash, HASH_SIZE) != 0 &&
-        roster_head_proven(node, envelope, &head))
-        memcpy(entry->closed_hq_hash, head.hash, HASH_SIZE);
+    if (head_verify(envelope, former_key) != OK ||
+        roster_signed(node, entry->code, held->epoch, held->seq, envelope, head_verify))
+        memcpy(entry->closed_hq_hash, held->hash, HASH_SIZE);
 }
 
 /* R21.9 */
-void epochs_close(struct node *node, struct roster_entry *entry, uint64_t instance)
+void epochs_close(const struct node *node, struct roster_entry *entry, uint64_t instance)
 {
     const uint32_t index = feeds_find(node, entry->code);
     const struct feed_mark *held = feeds_mark(node, index, TIER_FEDERATION);

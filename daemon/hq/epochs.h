@@ -28,6 +28,6 @@ void epochs_on_request(struct node *node, struct link *link, struct slice messag
  * turns.  The feed must not be closed or ended in the meantime (R21.12). */
 bool epochs_is_moving(const struct node *node, const char *code);
 /* Update `entry` to close its epoch at the head that HQ holds and to open the next. */
-void epochs_close(struct node *node, struct roster_entry *entry, uint64_t instance);
+void epochs_close(const struct node *node, struct roster_entry *entry, uint64_t instance);
 
 #endif
