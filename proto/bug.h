@@ -109,6 +109,7 @@
     X(LATER_ROWS_COMPARED, "a tally is compared with rows that are newer than it")             \
     X(COMPARED_BEYOND_HORIZON, "a tally is compared although later tombstones are gone")       \
     X(FORMER_KEYS_TALLY_PUT, "a recovery reissues a tally that an old key signed")             \
+    X(WRONG_CLOCK_TRUSTED, "every clock with a possible date is trusted")                      \
     X(REVOKED_ADMITTED, "a suspended or revoked chapter is admitted")                          \
     X(NEW_ADDRESS_NOT_TOLD, "a node does not announce its new address")
 

@@ -11,6 +11,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/date.h"
 #include "proto/wire.h"
 
@@ -214,7 +215,8 @@ static enum today_doubt judge(struct node *node, int64_t wall_ms)
 
     if (!is_possible(wall_ms))
         return TODAY_UNSET;
-    if (today->confirmed || (support != 0 && support >= today->dissent))
+    if (today->confirmed || BUG(WRONG_CLOCK_TRUSTED) ||
+        (support != 0 && support >= today->dissent))
         return TODAY_TRUSTED;
     if (today->anchored && !is_steady(today))
         return TODAY_JUMPED;

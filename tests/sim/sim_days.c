@@ -6,6 +6,7 @@
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -40,6 +41,8 @@ static struct {
     int64_t midnight_ms[DAYS];
     bool cheats[SIM_NODES_MAX];
     uint64_t commits[SIM_NODES_MAX]; /* when it was last looked at */
+    int64_t beat_at_ms;              /* of HQ's newest heartbeat */
+    bool beat_in_doubt;
 } days;
 static struct origins_day origins[SIM_NODES_MAX][DAYS];
 
@@ -237,9 +240,14 @@ static void check_beat(const struct sim_node *hq, int day)
     const struct replica_feed *own = &feeds_own(hq->node)->replica;
     const int32_t newest = hq->node->calendar->newest;
 
-    if (!hq->clock_moved && is_sound(0) && own->beat.seq == own->feed.tier[0].seq &&
-        is_past(day, own->beat_at_ms) && newest == (day == 0 ? 0 : dates[day - 1]) &&
-        !is_past(day + 1, own->beat_at_ms))
+    /* R23.5: an HQ that doubts its clock does not vouch, so its heartbeats deny nothing. */
+    if (own->beat_at_ms != days.beat_at_ms) {
+        days.beat_at_ms = own->beat_at_ms;
+        days.beat_in_doubt = today_doubt(hq->node) != TODAY_TRUSTED;
+    }
+    if (!days.beat_in_doubt && !hq->clock_moved && is_sound(0) &&
+        own->beat.seq == own->feed.tier[0].seq && is_past(day, own->beat_at_ms) &&
+        newest == (day == 0 ? 0 : dates[day - 1]) && !is_past(day + 1, own->beat_at_ms))
         sim_fail("HQ sends a beat while a day is due");
 }
 

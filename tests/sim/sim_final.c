@@ -137,7 +137,8 @@ static bool is_about_to_sign(int index)
     bool waits;
 
     world.active = index;
-    waits = node->day_start->last < node->calendar->newest && days_await_surplus(node);
+    waits = (node->day_start->last < node->calendar->newest || day_start_is_due(node)) &&
+            days_await_surplus(node);
     store_abort(&node->turn->txn);
     return waits;
 }
