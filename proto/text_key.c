@@ -76,12 +76,12 @@ struct text_key text_key_of(struct slice text)
     return key;
 }
 
-static uint64_t hash_of(const uint8_t *data, size_t size)
+static uint64_t hash_of(const uint8_t *key_secret, const uint8_t *data, size_t size)
 {
     uint8_t hash[crypto_shorthash_siphash24_BYTES];
     uint64_t key;
 
-    (void)crypto_shorthash_siphash24(hash, data, size, secret());
+    (void)crypto_shorthash_siphash24(hash, data, size, key_secret);
     memcpy(&key, hash, sizeof key);
     return key == 0 ? 1 : key;
 }
@@ -102,7 +102,7 @@ static bool lower_ascii(struct slice text, uint8_t out[SMALL_SIZE])
     return all < 0x80;
 }
 
-bool text_key_normalised(struct slice text, uint64_t *out_key)
+static bool hash_normalised(const uint8_t *key_secret, struct slice text, uint64_t *out_key)
 {
     uint8_t small[SMALL_SIZE];
     size_t size = sizeof small;
@@ -110,16 +110,21 @@ bool text_key_normalised(struct slice text, uint64_t *out_key)
 
     text = text_trim(text);
     if (lower_ascii(text, small)) {
-        *out_key = hash_of(small, text.size);
+        *out_key = hash_of(key_secret, small, text.size);
         return true;
     }
     lower = u8_tolower(text.data, text.size, NULL, UNINORM_NFC, small, &size);
     if (lower == NULL)
         return false;
-    *out_key = hash_of(lower, size);
+    *out_key = hash_of(key_secret, lower, size);
     if (lower != small)
         free(lower);
     return true;
+}
+
+bool text_key_normalised(struct slice text, uint64_t *out_key)
+{
+    return hash_normalised(secret(), text, out_key);
 }
 
 /* --- names -------------------------------------------------------------------------------- */
@@ -158,7 +163,7 @@ static size_t strip(uint8_t *text, size_t size)
 }
 
 /* Add up the words' hashes, so that their order does not matter.  Returns 0 without words. */
-static uint64_t hash_of_words(const uint8_t *text, size_t size)
+static uint64_t hash_of_words(const uint8_t *key_secret, const uint8_t *text, size_t size)
 {
     uint64_t sum = 0;
 
@@ -168,7 +173,7 @@ static uint64_t hash_of_words(const uint8_t *text, size_t size)
         while (end < size && !is_between_words(text[end]))
             end++;
         if (end > at)
-            sum += hash_of(text + at, end - at);
+            sum += hash_of(key_secret, text + at, end - at);
         at = end + 1;
     }
     return sum;
@@ -225,7 +230,8 @@ static bool lower_by_letters(struct slice name, uint8_t out[SMALL_SIZE], size_t 
     return true;
 }
 
-bool text_key_name(struct slice name, uint64_t *out_key)
+bool text_key_name_under(const uint8_t key_secret[TEXT_KEY_SECRET_SIZE], struct slice name,
+                         uint64_t *out_key)
 {
     uint8_t small[SMALL_SIZE];
     size_t size = sizeof small;
@@ -240,8 +246,13 @@ bool text_key_name(struct slice name, uint64_t *out_key)
             return false;
         size = strip(lower, size);
     }
-    *out_key = hash_of_words(lower, size);
+    *out_key = hash_of_words(key_secret, lower, size);
     if (lower != small)
         free(lower);
-    return *out_key != 0 || text_key_normalised(name, out_key);
+    return *out_key != 0 || hash_normalised(key_secret, name, out_key);
+}
+
+bool text_key_name(struct slice name, uint64_t *out_key)
+{
+    return text_key_name_under(secret(), name, out_key);
 }

@@ -25,5 +25,10 @@ bool text_key_normalised(struct slice text, uint64_t *out_key) MUST_CHECK;
 /* Do the same for a person's name, but also ignore word order, separators and accents.  "PETIT,
  * Zoe" gets the same key as "Zoé Petit". */
 bool text_key_name(struct slice name, uint64_t *out_key) MUST_CHECK;
+/* Do the same under the caller's secret, for a key that is stored and must outlast the
+ * process. */
+#define TEXT_KEY_SECRET_SIZE 16
+bool text_key_name_under(const uint8_t key_secret[TEXT_KEY_SECRET_SIZE], struct slice name,
+                         uint64_t *out_key) MUST_CHECK;
 
 #endif

@@ -249,7 +249,7 @@ static void print_transfer(const json_t *transfer)
 
 static void print_membership(const json_t *membership)
 {
-    print_line("  %s at %s, with the id %s. That chapter can give a report on it.",
+    print_line("  %s at %s, with the id %s. That chapter has a separate report for that id.",
                says(membership, "when", "earlier") ? "Earlier" : "Later",
                json_text(membership, "chapter"), json_text(membership, "id"));
 }
@@ -352,6 +352,17 @@ static void print_report(const json_t *report)
 
 static void advise(const struct options *options, const json_t *report)
 {
+    const json_t *memberships = json_object_get(report, "memberships");
+
+    for (size_t i = 0; i < json_array_size(memberships); i++) {
+        const json_t *membership = json_array_get(memberships, i);
+
+        if (says(membership, "chapter", json_text(report, "node")))
+            report_notice(options,
+                          "This chapter also knows the person under another id. For a complete "
+                          "answer, add the report of: %s members history %s",
+                          options->program, json_text(membership, "id"));
+    }
     if (says(report, "state", "erased") && is_set(report, "own"))
         report_notice(options, "To see what remains of this person, run: %s members erase %s",
                       options->program, json_text(report, "id"));

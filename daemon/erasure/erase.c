@@ -119,7 +119,7 @@ static enum status note_transfer(struct node *node, const uint8_t id[ID_SIZE], b
  * Nothing can be undone with those entries. */
 static bool is_of_other_record(const uint8_t id[ID_SIZE])
 {
-    static const enum record_type types[] = { RECORD_OFFICE, RECORD_TRANSFER,
+    static const enum record_type types[] = { RECORD_OFFICE, RECORD_INCOME, RECORD_TRANSFER,
                                               RECORD_DEPARTURE };
 
     for (size_t i = 0; i < sizeof types / sizeof types[0]; i++) {
@@ -295,6 +295,7 @@ enum status erase_purge_again(struct node *node)
 
 enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
 {
+    char names[2][HOLDER_TEXT_MAX + SEAT_TEXT_MAX] = { "", "" };
     struct change record;
     struct office office;
     enum status status;
@@ -302,9 +303,15 @@ enum status erase_prepare_office(struct node *node, const uint8_t id[ID_SIZE])
     if ((status = batch_open(node)) != OK ||
         !typed_records_get(node, node->feeds->own, RECORD_OFFICE, id, &record))
         return turn_check(node, status);
-    if (office_read(&record, &office))
-        status = erased_note_office(node, office.holder, node->batch->seq + 1);
-    return turn_check(node, status == OK ? begin_purge(node) : status);
+    /* Copy the names, because a write invalidates what points into the store. */
+    if (office_read(&record, &office)) {
+        (void)slice_copy_text(office.holder, names[0], sizeof names[0]);
+        (void)slice_copy_text(office.appointed_by, names[1], sizeof names[1]);
+    }
+    status = begin_purge(node);
+    for (size_t i = 0; i < 2 && status == OK; i++)
+        status = erased_note_office(node, slice_of_text(names[i]), node->batch->seq + 1);
+    return turn_check(node, status);
 }
 
 static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint64_t *out_seq)

@@ -21,6 +21,8 @@
 #include <string.h>
 
 #define PASS_SPACING_MS 1000
+#define READS_PER_MS                                                                           \
+    2                 /* the spacing grows with the records, so that passes stay a small load */
 #define SLICE_IDS 512 /* ids read per turn */
 
 /* --- the steps, which return AGAIN if they must wait -------------------------------------- */
@@ -46,14 +48,21 @@ static enum status recall(struct node *node, const struct change *record, const 
 static enum status update_state(struct node *node, const uint8_t record[ID_SIZE],
                                 struct erasure_state was)
 {
+    struct follow_up *pass = node->follow_up;
     struct erasure_state now = was;
     struct erase_report report;
     enum status status;
 
-    if ((status = erased_office_seq(&node->turn->txn, record, &now.purge)) != OK ||
-        (status = erase_progress(node, now.purge, &report)) != OK)
+    if ((status = erased_office_seq(&node->turn->txn, record, &now.purge)) != OK)
         return status;
-    if (erase_waits_for(&report) != NULL)
+    /* Do not check every node again for each erasure that waits for the same offline node. */
+    if (now.purge < pass->unconfirmed) {
+        if ((status = erase_progress(node, now.purge, &report)) != OK)
+            return status;
+        if (erase_waits_for(&report) != NULL)
+            pass->unconfirmed = now.purge;
+    }
+    if (now.purge >= pass->unconfirmed)
         node->pending_work->erasures_known = false; /* confirmations do not advance a feed */
     else if ((status = remains_for_later_chapter(node, record, &now)) != OK)
         return status;
@@ -178,6 +187,7 @@ static enum status step(struct node *node)
 
     if (next_id(node, stage, id) != OK)
         return next_stage(node);
+    node->follow_up->reads += stage->type != RECORD_MEMBER;
     if (signing_ready(node, &error, &remedy) != OK)
         return AGAIN;
     if (typed_records_get(node, node->feeds->own, stage->type, id, &record))
@@ -204,14 +214,18 @@ void follow_up_turn(struct node *node)
         return;
     if (pass->stage == 0) {
         node->pending_work->erasures_known = true;
+        pass->reads = 0;
+        pass->unconfirmed = UINT64_MAX;
         status = next_stage(node);
     }
     for (int i = 0; i < SLICE_IDS && status == OK && pass->stage != 0; i++)
         status = step(node);
     if (status == AGAIN || turn_check(node, status) != OK)
         follow_up_restart(node);
+    else if (pass->stage == 0)
+        pass->at_ms = turn_now(node) + PASS_SPACING_MS + (int64_t)(pass->reads / READS_PER_MS);
     else
-        pass->at_ms = turn_now(node) + (pass->stage == 0 ? PASS_SPACING_MS : 0);
+        pass->at_ms = turn_now(node);
 }
 
 int64_t follow_up_next_ms(const struct node *node)

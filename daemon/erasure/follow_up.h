@@ -15,6 +15,8 @@ struct node;
 struct follow_up {
     int stage;              /* the stage of the current pass, from 1; 0 between passes */
     uint8_t after[ID_SIZE]; /* the last id that the stage has read */
+    size_t reads;           /* the ids that the pass has read */
+    uint64_t unconfirmed;   /* the pass has found that the purge up to here is not complete */
     int64_t at_ms;          /* the earliest time for the next slice */
 };
 

@@ -3,12 +3,14 @@
  * person. */
 #include "daemon/erasure/remains.h"
 #include "daemon/erasure/files.h"
+#include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/transfers/trail.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -25,7 +27,7 @@
 #define COMMAND_SIZE 256
 #define STOPS_MAX 64  /* transfers followed; the records of a faulty chapter may form a loop */
 #define LISTED_MAX 10 /* backups, and imported files, that are named one by one */
-#define OFFICES_MAX 100
+#define NAMED_MAX 100 /* offices, and income entries, that are listed */
 
 struct search {
     struct node *node;
@@ -73,9 +75,22 @@ static enum status get_fact(struct node *node, const uint8_t record[ID_SIZE], co
     return status;
 }
 
-/* --- offices ------------------------------------------------------------------------------ */
+/* Check whether this node still knew any name of the member when it erased them. */
+static enum status knows_name(struct node *node, const uint8_t record[ID_SIZE], bool *out_knows)
+{
+    char key[META_NAME_SIZE];
+    char prefix[META_NAME_SIZE];
+    struct slice value;
+    const enum status status = store_next_meta(
+        &node->turn->txn, erased_fact(record, FACT_NAME, prefix), "", key, &value);
 
-/* Get the next office held under a name of the erased member, or return NOT_FOUND. */
+    *out_knows = status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* --- records that name a person ----------------------------------------------------------- */
+
+/* Get the next office that the erased member may have held or filled, or return NOT_FOUND. */
 static enum status next_office(struct typed_records *records, const uint8_t record[ID_SIZE],
                                struct office *out_office)
 {
@@ -86,8 +101,10 @@ static enum status next_office(struct typed_records *records, const uint8_t reco
     while (status == OK && !had) {
         if (!typed_records_next(records, &change))
             return NOT_FOUND;
-        if (office_read(&change, out_office) && out_office->holder.size != 0)
-            status = erased_had_name(records->node, record, out_office->holder, &had);
+        if (office_read(&change, out_office) &&
+            (status = erased_had_name(records->node, record, out_office->holder, &had)) == OK &&
+            !had)
+            status = erased_had_name(records->node, record, out_office->appointed_by, &had);
     }
     return status;
 }
@@ -98,15 +115,12 @@ static enum status is_nameless(struct node *node, const uint8_t record[ID_SIZE],
                                bool *out_nameless)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_OFFICE);
-    char key[META_NAME_SIZE];
-    char prefix[META_NAME_SIZE];
     struct change office;
-    struct slice value;
-    const enum status status = store_next_meta(
-        &node->turn->txn, erased_fact(record, FACT_NAME, prefix), "", key, &value);
+    bool knows = false;
+    const enum status status = knows_name(node, record, &knows);
 
-    *out_nameless = status == NOT_FOUND && typed_records_next(&records, &office);
-    return status == NOT_FOUND ? OK : status;
+    *out_nameless = !knows && typed_records_next(&records, &office);
+    return status;
 }
 
 static void add_nameless(const struct search *search, const char *chapter)
@@ -145,7 +159,7 @@ static enum status find_offices(const struct search *search)
         char date[DATE_TEXT_SIZE];
         struct office office;
 
-        while (count < OFFICES_MAX &&
+        while (count < NAMED_MAX &&
                (status = next_office(&records, search->record, &office)) == OK) {
             count++;
             add(search,
@@ -153,10 +167,9 @@ static enum status find_offices(const struct search *search)
                                  .chapter = chapter,
                                  .id = office.id,
                                  .in_nodes = true,
-                                 .remedy =
-                                     command("offices remove", office.id, chapter,
-                                             ", unless the holder is a namesake", remedy) },
-                "%s has an office under this person's name: %.*s, from %s.", chapter,
+                                 .remedy = command("offices remove", office.id, chapter,
+                                                   ", unless that is a namesake", remedy) },
+                "%s has an office that names this person: %.*s, from %s.", chapter,
                 (int)office.seat.size, (const char *)office.seat.data,
                 date_format(office.begins, date));
         }
@@ -164,6 +177,88 @@ static enum status find_offices(const struct search *search)
             return status;
     }
     return OK;
+}
+
+static enum status find_income(const struct search *search)
+{
+    struct node *node = search->node;
+    struct typed_records records =
+        typed_records_of(node, feeds_find(node, "hq"), RECORD_INCOME);
+    char remedy[COMMAND_SIZE];
+    struct change record;
+    struct income income;
+    size_t count = 0;
+    enum status status = OK;
+
+    while (status == OK && count < NAMED_MAX && typed_records_next(&records, &record)) {
+        bool had = false;
+
+        if (income_read(&record, &income))
+            status = erased_had_name(node, search->record, income.source, &had);
+        if (!had)
+            continue;
+        count++;
+        add(search,
+            (struct remain){ .kind = "income",
+                             .chapter = "hq",
+                             .id = income.id,
+                             .in_nodes = true,
+                             .remedy = command("funding remove", income.id, "hq",
+                                               ", then add it under another source", remedy) },
+            "An income entry of %llu names this person as its source.",
+            (unsigned long long)income.year);
+    }
+    return status;
+}
+
+static enum status find_web_link(const struct search *search)
+{
+    char key[META_NAME_SIZE] = "";
+    struct slice value;
+    bool had = false;
+    enum status status = OK;
+
+    while (status == OK && !had &&
+           (status = store_next_meta(&search->node->turn->txn, META_WEB_LINK, key, key,
+                                     &value)) == OK)
+        status = erased_had_name(search->node, search->record,
+                                 slice_of_text(key + strlen(META_WEB_LINK)), &had);
+    if (had)
+        add(search,
+            (struct remain){ .kind = "web_link",
+                             .chapter = search->here.chapter,
+                             .in_nodes = true,
+                             .remedy =
+                                 "chapterctl web revoke NAME   (chapterctl web list shows "
+                                 "the names; afterward, run chapterctl compact)" },
+            "A link to the web UI has this person's name.");
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* There may be many notes, so they are not read while a client polls for confirmations. */
+static enum status find_author(const struct search *search)
+{
+    char key[META_NAME_SIZE] = "";
+    struct slice last = SLICE_NONE;
+    struct slice name;
+    bool had = false;
+    enum status status = erase_waits_for(search->report) == NULL ? OK : NOT_FOUND;
+
+    while (status == OK && !had &&
+           (status = authors_next(&search->node->turn->txn, key, &name)) == OK) {
+        if (!slice_equal(name, last))
+            status = erased_had_name(search->node, search->record, name, &had);
+        last = name;
+    }
+    if (had)
+        add(search,
+            (struct remain){ .kind = "author",
+                             .chapter = search->here.chapter,
+                             .in_nodes = true,
+                             .remedy = "Wait until that history expires, or lower history_days "
+                                       "in chapterd.conf. Then run chapterctl compact." },
+            "The history names this person as the author of changes.");
+    return status == NOT_FOUND ? OK : status;
 }
 
 enum status remains_for_later_chapter(struct node *node, const uint8_t record[ID_SIZE],
@@ -207,7 +302,7 @@ static void add_unknown_chapter(const struct search *search, const char *kind, c
         (struct remain){ .kind = kind,
                          .in_nodes = true,
                          .remedy = "Ask that chapter to erase the person too." },
-        "%s The transfer was not recorded, so this node cannot name that chapter.", text);
+        "%s No transfer is on record, so this node cannot name that chapter.", text);
 }
 
 /* Name the last chapter that has not erased the person.  An erasure there covers all earlier
@@ -263,35 +358,61 @@ static bool knows_transfer(struct node *node, const struct trail_stop *former)
     return trail_follow(node, RECORD_DEPARTURE, former, &later) == OK;
 }
 
-static void add_unerased(const struct search *search, const struct trail_stop *former)
+static bool is_enrolled(const struct node *node, const char *code)
+{
+    const struct roster_node *place = roster_find(node, code);
+
+    return place != NULL && place->entry.state == CHAPTER_ENROLLED;
+}
+
+/* How far the erasure has got at the chapter to which a former chapter transferred the person. */
+enum reach {
+    REACH_RECORDED, /* its feed has the erasure record, on which the former chapter acts */
+    REACH_AWAITED,  /* it will write that record by itself */
+    REACH_STOPPED   /* it will not, until an operator acts */
+};
+
+/* Only what happens by itself is awaited.  Anything else is an exception of a finished erasure. */
+static enum reach add_unerased(const struct search *search, const struct trail_stop *former,
+                               enum reach later)
 {
     const char *code = former->chapter;
-    const struct roster_node *place = roster_find(search->node, code);
     char remedy[COMMAND_SIZE];
-    struct remain remain =
-        at_chapter("former_chapter", former, " if it does not happen by itself", remedy);
+    struct remain remain = at_chapter("former_chapter", former, "", remedy);
 
-    remain.awaited = place != NULL && place->entry.state == CHAPTER_ENROLLED;
-    if (!remain.awaited) {
+    if (!is_enrolled(search->node, code)) {
         remain.remedy = "Ask that chapter to delete the person's data.";
         add(search, remain,
             "The former chapter %s is suspended or revoked, so it cannot erase this person "
             "from its history.",
             code);
-    } else if (knows_transfer(search->node, former)) {
+    } else if (trail_is_forgotten(search->node, former)) {
+        remain.remedy = command("members erase", former->member, code,
+                                " once it is below its size limit", remedy);
         add(search, remain,
-            "The former chapter %s has not erased this person yet. It does so when it is "
-            "online.",
+            "The former chapter %s has erased this person, but cannot confirm that because it "
+            "has reached its size limit.",
+            code);
+    } else if (!knows_transfer(search->node, former)) {
+        add(search, remain,
+            "The former chapter %s does not erase this person automatically. It has no record "
+            "of the transfer, because it ran an older version of chapterd or had reached its "
+            "size limit. This item stays until the command has run there under this version.",
+            code);
+    } else if (later == REACH_STOPPED) {
+        add(search, remain,
+            "The former chapter %s has not erased this person, because the chapter to which it "
+            "transferred them has not recorded an erasure.",
             code);
     } else {
-        remain.remedy = command("members erase", former->member, code, "", remedy);
+        remain.awaited = true;
+        remain.remedy = command("members erase", former->member, code,
+                                " if it does not happen by itself", remedy);
         add(search, remain,
-            "The former chapter %s ran an older version of chapterd during the transfer, so it "
-            "does not erase this person automatically. "
-            "This node sees the erasure only if %s upgrades before it runs the command, or "
-            "runs it again afterward.",
-            code, code);
+            "The former chapter %s has not erased this person yet. It does so %s.", code,
+            later == REACH_RECORDED ? "when it is online" : "after the later chapters");
     }
+    return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
 static void add_erased(const struct search *search, const struct trail_stop *former,
@@ -301,26 +422,41 @@ static void add_erased(const struct search *search, const struct trail_stop *for
     char remedy[COMMAND_SIZE];
     struct remain remain = at_chapter("former_chapter", former, " to see the details", remedy);
 
-    remain.awaited = state.purge != 0;
-    if (remain.awaited)
+    remain.awaited = state.purge != 0 && is_enrolled(search->node, code);
+    if (state.purge != 0)
         add(search, remain,
             "The former chapter %s has erased this person, but not all nodes have confirmed "
             "that yet.",
             code);
     if (state.office) {
         remain.kind = "former_office";
-        add(search, remain, "The former chapter %s has an office under this person's name.",
+        add(search, remain, "The former chapter %s has an office that names this person.",
             code);
     }
+    /* If the person came back, this node has checked its offices under the later name. */
+    if (strcmp(code, search->here.chapter) == 0)
+        return;
     if (state.nameless)
         add_nameless(search, code);
-    if (strcmp(code, search->here.chapter) != 0)
-        add(search,
-            (struct remain){ .kind = "files",
-                             .chapter = code,
-                             .remedy = "Ask that chapter to delete the person from them." },
-            "The former chapter %s may have this person in its spreadsheets and backups.",
-            code);
+    add(search,
+        (struct remain){ .kind = "files",
+                         .chapter = code,
+                         .remedy = "Ask that chapter to delete the person from them." },
+        "The former chapter %s may have this person in its spreadsheets and backups.", code);
+}
+
+/* An older version's erasure left no trace of a transfer.  Only the id gives a hint, because a
+ * transferred member gets a UUIDv8.  So does a member who is added from a reviewed row. */
+static enum status find_untraced_chapter(const struct search *search)
+{
+    bool knows = false;
+    const enum status status = knows_name(search->node, search->record, &knows);
+
+    if (!knows && search->report->history_purged && search->here.member[6] >> 4 == 8)
+        add_unknown_chapter(search, "former_chapter",
+                            "This person may have come from another chapter, which would still "
+                            "have them in its history.");
+    return status;
 }
 
 static enum status find_former_chapters(const struct search *search)
@@ -328,11 +464,12 @@ static enum status find_former_chapters(const struct search *search)
     struct node *node = search->node;
     struct trail_stop stop = search->here;
     char remedy[COMMAND_SIZE];
+    enum reach later = search->report->recorded ? REACH_RECORDED : REACH_STOPPED;
     bool has_earlier = false;
+    size_t count = 0;
     enum status status = get_fact(node, search->record, FACT_ARRIVED, &has_earlier);
 
-    for (size_t count = 0;
-         status == OK && (status = trail_follow(node, RECORD_ARRIVAL, &stop, &stop)) == OK;
+    for (; status == OK && (status = trail_follow(node, RECORD_ARRIVAL, &stop, &stop)) == OK;
          count++) {
         struct slice value;
         bool is_member = false;
@@ -348,14 +485,17 @@ static enum status find_former_chapters(const struct search *search)
         if (erased_record(node, feeds_find(node, stop.chapter), stop.member, &value) == OK) {
             has_earlier = erase_read_state(value).earlier;
             add_erased(search, &stop, erase_read_state(value));
+            later = REACH_RECORDED;
         } else {
-            add_unerased(search, &stop);
+            later = add_unerased(search, &stop, later);
         }
     }
     if (has_earlier)
         add_unknown_chapter(
             search, "former_chapter",
             "This person came from another chapter, which may still have them in its history.");
+    else if (count == 0 && status == NOT_FOUND)
+        return find_untraced_chapter(search);
     return status == NOT_FOUND ? OK : status;
 }
 
@@ -529,7 +669,8 @@ enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
                          const struct erase_report *report, remains_visit *visit, void *context)
 {
     static enum status (*const finders[])(const struct search *) = {
-        find_later_chapter, find_former_chapters, find_offices, find_nodes,    find_databases,
+        find_later_chapter, find_former_chapters, find_offices, find_income,
+        find_web_link,      find_author,          find_nodes,   find_databases,
         find_rolls,         find_imports,         find_backups, find_untracked
     };
     struct search search = { .node = node,

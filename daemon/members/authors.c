@@ -91,6 +91,15 @@ bool authors_find(const struct node *node, struct store_txn *txn, uint64_t seq,
            mp_map_get_text(note, "name", out_name);
 }
 
+enum status authors_next(struct store_txn *txn, char key[META_NAME_SIZE],
+                         struct slice *out_name)
+{
+    struct slice note;
+    const enum status status = store_next_meta(txn, META_AUTHOR, key, key, &note);
+
+    return status == OK && !mp_map_get_text(note, "name", out_name) ? STORE_DAMAGED : status;
+}
+
 /* A note that is dated in the future must not keep the later notes alive. */
 enum status authors_prune(struct node *node, uint64_t before_s, uint64_t now_s, size_t max)
 {

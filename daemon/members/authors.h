@@ -6,10 +6,9 @@
 #ifndef CHAPTERD_MEMBERS_AUTHORS_H
 #define CHAPTERD_MEMBERS_AUTHORS_H
 
-#include "proto/mp.h"
+#include "daemon/io/store.h"
 
 struct node;
-struct store_txn;
 
 #define AUTHOR_SIZE 32 /* a name and its NUL */
 
@@ -29,6 +28,10 @@ enum status authors_note(struct node *node, uint64_t after, struct slice name) M
 /* Find the author of a change in the current epoch.  Returns false if none was recorded. */
 bool authors_find(const struct node *node, struct store_txn *txn, uint64_t seq,
                   struct slice *out_name);
+/* Get the author of the note after `key`, and advance `key`.  Start with "".  Returns NOT_FOUND
+ * after the last note. */
+enum status authors_next(struct store_txn *txn, char key[META_NAME_SIZE],
+                         struct slice *out_name) MUST_CHECK;
 /* Delete up to `max` notes from before `before_s`.  Returns AGAIN if more may remain. */
 enum status authors_prune(struct node *node, uint64_t before_s, uint64_t now_s,
                           size_t max) MUST_CHECK;

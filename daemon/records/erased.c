@@ -7,13 +7,15 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/text_key.h"
 #include "proto/typed_records.h"
 
+#include <inttypes.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
 
-#define HASH_TEXT_SIZE (2 * ERASED_HASH_SIZE + 1)
+#define NAME_KEY_SIZE 17 /* 64 bits in hex */
 
 /* The hash is keyed, so that a copy of the list alone does not reveal any address. */
 static void hash_of(const struct node *node, enum erased_kind kind, struct slice value,
@@ -101,43 +103,73 @@ enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE], c
     return note_fact(node, member, FACT_ROLL, date);
 }
 
-static const char *name_hash(const struct node *node, struct slice name,
-                             char out[HASH_TEXT_SIZE])
+/* Names in other records are matched as `members history` matches them, in any word order and
+ * without accents. */
+static enum status name_key(const struct node *node, struct slice name, char out[NAME_KEY_SIZE])
 {
-    uint8_t normal[PERSON_HASH_SIZE];
-    uint8_t hash[ERASED_HASH_SIZE];
+    uint8_t secret[ERASED_HASH_SIZE];
+    uint64_t key = 0;
 
-    hash_of(node, ERASED_NAME, normal_of(ERASED_NAME, name, normal), hash);
-    hex_format(hash, sizeof hash, out);
+    _Static_assert(sizeof secret >= TEXT_KEY_SECRET_SIZE, "name_key");
+    hash_of(node, ERASED_ID, slice_of_text(FACT_NAME), secret);
+    if (!text_key_name_under(secret, name, &key))
+        return NO_MEMORY;
+    (void)snprintf(out, NAME_KEY_SIZE, "%016" PRIx64, key);
+    return OK;
+}
+
+/* Every erased name has this meta key.  Its value is the last change that removed an office
+ * with the name, or 1 if there was none. */
+static const char *office_gone(const char *name, char out[META_NAME_SIZE])
+{
+    (void)snprintf(out, META_NAME_SIZE, META_OFFICE_GONE "%.16s", name);
     return out;
+}
+
+static enum status note_name(struct node *node, const uint8_t member[ID_SIZE], const char *name)
+{
+    char key[META_NAME_SIZE];
+    uint64_t seq = 0;
+    enum status status = note_fact(node, member, FACT_NAME, name);
+
+    if (status == OK)
+        status = store_get_meta_uint(&node->turn->txn, office_gone(name, key), &seq);
+    return status == OK && seq == 0 ? store_put_meta_uint(&node->turn->txn, key, 1) : status;
 }
 
 enum status erased_had_name(struct node *node, const uint8_t record[ID_SIZE], struct slice name,
                             bool *out_had)
 {
-    char hash[HASH_TEXT_SIZE];
+    char hash[NAME_KEY_SIZE];
     char fact[META_NAME_SIZE];
     char key[META_NAME_SIZE];
     uint64_t had = 0;
     enum status status;
 
-    (void)snprintf(fact, sizeof fact, FACT_NAME "%s", name_hash(node, name, hash));
+    *out_had = false;
+    if (name.size == 0)
+        return OK;
+    if ((status = name_key(node, name, hash)) != OK)
+        return status;
+    (void)snprintf(fact, sizeof fact, FACT_NAME "%s", hash);
     status = store_get_meta_uint(&node->turn->txn, erased_fact(record, fact, key), &had);
     *out_had = had != 0;
     return status;
 }
 
-enum status erased_note_office(struct node *node, struct slice holder, uint64_t seq)
+enum status erased_note_office(struct node *node, struct slice name, uint64_t seq)
 {
-    char hash[HASH_TEXT_SIZE];
+    char hash[NAME_KEY_SIZE];
     char key[META_NAME_SIZE];
-    enum erased_how erased = ERASED_NOT;
-    const enum status status = erased_find(node, ERASED_NAME, holder, &erased);
+    uint64_t before = 0;
+    enum status status;
 
-    if (status != OK || erased == ERASED_NOT)
-        return status;
-    (void)snprintf(key, sizeof key, META_OFFICE_GONE "%s", name_hash(node, holder, hash));
-    return store_put_meta_uint(&node->turn->txn, key, seq);
+    if (name.size == 0)
+        return OK;
+    if ((status = name_key(node, name, hash)) == OK)
+        status = store_get_meta_uint(&node->turn->txn, office_gone(hash, key), &before);
+    return status == OK && before != 0 ? store_put_meta_uint(&node->turn->txn, key, seq)
+                                       : status;
 }
 
 enum status erased_office_seq(struct store_txn *txn, const uint8_t record[ID_SIZE],
@@ -153,10 +185,9 @@ enum status erased_office_seq(struct store_txn *txn, const uint8_t record[ID_SIZ
         char key[META_NAME_SIZE];
         uint64_t removed = 0;
 
-        (void)snprintf(key, sizeof key, META_OFFICE_GONE "%.32s", fact + skip);
-        if ((status = store_get_meta_uint(txn, key, &removed)) != OK)
+        if ((status = store_get_meta_uint(txn, office_gone(fact + skip, key), &removed)) != OK)
             return status;
-        if (removed > *seq)
+        if (removed > 1 && removed > *seq)
             *seq = removed;
     }
     return status == NOT_FOUND ? OK : status;
@@ -254,6 +285,7 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
     uint8_t normal[PERSON_HASH_SIZE];
     uint8_t hash[TRAITS * TIERS_ALL][ERASED_HASH_SIZE];
     enum erased_kind kind[TRAITS * TIERS_ALL];
+    char name[NAME_KEY_SIZE] = "";
     size_t count = 0;
     enum status status = OK;
 
@@ -266,17 +298,12 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                 continue;
             kind[count] = traits[i].kind;
             hash_of(node, kind[count], normal_of(kind[count], text, normal), hash[count]);
-            count++;
+            if (kind[count++] == ERASED_NAME && (status = name_key(node, text, name)) != OK)
+                return status;
         }
-    for (size_t i = 0; i < count && status == OK; i++) {
-        char text[HASH_TEXT_SIZE];
-
-        hex_format(hash[i], ERASED_HASH_SIZE, text);
+    for (size_t i = 0; i < count && status == OK; i++)
         status = put_note(node, kind[i], hash[i], who, 0);
-        if (status == OK && kind[i] == ERASED_NAME)
-            status = note_fact(node, id, FACT_NAME, text);
-    }
-    return status;
+    return status == OK && name[0] != '\0' ? note_name(node, id, name) : status;
 }
 
 enum status erased_make_key(struct node *node)

@@ -83,12 +83,12 @@ const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
                         char out[META_NAME_SIZE]);
 enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE],
                              const char *date) MUST_CHECK;
-/* Check whether the erased member ever had this name. */
+/* Check whether the erased member ever had this name, in any word order and with any accents. */
 enum status erased_had_name(struct node *node, const uint8_t record[ID_SIZE], struct slice name,
                             bool *out_had) MUST_CHECK;
-/* Record that the change `seq` removes an office, if its holder has an erased member's name. */
-enum status erased_note_office(struct node *node, struct slice holder, uint64_t seq) MUST_CHECK;
-/* Raise *seq to the last change that removed an office held under the erased member's name. */
+/* Record that the change `seq` removes an office, if `name` in it is an erased member's. */
+enum status erased_note_office(struct node *node, struct slice name, uint64_t seq) MUST_CHECK;
+/* Raise *seq to the last change that removed an office with the erased member's name. */
 enum status erased_office_seq(struct store_txn *txn, const uint8_t record[ID_SIZE],
                               uint64_t *seq) MUST_CHECK;
 

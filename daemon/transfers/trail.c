@@ -10,8 +10,8 @@
 #include <sodium.h>
 #include <string.h>
 
-/* Hide or reveal the other id.  Only someone who knows the member's id can read it, so the
- * records reveal no id once the person is erased. */
+/* Hide or reveal the other id.  Reading it takes the member's id, so the records reveal no id
+ * once the person is erased and trail_forget() has run. */
 static void mask(enum record_type type, const uint8_t member[ID_SIZE], uint8_t other[ID_SIZE])
 {
     uint8_t input[16 + 1 + ID_SIZE] = "chapterd mask 1";
@@ -105,6 +105,17 @@ enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE])
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
     return put(node, RECORD_DEPARTURE, member, later, false);
+}
+
+bool trail_is_forgotten(struct node *node, const struct trail_stop *stop)
+{
+    uint8_t id[ID_SIZE];
+    struct change record;
+
+    erased_record_id(RECORD_DEPARTURE, stop->member, id);
+    return typed_records_get(node, feeds_find(node, stop->chapter), RECORD_DEPARTURE, id,
+                             &record) &&
+           !get_id(&record, "member", id);
 }
 
 enum status trail_is_member(struct node *node, const struct trail_stop *stop,

@@ -31,6 +31,8 @@ bool trail_read_departure(const struct change *record, uint8_t out_member[ID_SIZ
                           struct trail_stop *out_later);
 /* Take an erased member's id out of their departure, if there is one. */
 enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE]) MUST_CHECK;
+/* Check whether the chapter has a departure of the member from which it has taken the id. */
+bool trail_is_forgotten(struct node *node, const struct trail_stop *stop);
 /* Check whether the chapter has the member in its list, in any status. */
 enum status trail_is_member(struct node *node, const struct trail_stop *stop,
                             bool *out_is_member) MUST_CHECK;

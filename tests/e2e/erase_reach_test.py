@@ -84,6 +84,14 @@ def restore(f, node, backup):
     f.daemon("restore", backup, "--dir", node.dir)
 
 
+def forget_history(f, node):
+    node.stop()
+    with open(os.path.join(node.dir, "chapterd.conf"), "a") as file:
+        file.write("history_days = 0\n")
+    f.pass_to("2031-06-20 14:00")
+    node.start()
+
+
 def is_ok(node):
     return node.ask("status")["node"]["state"] == "ok"
 
@@ -202,8 +210,12 @@ def test_what_remains():
         (member,) = members(hq)
         import_file(f, hq, "quennevat.csv", "Another,a@example.org\nOdile Quennevat,o@")
         hq.ctl("members", "edit", member, "name=Odile Married")
-        office = hq.json("offices", "add", "seat=chair", "holder=ODILE QUENNEVAT")["id"]
+        office = hq.json("offices", "add", "seat=chair", "holder=QUENNEVAT, Odíle")["id"]
         hq.ctl("offices", "add", "seat=treasurer", "holder=Someone Else")
+        filled = hq.json("offices", "add", "seat=auditor", "holder=X",
+                         "appointed_by=Odile Quennevat")["id"]
+        gift = hq.json("funding", "add", "source=Odile Quennevat", "year=2031", "amount=5",
+                       "currency=EUR")["id"]
         hq.ctl("days", "declare", ELECTION, "--for", "election")
         f.agree()
         f.pass_to(ELECTION)
@@ -215,15 +227,60 @@ def test_what_remains():
         back_up(f, hq, "afterward.backup")
         text = text_of(hq, member)
         check(not result["clean"] and "everywhere" not in text, text)
-        check([x["id"] for x in remains(result, "office")] == [office], result)
+        check({x["id"] for x in remains(result, "office")} == {office, filled}, result)
+        check([x["id"] for x in remains(result, "income")] == [gift], result)
         for wanted in ("chapterctl offices remove " + office, "june.rejects.csv", held,
                        "roll of " + ELECTION, "database reports", "exports"):
             check(wanted in text, "%s is missing in %s" % (wanted, text))
         for unwanted in ("too-early", "afterward", "uennevat", "Odile"):
             check(unwanted not in text, "%s is in %s" % (unwanted, text))
         hq.ctl("offices", "remove", office)
+        hq.ctl("funding", "remove", gift)
+        hq.ctl("offices", "remove", filled)
         report_when(hq, member, lambda r: r["clean"], "the office is gone")
         check(not holders(f, member) + holders(f, word=b"UENNEVAT"), holders(f, member))
+
+
+def test_a_secretary_is_erased():
+    with Dated() as f:
+        hq = f.hq
+        member = hq.add(**CANARY)["id"]
+        hq.ctl("web", "invite", CANARY["name"], "--origin", "https://members.example.org")
+        hq.ask("members.apply", who=CANARY["name"], ops=[{"op": "put", "fields": {"name": "X"}}])
+        result = when_done(hq, member)
+        check(remains(result, "web_link") and remains(result, "author"), result)
+        hq.ctl("web", "revoke", CANARY["name"])
+        check(not report(hq, member)["clean"], "she is still the author of a change")
+        forget_history(f, hq)
+        report_when(hq, member, lambda r: r["clean"], "the history is deleted")
+        hq.ctl("compact")
+        check(not holders(f, member), holders(f, member))
+
+
+def test_she_came_back_and_a_feed_is_full():
+    """Nothing is awaited that needs an operator, and the report's commands finish the job."""
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        f.agree()
+        first = hq.add(**CANARY)["id"]
+        second = transfer(hq, fr, first)
+        third = transfer(fr, hq, second)
+        advice = hq.ctl("members", "history", third)[2]
+        check("members history " + first in advice and second not in advice, advice)
+
+        # An erasure drops fr's tombstones, which leaves its erasure, arrival and departure.
+        when_done(fr, fr.add(name="Someone Else")["id"])
+        hq.ctl("chapters", "edit", "fr", "--records-max", "3")
+        f.agree()
+        result = when_done(hq, third)
+        full, stopped = remains(result, "former_chapter")
+        check(not result["clean"] and (full["id"], stopped["id"]) == (second, first), result)
+        check("size limit" in full["text"] and remains(report(fr, second), "unrecorded"), result)
+        hq.ctl("chapters", "edit", "fr", "--records-max", "100")
+        f.agree()
+        report(fr, second)
+        report_when(hq, third, lambda r: r["clean"], "all three memberships are erased")
+        check(not holders(f, first, second, third), holders(f, first, second, third))
 
 
 def test_the_former_history_has_expired():
@@ -234,7 +291,7 @@ def test_the_former_history_has_expired():
         first = fr.add(**CANARY)["id"]
         fr.ctl("offices", "add", "seat=chair", "holder=" + CANARY["name"])
         second = transfer(fr, hq, first)
-        f.pass_to("2032-09-10 12:00")
+        forget_history(f, fr)
         wait_until(lambda: fr.ask("compact") and not files_hold(fr, b"quennevat@"), CLEARED,
                    "the history expires", 0.1)
         result = when_done(hq, second)
@@ -254,9 +311,9 @@ def test_a_former_chapter_of_an_older_version():
         f.agree()
         first = fr.add(**CANARY)["id"]
         second = transfer(fr, hq, first)
-        result = report_when(hq, second, lambda r: not r["missing"], "both have purged")
+        result = when_done(hq, second)
         text = text_of(hq, second)
-        check(not result["done"] and "everywhere" not in text and "older version" in text and
+        check(not result["clean"] and "exceptions" in text and "older version" in text and
               "chapterctl members erase " + first in text, text)
         when_done(fr, first)
         fr.stop()
@@ -264,11 +321,33 @@ def test_a_former_chapter_of_an_older_version():
         fr.start()
         f.agree()
         report(fr, first)
-        check(when_done(hq, second)["clean"] and not holders(f, first, second), "completed")
+        report_when(hq, second, lambda r: r["clean"], "the erasure is completed")
+        check(not holders(f, first, second), holders(f, first, second))
         f.verify_all()
+
+
+def test_an_erasure_by_an_older_version():
+    """The upgraded node cannot know whether the person was transferred, and must say so."""
+    former = os.environ.get("CHAPTERD_FORMER")
+    if not former:
+        skips.not_applicable("CHAPTERD_FORMER is not set")
+        return
+    with Dated() as f:
+        f.bin = former
+        fr = f.join("fr")
+        f.agree()
+        second = transfer(f.hq, fr, f.hq.add(**CANARY)["id"])
+        when_done(fr, second)
+        fr.stop()
+        fr.bin = BIN
+        fr.start()
+        f.agree()
+        result = when_done(fr, second)
+        check(not result["clean"] and remains(result, "former_chapter"), result)
 
 
 if __name__ == "__main__":
     main(test_a_chapter_is_restored, test_hq_is_restored_alone, test_a_chain_of_transfers,
-         test_what_remains, test_the_former_history_has_expired,
-         test_a_former_chapter_of_an_older_version)
+         test_what_remains, test_a_secretary_is_erased, test_she_came_back_and_a_feed_is_full,
+         test_the_former_history_has_expired, test_a_former_chapter_of_an_older_version,
+         test_an_erasure_by_an_older_version)

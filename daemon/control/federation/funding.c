@@ -189,8 +189,10 @@ enum status control_funding_add(struct request *request, struct mp_writer *write
 
 enum status control_funding_remove(struct request *request, struct mp_writer *writer)
 {
-    const enum status status = form_may_write(request, HQ_ALONE);
+    enum status status;
 
-    return status == OK ? form_remove(request, RECORD_INCOME, "chapterctl funding list", writer)
-                        : status;
+    if ((status = form_may_write(request, HQ_ALONE)) != OK ||
+        (status = form_remove(request, RECORD_INCOME, "chapterctl funding list", writer)) != OK)
+        return status;
+    return typed_records_wipe(request->node); /* the source may be a person's name */
 }
