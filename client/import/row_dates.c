@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* row_dates.c - Fetch the daemon's answers about expiry dates, and add the warnings about dates. */
+/* row_dates.c - Fetch the daemon's answers about expiry dates, and warn of surprising dates. */
 #include "client/import/row_dates.h"
 
 #include <string.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* row_dates.h - Ask the daemon what the dates in a list mean, and warn of surprising rows.
  *
- * import.c calls row_dates_ask() before the rows are planned, and decide.c calls row_dates_note_row()
- * for each row.  The warnings are notices, so a preview shows them too. */
+ * import.c calls row_dates_ask() before the rows are planned, and decide.c calls
+ * row_dates_note_row() for each row.  The warnings are notices, so a preview shows them too. */
 #ifndef CHAPTERCTL_ROW_DATES_H
 #define CHAPTERCTL_ROW_DATES_H
 

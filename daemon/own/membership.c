@@ -2,7 +2,6 @@
 /* membership.c - Derive a member's status from a write, and compute the end of a renewal. */
 #include "daemon/own/membership.h"
 #include "daemon/own/fields.h"
-#include "daemon/own/write.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -93,20 +92,20 @@ static unsigned expiry_warnings(const struct membership_change *change, bool dat
 }
 
 void membership_apply(struct node *node, struct write_scratch *scratch,
-                      const struct write_op *op, struct write_result *result)
+                      struct membership_source source, struct write_result *result)
 {
     const struct field_edit status = fields_edit(scratch, "status");
     const struct field_edit expires = fields_edit(scratch, "expires");
     const struct field_edit joined = fields_edit(scratch, "joined");
     const struct membership_dates dates = membership_dates(node);
     const int32_t expiry = date_of(expires.text);
-    const bool repeats = op->whole_row && slice_equal(status.text, status.old);
+    const bool repeats = source.whole_row && slice_equal(status.text, status.old);
     const struct membership_change change = {
         .was = member_status_of(status.old),
         .given = status.given && !repeats ? member_status_of(status.text) : MEMBER_NONE,
         .expires = expires.given ? expiry : MEMBERSHIP_NO_DATE,
-        .date_changed = op->renews || !slice_equal(expires.text, expires.old),
-        .listed = op->listed
+        .date_changed = source.renews || !slice_equal(expires.text, expires.old),
+        .listed = source.listed
     };
 
     result->status_before = change.was;

@@ -11,7 +11,6 @@
 #include "proto/record.h"
 
 struct node;
-struct write_op;
 struct write_result;
 struct write_scratch;
 
@@ -35,6 +34,11 @@ struct membership_change {
     bool listed; /* the write is a row of an imported list */
 };
 
+/* Where a write comes from.  struct write_op explains the flags. */
+struct membership_source {
+    bool listed, whole_row, renews;
+};
+
 /* Things that the writer should know, although the write succeeded. */
 enum membership_warning {
     WARNING_JOINS_LATER,  /* the join date is in the future */
@@ -54,7 +58,7 @@ enum member_status membership_status(const struct membership_change *change,
 /* Apply membership_status() to the merged fields in `scratch`.  Report the status and the
  * warnings in `result`. */
 void membership_apply(struct node *node, struct write_scratch *scratch,
-                      const struct write_op *op, struct write_result *result);
+                      struct membership_source source, struct write_result *result);
 
 /* Return the expiry date after a renewal by `years`. */
 int32_t membership_extended(int32_t expires, unsigned years,

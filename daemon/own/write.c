@@ -313,7 +313,11 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
         ((status = check_erased(node, out_result)) != OK || out_result->status != OK))
         return status;
     if (!op->exact)
-        membership_apply(node, scratch, op, out_result);
+        membership_apply(node, scratch,
+                         (struct membership_source){ .listed = op->listed,
+                                                     .whole_row = op->whole_row,
+                                                     .renews = op->renews },
+                         out_result);
     if (!fields_pack(scratch, op->updated_s != 0 ? op->updated_s : clock_wall_s(), &published,
                      &any, out_result))
         return OK;
