@@ -34,20 +34,44 @@ bool money_currency(const char *text, char out[MONEY_CURRENCY_SIZE])
     return true;
 }
 
-/* Return the size of the part before the decimal point.  Include commas between thousands only
- * if they cannot be a decimal comma: there are several, or a decimal point follows. */
+/* Return the size of the digits at the start of text, including separators between thousands. */
+static size_t grouped_size(const char *text, const char *separator)
+{
+    const size_t gap = strlen(separator);
+    size_t size = strspn(text, DIGITS);
+
+    if (size == 0 || size > 3 || text[0] == '0')
+        return size;
+    while (strncmp(text + size, separator, gap) == 0 && strspn(text + size + gap, DIGITS) == 3)
+        size += gap + 3;
+    return size;
+}
+
+bool money_is_ambiguous(const char *text)
+{
+    const char *whole = text + (text[0] == '-');
+    const size_t size = strspn(whole, DIGITS) + 4;
+
+    return strlen(whole) == size &&
+           (grouped_size(whole, ".") == size || grouped_size(whole, ",") == size);
+}
+
+/* Return the size of the part before the decimal separator. */
 static size_t whole_size_of(const char *text)
 {
+    /* Programs print the no-break spaces U+00A0 and U+202F in French amounts. */
+    static const char *const separators[] = { ",", ".", " ", "\xc2\xa0", "\xe2\x80\xaf" };
     const size_t lead = strspn(text, DIGITS);
-    size_t size = lead;
 
-    if (lead == 0 || lead > 3 || text[0] == '0')
+    if (money_is_ambiguous(text))
         return lead;
-    while (text[size] == ',' && strspn(text + size + 1, DIGITS) == 3)
-        size += 4;
-    return size > lead + 4 || (text[size] == '.' && strspn(text + size + 1, DIGITS) != 0)
-               ? size
-               : lead;
+    for (size_t i = 0; i < sizeof separators / sizeof separators[0]; i++) {
+        const size_t size = grouped_size(text, separators[i]);
+
+        if (size > lead && text[size] != separators[i][0])
+            return size;
+    }
+    return lead;
 }
 
 bool money_parse(const char *text, const char *currency, int64_t *out_amount)
@@ -55,15 +79,20 @@ bool money_parse(const char *text, const char *currency, int64_t *out_amount)
     const size_t decimals = decimals_of(currency);
     const char *whole = text + (text[0] == '-');
     const size_t whole_size = whole_size_of(whole);
-    const char *part = whole + whole_size + (whole[whole_size] == '.');
+    const char point = whole[whole_size];
+    const char *part = whole + whole_size + (point == '.' || point == ',');
     const size_t part_size = strspn(part, DIGITS);
     size_t digits = decimals;
     int64_t amount = 0;
 
-    if (whole_size == 0 || part_size > decimals || part[part_size] != '\0')
+    if (whole_size == 0 || part_size > decimals || part[part_size] != '\0' ||
+        (point == ',' && money_is_ambiguous(text)))
+        return false;
+    /* "12." is a whole number, but "1,250." or "12," may have been cut short. */
+    if (point != '\0' && part_size == 0 && (point == ',' || whole_size > strspn(whole, DIGITS)))
         return false;
     for (size_t i = 0; i < whole_size; i++) {
-        if (whole[i] == ',')
+        if (whole[i] < '0' || whole[i] > '9')
             continue;
         if (++digits > DIGITS_MAX)
             return false;
@@ -73,15 +102,6 @@ bool money_parse(const char *text, const char *currency, int64_t *out_amount)
         amount = amount * 10 + (i < part_size ? part[i] - '0' : 0);
     *out_amount = whole == text ? amount : -amount;
     return true;
-}
-
-bool money_is_ambiguous(const char *text)
-{
-    const char *whole = text + (text[0] == '-');
-    const size_t lead = strspn(whole, DIGITS);
-
-    return lead >= 1 && lead <= 3 && whole[0] != '0' && whole[lead] == '.' &&
-           strlen(whole + lead + 1) == 3;
 }
 
 const char *money_format(int64_t amount, const char *currency, char out[MONEY_TEXT_SIZE])

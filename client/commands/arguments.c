@@ -48,13 +48,17 @@ bool arguments_amount(const struct options *options, const char *word, const cha
         return true;
     }
     point = strchr(money_format(125050, currency, example), '.');
-    if (point == NULL)
+    if (money_is_ambiguous(word))
         (void)snprintf(remedy, sizeof remedy,
-                       "use a whole number without commas, such as %s (%s has no decimals)",
-                       example, currency);
+                       "if you mean thousands, write %.*s%s without a separator",
+                       (int)strlen(word) - 4, word, word + strlen(word) - 3);
+    else if (point == NULL)
+        (void)snprintf(remedy, sizeof remedy,
+                       "use a whole number, such as %s (%s has no decimals)", example,
+                       currency);
     else
         (void)snprintf(remedy, sizeof remedy,
-                       "use at most %zu decimals and no commas, such as %s", strlen(point + 1),
+                       "use a number with at most %zu decimals, such as %s", strlen(point + 1),
                        example);
     report_error(options, remedy, "\"%s\" is not a valid amount", word);
     return false;

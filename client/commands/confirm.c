@@ -11,6 +11,7 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "client/commands/day_notes.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -134,11 +135,27 @@ bool confirm_withdraw(struct session *session, const char *date)
     return ask(options, subject, "Withdraw this count date?");
 }
 
+/* Check that nobody changed the rates while the question was waiting for its answer. */
+static bool has_same_rates(struct session *session, const char *date, const json_t *before)
+{
+    json_auto_t *day = session_look_up(session, "days.show", "date", date);
+    char rates[2][DAY_RATES_TEXT_SIZE];
+
+    if (day == NULL ||
+        strcmp(day_rates_text(before, rates[0]), day_rates_text(day, rates[1])) == 0)
+        return true;
+    report_error(session_options(session), "check the new rates, then run the command again",
+                 "someone has just changed the rates, so %s was not closed. It has %s.", date,
+                 rates[1]);
+    return false;
+}
+
 bool confirm_close(struct session *session, const char *date)
 {
     const struct options *options = session_options(session);
     json_auto_t *day = session_look_up(session, "days.show", "date", date);
     const json_t *chapters = json_object_get(day, "chapters");
+    char rates[DAY_RATES_TEXT_SIZE];
     char subject[SUBJECT_SIZE];
     const size_t missing = json_array_size(json_object_get(day, "missing"));
     size_t early = 0;
@@ -153,17 +170,18 @@ bool confirm_close(struct session *session, const char *date)
                        "counted. If HQ's clock was ahead, declare another count date.",
                        early, json_array_size(chapters) - 1,
                        words_plural(json_array_size(chapters) - 1, "chapter", "chapters"));
-    if (can_ask(options) && json_count(day, "lapses_waiting") != 0)
-        report_warning(options,
-                       "the count includes %" JSON_INTEGER_FORMAT
-                       " %s that had expired before the count date",
-                       json_count(day, "lapses_waiting"),
-                       json_plural(day, "lapses_waiting", "membership", "memberships"));
-    (void)snprintf(subject, sizeof subject,
-                   "%s has %" JSON_INTEGER_FORMAT
-                   " %s, and %zu %s no valid signed count. Closing makes the figures final.",
-                   date, json_count(day, "memberships"),
-                   json_plural(day, "memberships", "membership", "memberships"), missing,
-                   words_plural(missing, "chapter has", "chapters have"));
-    return !can_ask(options) || ask(options, subject, "Close this count date?");
+    if (!can_ask(options))
+        return true;
+    day_note_expired(options, chapters);
+    day_note_unknown(options, day);
+    (void)snprintf(
+        subject, sizeof subject,
+        "%s has %" JSON_INTEGER_FORMAT " %s, and %zu %s no valid signed count. It has %s. "
+        "Closing makes the figures and the rates final.",
+        date, json_count(day, "memberships"),
+        json_plural(day, "memberships", "membership", "memberships"), missing,
+        words_plural(missing, "chapter has", "chapters have"),
+        json_text(day, "currency")[0] == '\0' ? "no dues" : day_rates_text(day, rates));
+    return ask(options, subject, "Close this count date?") &&
+           has_same_rates(session, date, day);
 }

@@ -4,6 +4,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
+#include "proto/record.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -70,4 +71,29 @@ void day_note_expired(const struct options *options, const json_t *chapters)
                            : "");
         print_note(options, note);
     }
+}
+
+void day_note_unknown(const struct options *options, const json_t *day)
+{
+    const json_t *codes = json_object_get(day, "lapses_unknown");
+    char note[ORIGINS_MAX * (CODE_SIZE + 2) + NOTE_SIZE];
+    size_t used = 0;
+
+    for (size_t i = 0; i < json_array_size(codes) && i < ORIGINS_MAX; i++)
+        if (json_is_string(json_array_get(codes, i)))
+            used += (size_t)snprintf(note + used, sizeof note - used, "%s%.*s",
+                                     used == 0 ? "" : ", ", CODE_SIZE,
+                                     json_string_value(json_array_get(codes, i)));
+    (void)snprintf(note + used, sizeof note - used,
+                   ": it is not known whether the count includes expired memberships");
+    if (used != 0)
+        print_note(options, note);
+}
+
+void day_note_closed_twice(const struct options *options, const json_t *day)
+{
+    if (json_is_true(json_object_get(day, "closed_twice")))
+        print_note(options,
+                   "HQ signed two results for this date. These figures are from the first. "
+                   "Other nodes may show the second, so compare the figures with HQ.");
 }

@@ -20,5 +20,9 @@ const char *day_rates_text(const json_t *terms, char out[DAY_RATES_TEXT_SIZE]);
 void day_note_former_rates(const struct options *options, const json_t *day);
 /* Print one note for each chapter whose figures include expired memberships. */
 void day_note_expired(const struct options *options, const json_t *chapters);
+/* Name the chapters in "lapses_unknown", whose figures may include expired memberships. */
+void day_note_unknown(const struct options *options, const json_t *day);
+/* Print a note if HQ signed two results, which may differ in their figures or rates. */
+void day_note_closed_twice(const struct options *options, const json_t *day);
 
 #endif

@@ -141,8 +141,7 @@ static void print_heading(const struct options *options, const json_t *day)
                    json_plural(day, "organizations", "organization", "organizations"),
                    json_count(day, "affiliates"),
                    json_plural(day, "affiliates", "affiliate", "affiliates"));
-    if (json_is_true(json_object_get(day, "closed_twice")))
-        print_line("HQ signed two results for this date. These figures are from the first.");
+    day_note_closed_twice(options, day);
 }
 
 static void print_next_step(const struct options *options, const json_t *day)
@@ -176,6 +175,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
     if (options->form == OUTPUT_CSV) {
         day_note_former_rates(options, day);
         day_note_expired(options, chapters);
+        day_note_unknown(options, day);
         return table_print(table);
     }
     print_heading(options, day);
@@ -189,6 +189,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
             print_remarks(json_array_get(chapters, i), json_text(day, "date"));
     }
     day_note_expired(options, chapters);
+    day_note_unknown(options, day);
     for (size_t i = 0; i < json_array_size(missing); i++)
         if (whole || strcmp(state_of(day), "closed") == 0)
             print_missing(json_array_get(missing, i), day);
@@ -255,7 +256,9 @@ enum exit_code command_days_list(struct session *session, int argc, char **argv)
         if (json_text(day, "opened")[0] == '\0')
             (void)json_object_del(day, "memberships");
     }
-    return table_print_objects(options, columns, COUNT_OF(columns), days);
+    /* Scripts rely on the columns of the CSV form, so only people get the last column. */
+    return table_print_objects(options, columns,
+                               COUNT_OF(columns) - (options->form == OUTPUT_CSV), days);
 }
 
 enum exit_code command_days_show(struct session *session, int argc, char **argv)

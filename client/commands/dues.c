@@ -121,6 +121,8 @@ enum exit_code command_dues(struct session *session, int argc, char **argv)
                    size_of(json_count(dues, "total"), json_text(dues, "currency"), text),
                    json_text(dues, "currency"));
     day_note_expired(options, json_object_get(dues, "rows"));
+    day_note_unknown(options, dues);
     day_note_former_rates(options, dues);
+    day_note_closed_twice(options, dues);
     return code;
 }

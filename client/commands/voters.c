@@ -357,11 +357,12 @@ static json_t *quorum_of(const struct electorate *electorate, const json_t *day,
         if (json_text(chapter, "counted_by")[0] != '\0')
             expired += (uint32_t)json_count(chapter, "lapses_waiting");
     }
-    return json_pack("{sssIsIsosIsI}", "date", json_text(day, "date"), "individuals",
+    return json_pack("{sssIsIsosIsIsO?}", "date", json_text(day, "date"), "individuals",
                      json_count(day, "individuals"), "quorum",
                      (voters * share.numerator + share.denominator - 1) / share.denominator,
                      "without_roll", without, "voters", voters, "lapses_waiting",
-                     (json_int_t)expired);
+                     (json_int_t)expired, "lapses_unknown",
+                     json_object_get(day, "lapses_unknown"));
 }
 
 static json_t *rolls_in_doubt(const json_t *day)
@@ -391,6 +392,8 @@ static void print_quorum(const struct options *options, const struct electorate 
                                   : json_plural(result, "voters", "individual", "individuals"),
                json_text(result, "date"));
     day_note_expired(options, json_object_get(day, "chapters"));
+    day_note_unknown(options, day);
+    day_note_closed_twice(options, day);
     if (strcmp(json_text(day, "for"), "election") != 0)
         return;
     for (size_t i = 0; i < json_array_size(without); i++)
@@ -406,23 +409,6 @@ static void print_quorum(const struct options *options, const struct electorate 
                   "other chapters still have their rolls. At each chapter, chapterctl roll "
                   "export %s --for belenios reports the voters who would get no ballot.",
                   json_text(result, "date"));
-}
-
-/* The total is signed by HQ, but the details come from each chapter's tally. */
-static void warn_of_absent_tallies(const struct options *options, const json_t *day)
-{
-    const json_t *missing = json_object_get(day, "why_missing");
-
-    for (size_t i = 0; i < json_array_size(missing); i++) {
-        const char *code = json_text(json_array_get(missing, i), "chapter");
-
-        if (json_text(find_chapter(day, code), "counted_by")[0] == '\0')
-            report_warning(
-                options,
-                "this node does not have the figures of %s that HQ used, so it cannot "
-                "tell whether they include expired memberships",
-                code);
-    }
 }
 
 enum exit_code command_roll_quorum(struct session *session, int argc, char **argv)
@@ -456,6 +442,5 @@ enum exit_code command_roll_quorum(struct session *session, int argc, char **arg
         print_json(stdout, result);
     else
         print_quorum(options, &electorate, day, result);
-    warn_of_absent_tallies(options, day);
     return EXIT_OK;
 }

@@ -255,6 +255,18 @@ static void answer_currency(const json_t *args, struct http_answer *out)
                json_pack("{s:i}", "decimals", point == NULL ? 0 : (int)strlen(point + 1)));
 }
 
+/* Parse an amount as the CLI does. */
+static void answer_amount(const json_t *args, struct http_answer *out)
+{
+    const char *text = json_text(args, "text");
+    int64_t amount = 0;
+    const bool valid = money_parse(text, json_text(args, "currency"), &amount);
+
+    reply_json(out, 200,
+               json_pack("{s:o, s:b}", "amount", valid ? json_integer(amount) : json_null(),
+                         "ambiguous", money_is_ambiguous(text)));
+}
+
 static void answer_json(const struct visitor *visitor, struct reply *reply,
                         const struct http_request *request, struct http_answer *out)
 {
@@ -268,6 +280,8 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
         reply_error(out, 403, "you have read-only access", "");
     else if (call != NULL)
         answer_call(reply, call, args, out);
+    else if (strcmp(name, "amount") == 0)
+        answer_amount(args, out);
     else if (strcmp(name, "currency") == 0)
         answer_currency(args, out);
     else if (strcmp(name, "page") == 0)

@@ -4,11 +4,17 @@
 from browser import MISSING, Browser, start_driver
 from dated import Dated
 from days_test import equal, fill
-from federation import main
+from federation import HEARD, main, wait_until
 from page_server import page_of
 from skips import skip_all
 
 VOTE, JULY = "2031-06-28", "2031-07-01"
+
+
+def question(driver):
+    """Return the browser's dialog, or False if none is open."""
+    from selenium.webdriver.support.expected_conditions import alert_is_present
+    return alert_is_present()(driver)
 
 
 def test_corrections():
@@ -16,7 +22,9 @@ def test_corrections():
         fill(f.join("fr"), 20, expires="2031-06-30")
         f.hq.ctl("days", "declare", VOTE, "--for", "election")
         f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=1250")
+        fill(f.join("lu"), 1)
         f.agree()
+        f.nodes["lu"].stop()
         browser = Browser(driver, page)
         browser.press("Count dates")
         browser.press("Jun 28, 2031")
@@ -25,17 +33,27 @@ def test_corrections():
         browser.sees("h1", "Count dates")
         f.pass_to(JULY)
         equal(f.hq.json("days", "list")[0]["date"], JULY)
-        f.signed(JULY)
+        f.signed(JULY, missing=["lu"])
         browser.press("Jul 1, 2031")
         browser.sees(".expired", "includes 20 memberships that had expired")
+        browser.sees(".expired", "Chapter lu: it is not known whether")
         browser.press("Change the rates")
+        equal(browser.sees("#field-currency").get_property("value"), "EUR")
         browser.type("#field-currency", "iqd")
         browser.type("#field-individual", "25,000\n")
-        browser.sees("[role=alert]", "is not a valid amount")
-        browser.type("#field-individual", "25,000,000\n")
+        browser.sees("[role=alert]", "If you mean thousands")
+        browser.type("#field-individual", "25.000\n")
+        wait_until(lambda: question(driver), HEARD, "the question").dismiss()
+        browser.sees("[role=alert]", "Nothing was changed")
+        browser.type("#field-individual", "25.000.000\n")
         browser.sees(".dues", "25,000,000.000")
         browser.sees(".former-rates", "1,250.00")
         browser.fits("day-rates")
+        browser.press("Close this count date")
+        f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=5")
+        driver.switch_to.alert.accept()
+        browser.sees("[role=alert]", "has just changed the rates")
+        equal(f.hq.json("days", "show", JULY)["closed"], False)
         browser.press("Count dates")
         browser.sees("tr", "Rates changed")
         browser.is_well()

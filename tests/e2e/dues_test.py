@@ -3,11 +3,14 @@
 
 import json
 import os
+import pty
+import select
+import subprocess
 import uuid
 
 from dated import Dated
 from days_test import bytes_of, column, equal, fill, refused
-from federation import HEARD, check, main, wait_until
+from federation import HEARD, MENDED, check, main, wait_until
 
 VOTE, JULY = "2031-06-28", "2031-07-01"
 LARGE = 33000  # more rows than HQ reads for its own counts before it ends the turn
@@ -32,6 +35,45 @@ def dates(node):
     return {day["date"]: day["for"] for day in node.json("days", "list")}
 
 
+def confirm(node, words, answer, meanwhile=lambda: None):
+    """Answer a command's question on a terminal.  Return the exit code and the output."""
+    terminal, inside = pty.openpty()
+    seen = bytearray()
+
+    def shows(text):
+        if select.select([terminal], [], [], 0)[0]:
+            seen.extend(os.read(terminal, 65536))
+        return text in seen
+
+    with subprocess.Popen([os.path.join(node.bin, "chapterctl"), "-s", node.socket, *words],
+                          stdin=inside, stdout=inside, stderr=inside) as process:
+        try:
+            wait_until(lambda: shows(b"[y/N]"), HEARD, "the question")
+            meanwhile()
+        finally:
+            os.write(terminal, answer.encode() + b"\n")
+    os.write(inside, b"(end)")
+    wait_until(lambda: shows(b"(end)"), HEARD, "the output")
+    os.close(inside)
+    os.close(terminal)
+    return process.returncode, seen.decode()
+
+
+def restore_hq(f, backup):
+    f.hq.stop()
+    os.rename(f.hq.dir, f.hq.dir + ".lost")
+    f.daemon("restore", backup, "--dir", f.hq.dir)
+    f.hq.start()
+
+
+def recover_hq(f):
+    f.agree()
+    f.hq.stop()
+    f.daemon("recover", "--dir", f.hq.dir, stdin=f.recovery_key)
+    f.hq.start()
+    wait_until(lambda: f.hq.feeds()["hq"][0] == 2, MENDED, "HQ's next epoch")
+
+
 def test_withdrawing():
     with Dated() as f:
         hq, fr = f.hq, f.join("fr")
@@ -51,14 +93,28 @@ def test_withdrawing():
         f.agree()
         equal(dates(fr), {VOTE: "report"})
 
-        f.pass_to("2031-06-27")
-        hq.ctl("days", "withdraw", VOTE)
+        f.pass_to("2031-06-27 23:00")
+        equal(confirm(hq, ["days", "withdraw", VOTE], "n")[0], 1)
+        equal(confirm(hq, ["days", "withdraw", VOTE], "y")[0], 0)
         refused(hq, ["days", "declare", VOTE], "at least 7 days")
         f.pass_to(JULY)
         equal(f.signed(JULY)["rates"], None)
         equal(dates(hq), {JULY: None, "2031-08-01": None})
         refused(hq, ["days", "withdraw", JULY], "already begun")
         f.check_logs()
+
+
+def test_corrections_under_a_wrong_clock():
+    with Dated() as f:
+        hq = f.hq
+        f.join("fr")
+        hq.ctl("days", "declare", VOTE, *rates("EUR", "5"))
+        f.agree()
+        for days in (-30, 30):
+            f.set_wrong("hq", days * 86400)
+            refused(hq, ["days", "withdraw", VOTE], "cannot tell whether that date has begun")
+            day = hq.json("days", "declare", VOTE, *rates("EUR", str(100 + days)))
+            equal(day["former_rates"][-1]["until"][:10], "2031-06-20")
 
 
 def test_an_offline_chapter_forgets_the_rolls_of_withdrawn_dates():
@@ -105,7 +161,9 @@ def test_changing_rates():
         f.signed(VOTE)
         for _ in range(2):
             hq.ctl("days", "declare", VOTE, *rates("IDR", "25,000,000"))
-        hq.ctl("days", "close", VOTE)
+        code, text = confirm(hq, ["days", "close", VOTE], "y")
+        equal(code, 0)
+        has(text.partition("[y/N]")[0], "25000000.00 per individual")
         refused(hq, ["days", "declare", VOTE, *rates("EUR", "1")], "is closed")
         f.agree()
         day = fr.json("days", "show", VOTE)
@@ -115,13 +173,17 @@ def test_changing_rates():
         for words in (["days", "show", VOTE], ["dues", VOTE, "fr"]):
             has(fr.ctl(*words)[1], "HQ changed the rates on 2031-06-26", "1250.00 per individual")
         has(fr.ctl("dues", VOTE)[1], "HQ is owed 250000000.00 IDR")
-        equal(fr.ctl("--csv", "days", "list")[1].splitlines()[1].split(",")[-1], VOTE)
+        equal(fr.ctl("days", "list")[1].splitlines()[1].split()[-1], VOTE)
+        equal(fr.ctl("--csv", "days", "list")[1].splitlines()[1], VOTE + ",election,closed,10,")
 
         f.pass_to(JULY)
         f.signed(JULY)
         has(hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 15))[1], "there were no dues")
         refused(hq, ["days", "close", JULY], "too large")
-        hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 14))
+        code, text = confirm(hq, ["days", "close", JULY], "y",
+                             lambda: hq.ctl("days", "declare", JULY, *rates("JPY", "9" * 14)))
+        equal(code, 1)
+        has(text, "has just changed the rates")
         hq.ctl("days", "close", JULY)
         equal(hq.json("dues", JULY)["total"], 10 * int("9" * 14))
         f.check_logs()
@@ -154,6 +216,29 @@ def test_expired_members_are_reported():
             equal(node.json("days", "show", JULY)["lapses_waiting"], 22)
             equal(node.json("roll", "quorum", JULY, "50")["lapses_waiting"], 22)
         has(fr.ctl("roll", "export", JULY)[2], notes[0])
+
+
+def test_an_unknown_number_of_expired_members_is_not_zero():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        lu.ctl("tiers", "set", "expires=chapter")
+        fill(fr, 1)
+        fill(lu, 2, expires="2031-06-30")
+        hq.ctl("days", "declare", JULY, *rates("EUR", "10"))
+        f.agree()
+        lu.stop()
+        f.pass_to(JULY)
+        f.signed(JULY, missing=["lu"])
+        note = "lu: it is not known whether the count includes expired memberships"
+        has(confirm(hq, ["days", "close", JULY, "--without", "lu"], "y")[1].partition("[y/N]")[0],
+            note)
+        f.agree()
+        for words in (["days", "show", JULY], ["dues", JULY], ["dues", JULY, "lu"],
+                      ["roll", "quorum", JULY, "50"]):
+            has(fr.ctl(*words)[1], note)
+            has(fr.ctl("--csv", *words)[2], note)
+            equal(fr.json(*words)["lapses_unknown"], ["lu"])
+        equal(fr.json("dues", JULY, "fr")["lapses_unknown"], [])
 
 
 def test_hq_counts_large_chapters_in_several_turns():
@@ -228,11 +313,17 @@ def test_money():
         invalid(hq, income("1", "ERU"), "not a currency code")
         invalid(hq, ["days", "declare", JULY, *rates("YEN", "900")], "not a currency code")
         invalid(hq, ["days", "declare", JULY, *rates("EUR", "9" * 14)], "15 digits")
-        for amount, currency in (("25,000", "IDR"), ("25.000", "IDR"), ("25.000.000", "IDR"),
-                                 ("1,250", "KWD"), ("12,50", "EUR"), ("1.250,50", "EUR"),
-                                 ("25 000", "JPY"), ("2,50,000", "INR"), ("1,000,00", "EUR"),
-                                 ("0,100.5", "EUR"), ("1,250.", "EUR")):
+        for amount, currency in (("25,000", "IDR"), ("25.000", "IDR"), ("1,250", "KWD"),
+                                 ("2,50,000", "INR"), ("1,000,00", "EUR"), ("1.000.00", "EUR"),
+                                 ("0,100.5", "EUR"), ("1,250.", "EUR"), ("12,", "EUR"),
+                                 ("1 000.000,5", "EUR"), ("25 00", "JPY"), ("1,250.500", "EUR")):
             invalid(hq, income(amount, currency), "not a valid amount")
+        invalid(hq, income("-25.000", "IDR"), "write -25000 without")
+        for amount, cents in (("12,50", 1250), ("-1.250,5", -125050), ("1 250.50", 125050),
+                              ("25.000.000", 2500000000), ("25.000,00", 2500000), ("12.", 1200),
+                              ("25\u202f000\u202f000,00", 2500000000), ("25\u00a0000", 2500000)):
+            day = hq.json("days", "declare", JULY, *rates("IDR", amount))
+            equal(day["rates"]["individual"], cents)
         has(hq.ctl(*income("1.250", "KWD"))[2], "read as a decimal point")
         equal(hq.ctl(*income("25,000,000", "IDR"))[2], "")
         hq.ctl(*income("-1,250.50", "EUR", source="-5"))
@@ -256,17 +347,65 @@ def test_a_restored_hq_gets_its_corrections_back():
         hq.ctl("days", "withdraw", VOTE)
         hq.ctl("days", "declare", JULY, *rates("EUR", "12.50"))
         f.agree()
-        hq.stop()
-        os.rename(hq.dir, hq.dir + ".lost")
-        f.daemon("restore", backup, "--dir", hq.dir)
-        hq.start()
+        restore_hq(f, backup)
         wait_until(lambda: [(day["date"], day["rates"] and day["rates"]["individual"])
                             for day in hq.ask("days.list")["days"]] == [(JULY, 1250)],
                    HEARD, "the corrections")
+
+
+def test_large_rates_stay_final_after_a_restore_of_hq():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        fill(fr, 2)
+        backup = os.path.join(f.dir, "backup")
+        hq.ctl("days", "declare", VOTE, *rates("IDR", "99,000,000"))
+        f.agree()
+        f.pass_to(VOTE)
+        f.signed(VOTE)
+        hq.ctl("backup", backup)
+        hq.ctl("days", "declare", VOTE, *rates("IDR", "25,000,000"))
+        hq.ctl("days", "close", VOTE)
+        f.agree()
+        restore_hq(f, backup)
+        recover_hq(f)
+        f.agree()
+        refused(hq, ["days", "declare", VOTE, *rates("IDR", "99,000,000")], "is closed")
+        for node in (hq, fr):
+            dues = node.json("dues", VOTE)
+            equal((dues["total"], dues["closed_twice"]), (5000000000, False))
+
+
+def test_a_statement_mentions_a_second_result():
+    with Dated() as f:
+        hq, fr, lu = f.hq, f.join("fr"), f.join("lu")
+        fill(fr, 2)
+        backup = os.path.join(f.dir, "backup")
+        hq.ctl("days", "declare", VOTE, *rates("IDR", "99,000,000"))
+        f.agree()
+        f.pass_to(VOTE)
+        f.signed(VOTE)
+        f.agree()
+        hq.ctl("backup", backup)
+        lu.stop()
+        hq.ctl("days", "declare", VOTE, *rates("IDR", "25,000,000"))
+        hq.ctl("days", "close", VOTE)
+        f.agree()
+        fr.stop()
+        restore_hq(f, backup)
+        lu.start()
+        recover_hq(f)
+        f.pass_to(VOTE + " 00:30")  # HQ stops waiting for an earlier result
+        hq.ctl("days", "close", VOTE)
+        fr.start()
+        wait_until(lambda: fr.json("dues", VOTE)["closed_twice"], MENDED, "the second result")
+        has(fr.ctl("dues", VOTE, "fr")[1], "HQ is owed 50000000.00 IDR", "HQ signed two results")
 
 
 if __name__ == "__main__":
     main(test_withdrawing, test_an_offline_chapter_forgets_the_rolls_of_withdrawn_dates,
          test_changing_rates, test_expired_members_are_reported, test_voters_and_quorum,
          test_hq_counts_large_chapters_in_several_turns, test_money,
-         test_a_restored_hq_gets_its_corrections_back)
+         test_a_restored_hq_gets_its_corrections_back, test_corrections_under_a_wrong_clock,
+         test_an_unknown_number_of_expired_members_is_not_zero,
+         test_large_rates_stay_final_after_a_restore_of_hq,
+         test_a_statement_mentions_a_second_result)

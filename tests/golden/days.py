@@ -14,7 +14,7 @@ BEFORE = [
     ("days-declare", "hq", ["days", "declare", JULY, *RATES], 0),
     ("days-declare-json", "hq", ["--json", "days", "declare", VOTE, "--for", "election"], 0),
     ("days-declare-soon", "hq", ["days", "declare", "2031-06-22"], 1),
-    ("days-declare-rate", "hq", ["days", "declare", JULY, "--rate", "individual=12,50"], 2),
+    ("days-declare-rate", "hq", ["days", "declare", JULY, "--rate", "individual=12,500"], 2),
     ("days-declare-not-hq", "fr", ["days", "declare", JULY], 1),
     ("days-declare-currency", "hq",
      ["days", "declare", JULY, "--currency", "YEN", "--rate", "individual=900"], 2),

@@ -35,15 +35,19 @@ function drawTallies(day, nameOf) {
     ], [...absent, ...day.chapters].sort((a, b) => lacks(b) - lacks(a)))];
 }
 
-function drawExpired(day) {
-    const rows = day.chapters.filter((row) => row.counted_by && row.lapses_waiting > 0);
+function drawExpired(day, nameOf) {
+    const notes = day.chapters.filter((row) => row.counted_by && row.lapses_waiting > 0).map((row) => fill(
+        n_("{name}: the count includes {count} membership that had expired before the count date.",
+           "{name}: the count includes {count} memberships that had expired before the count date.",
+           row.lapses_waiting),
+        { name: row.name || row.chapter, count: number(row.lapses_waiting) }));
 
-    return rows.length > 0 && el("ul", { class: "alarms expired" }, rows.map((row) =>
-        el("li", { class: "warning" }, el("p", {}, fill(
-            n_("{name}: the count includes {count} membership that had expired before the count date.",
-               "{name}: the count includes {count} memberships that had expired before the count date.",
-               row.lapses_waiting),
-            { name: row.name || row.chapter, count: number(row.lapses_waiting) })))));
+    if (day.lapses_unknown?.length > 0) {
+        notes.push(fill(_("{names}: it is not known whether the count includes expired memberships."),
+                        { names: day.lapses_unknown.map(nameOf).join(", ") }));
+    }
+    return notes.length > 0 && el("ul", { class: "alarms expired" },
+                                  notes.map((note) => el("li", { class: "warning" }, el("p", {}, note))));
 }
 
 function drawWithdrawal(day) {
@@ -80,6 +84,8 @@ async function drawFormerRates(day) {
     return el("ul", { class: "former-rates" }, await Promise.all([...day.former_rates].reverse().map(describe)));
 }
 
+const ratesOf = (day) => JSON.stringify([day.currency, day.rates]);
+
 function drawClosing(day, nameOf, redraw) {
     const without = day.missing.length > 0 &&
         fillText(_("The count made by headquarters will be used for: {names}."),
@@ -88,6 +94,11 @@ function drawClosing(day, nameOf, redraw) {
     return el("div", { class: "tools" }, action(_("Close this count date"), async () => {
         if (confirm([_("Once a count date is closed, its figures can never be changed."
           + " Close it?"), without || ""].join("\n"))) {
+            if (ratesOf(await ask("days.show", { date: day.date })) !== ratesOf(day)) {
+                await redraw();
+                throw new Error(_("Someone has just changed the rates, so the count date was not closed."
+                  + " Check the new rates."));
+            }
             await ask("days.close", { date: day.date, without: without ? day.missing : undefined });
             await redraw();
         }
@@ -142,13 +153,14 @@ export async function showDay(main, page, when) {
         const day = await ask("days.show", { date: when });
 
         ratesForm.hidden = day.closed;
+        ratesForm.querySelector("#field-currency").defaultValue = day.currency ?? "";
         update(shown,
                el("div", { class: "apart" },
                   el("div", {}, el("h1", {}, date(day.date)),
                      el("p", { class: "tools" }, markDay(day), el("span", { class: "detail" }, purposeOf(day)))),
                   day.opened && figures([_("Members"), day.memberships],
                                         [_("Organizations"), day.organizations])),
-               drawExpired(day),
+               drawExpired(day, nameOf),
                mayChange && day.opened && !day.closed && drawClosing(day, nameOf, redraw),
                mayChange && !day.opened && (day.for || !day.date.endsWith("-01")) && drawWithdrawal(day),
                day.closed && drawCertificate(day, page),

@@ -24,36 +24,35 @@ export function markDay(day) {
         : mark("warn", fill(_("Missing: {count}"), { count: number(day.missing.length) }));
 }
 
-/* Convert "12.50", "12,50" or "25,000,000" to the smallest unit, without rounding.  Refuse
- * "1,250", in which the comma could separate either thousands or decimals. */
-function readAmount(text, decimals) {
-    const grouped = /^-?[1-9]\d{0,2}((,\d{3}){2,}|(,\d{3})+\.\d+)$/.test(text);
-    const plain = grouped ? text.replaceAll(",", "") : text;
-    const [, whole, part = ""] = plain.match(/^(-?\d{1,15})(?:[.,](\d+))?$/) ?? [];
+/* Convert a typed amount to the currency's smallest unit. */
+async function readAmount(text, currency) {
+    const { amount, ambiguous } = await ask("amount", { text, currency });
 
-    if (whole === undefined || part.length > decimals || /^-?[1-9]\d{0,2},\d{3}$/.test(text)) {
-        throw new Error(fillText(_("{text} is not a valid amount. Write it like this: {example}"),
-                                 { text, example: (1250).toFixed(decimals) }));
+    if (amount === null) {
+        const { decimals } = await ask("currency", { currency });
+        const example = ambiguous ? text.replace(/[.,]/, "") : (1250).toFixed(decimals);
+
+        throw new Error(fillText(ambiguous
+            ? _("{text} is not a valid amount. If you mean thousands, write {example}.")
+            : _("{text} is not a valid amount. Write it like this: {example}"), { text, example }));
     }
-    return Number(whole + part.padEnd(decimals, "0"));
+    if (ambiguous && !confirm(fillText(_("The point in {text} will be read as a decimal point, not as a"
+      + " thousands separator. Continue?"), { text }))) {
+        throw new Error(_("Nothing was changed. Correct the amount and try again."));
+    }
+    return amount;
 }
-
-/* In a currency with three decimals, ask whether "1.250" was meant as 1250. */
-const isMeant = (text) => !/^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ||
-    confirm(fillText(_("The point in {text} will be read as a decimal point, not as a thousands"
-      + " separator. Continue?"), { text }));
 
 /* Declare a count date, or change one, from the values of a form. */
 export async function declare({ date: day, purpose, currency: typed, ...amounts }) {
     const currency = typed?.toUpperCase();
-    const { decimals } = await ask("currency", { currency });
-    const rates = Object.entries(amounts).map(([kind, text]) => [kind, readAmount(text, decimals)]);
+    let rates;
 
-    if (Object.values(amounts).every(isMeant)) {
-        await ask("days.declare", { date: day, purpose, currency,
-                                    rates: rates.length > 0 ? Object.fromEntries(rates) : undefined });
-        location.hash = `#/day/${day}`;
+    for (const [kind, text] of Object.entries(amounts)) {
+        rates = { ...rates, [kind]: await readAmount(text, currency) };
     }
+    await ask("days.declare", { date: day, purpose, currency, rates });
+    location.hash = `#/day/${day}`;
 }
 
 export const rateFields = () => [

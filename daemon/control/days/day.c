@@ -41,6 +41,25 @@ uint64_t day_expired(const struct tally_record *record)
     return record->waiting < counted ? record->waiting : counted;
 }
 
+bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot slot)
+{
+    return ledger_is_hqs(slot) && record->waiting == 0 && kinds_sum(record->tally.active) != 0;
+}
+
+void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
+                              const bool unknown[ORIGINS_MAX])
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < day->result.count; i++)
+        count += unknown[i];
+    mp_write_text(writer, "lapses_unknown");
+    mp_write_array(writer, count);
+    for (size_t i = 0; i < day->result.count; i++)
+        if (unknown[i])
+            mp_write_text(writer, day->tallies[i].code);
+}
+
 enum status day_await_ledger(struct request *request)
 {
     struct node *node = request->node;
@@ -265,7 +284,8 @@ struct sum {
     uint64_t active[KINDS];
     size_t lines; /* chapters that have figures */
     size_t missing;
-    uint64_t waiting; /* counted members whose membership had expired */
+    uint64_t waiting;          /* counted members whose membership had expired */
+    bool unknown[ORIGINS_MAX]; /* `waiting` may lack members of this chapter */
     const char *problems[ORIGINS_MAX];
 };
 
@@ -281,6 +301,8 @@ static enum status add_up(struct node *node, const struct day *day, struct sum *
         out->problems[i] = problem_of(node, day, &line);
         out->missing += out->problems[i] != NULL;
         out->waiting += line.held ? day_expired(&line.entry.record) : 0;
+        out->unknown[i] =
+            line.held ? day_expired_is_unknown(&line.entry.record, line.slot) : day->closed;
         out->lines += line.held || line.has_own;
         for (int kind = 0; kind < KINDS && line.held; kind++)
             out->active[kind] += line.entry.record.tally.active[kind];
@@ -333,6 +355,7 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     write_text(writer, "for", day_purpose_name(terms->purpose));
     day_write_former_rates(writer, &held->day);
     mp_write_key_uint(writer, "individuals", sum->active[KIND_INDIVIDUAL - 1]);
+    day_write_lapses_unknown(writer, &held->day, sum->unknown);
     mp_write_key_uint(writer, "lapses_waiting", sum->waiting);
     mp_write_key_bool(writer, "large_rates", day_rates_are_large(terms));
     mp_write_key_uint(writer, "memberships", sum->active[0] + sum->active[1] + sum->active[2]);

@@ -28,6 +28,12 @@ enum status day_answer(struct request *request, enum status status,
 /* Return how many counted memberships had expired.  A chapter could claim any number, so limit
  * it to the members counted. */
 uint64_t day_expired(const struct tally_record *record);
+/* Check whether a result of 0 from day_expired() proves nothing.  HQ's own count has no number
+ * if the chapter keeps the expiry dates private, or if HQ runs an older version. */
+bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot slot);
+/* Write the key "lapses_unknown", with the code of each participant whose index is set. */
+void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
+                              const bool unknown[ORIGINS_MAX]);
 /* Write the key "former_rates". */
 void day_write_former_rates(struct mp_writer *writer, const struct day *day);
 void day_write_date(struct mp_writer *writer, const char *key, int32_t date);

@@ -147,6 +147,9 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     struct ledger_day held;
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
+    bool unknown[ORIGINS_MAX] = { false };
+    struct ledger_entry entry;
+    enum ledger_slot slot;
     int64_t total = 0;
     size_t rows = 0;
     enum status status = day_of_request(request, DAY_CLOSED, &held);
@@ -156,22 +159,26 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     if (terms->currency[0] == '\0')
         return request_error(request, NOT_FOUND, "chapterctl help days declare",
                              "HQ declared no dues rates for that count date");
-    for (size_t i = 0; i < day->result.count; i++)
-        rows += is_billed(request, day->tallies[i].code);
+    for (size_t i = 0; i < day->result.count; i++) {
+        if (!is_billed(request, day->tallies[i].code))
+            continue;
+        rows++;
+        unknown[i] = ledger_get_counting(request->node, day, i, &entry, &slot) == OK &&
+                     day_expired_is_unknown(&entry.record, slot);
+    }
     if (rows == 0 && ARGUMENT(request, chapter)->given)
         return request_error(
             request, NOT_FOUND, "run the command without a chapter to see all dues",
             "there are no dues for %s on that count date", ARGUMENT(request, chapter)->code);
     const size_t map = mp_map_begin(writer);
+    mp_write_key_bool(writer, "closed_twice", held.closed_twice);
     mp_write_key_text(writer, "currency", terms->currency);
     day_write_date(writer, "date", terms->date);
     day_write_former_rates(writer, day);
+    day_write_lapses_unknown(writer, day, unknown);
     mp_write_text(writer, "rows");
     mp_write_array(writer, rows);
     for (size_t i = 0; i < day->result.count; i++) {
-        struct ledger_entry entry;
-        enum ledger_slot slot;
-
         if (!is_billed(request, day->tallies[i].code))
             continue;
         if ((status = ledger_get_counting(request->node, day, i, &entry, &slot)) != OK)

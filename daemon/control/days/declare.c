@@ -7,7 +7,6 @@
 #include "daemon/days/days.h"
 #include "daemon/days/ledger.h"
 #include "daemon/days/result.h"
-#include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
@@ -147,11 +146,12 @@ static enum status check_date(struct request *request, const struct ledger_day *
 
 /* Replace the terms, and record the rates that chapters may have relied on.  If the change is
  * late, they may also have relied on there being no dues. */
-static void set_terms(struct day *day, const struct day_terms *terms, bool late)
+static void set_terms(struct node *node, struct day *day, const struct day_terms *terms,
+                      bool late)
 {
     if (!day_rates_equal(&day->result.terms, terms) &&
         (late || day->result.terms.currency[0] != '\0'))
-        day_keep_rates(day, clock_wall_s());
+        day_keep_rates(day, today_stamp_s(node));
     day->result.terms = *terms;
 }
 
@@ -176,7 +176,7 @@ enum status control_days_declare(struct request *request, struct mp_writer *writ
     late = terms.date < today + DAY_NOTICE_DAYS;
     if (late && (status = check_late(request, &held, &terms, today + DAY_NOTICE_DAYS)) != OK)
         return status;
-    set_terms(&held.day, &terms, late);
+    set_terms(request->node, &held.day, &terms, late);
     held.day.withdrawn = false;
     return day_answer(request, result_declare(request->node, &held.day), writer);
 }
@@ -212,7 +212,7 @@ enum status control_days_withdraw(struct request *request, struct mp_writer *wri
                              "nothing is declared for %s. The first of each month is always a "
                              "count date.",
                              text);
-    set_terms(&held.day, &none, false);
+    set_terms(request->node, &held.day, &none, false);
     held.day.withdrawn = true;
     if ((status = result_declare(request->node, &held.day)) != OK)
         return day_answer(request, status, writer);
