@@ -44,12 +44,19 @@ static size_t count_of(const char *text, const char *part)
     return count;
 }
 
+/* Advance both clocks, because a wall clock that stands still is logged as wrong. */
+static void pass_time(int64_t ms)
+{
+    monotonic_ms += ms;
+    wall_ms += ms;
+}
+
 /* As when its link came or went. */
 static void set_up(struct hq *hq, const char *code, bool up, int64_t after_ms)
 {
     const uint32_t peer = feeds_find_peer(hq->node, peer_of(hq, code, up)->code);
 
-    monotonic_ms += after_ms;
+    pass_time(after_ms);
     hq->node->links->contacts[peer].changed_ms = monotonic_ms;
     hq->node->links->contacts[peer].reason = LINKS_SILENT;
     hq->node->links->changes++;
@@ -66,7 +73,7 @@ static void test_each_fact_once(void **state)
     set_up(hq, "fr", true, 2000);
     set_up(hq, "fr", false, 60000);
     for (int i = 0; i < 100; i++) {
-        monotonic_ms += 10000;
+        pass_time(10000);
         turns(hq, 1);
     }
     set_up(hq, "fr", true, 0);
@@ -96,7 +103,7 @@ static void test_a_peer_that_flaps_is_summed_up(void **state)
     listen_begin();
     set_up(hq, "fr", true, 5000);
     for (int i = 0; i < 70; i++) {
-        monotonic_ms += 10000;
+        pass_time(10000);
         turns(hq, 1);
     }
     set_up(hq, "fr", false, 0);
@@ -123,12 +130,12 @@ static void test_who_does_not_answer(void **state)
                            .address = "127.0.0.1:7440" };
     listen_begin();
     for (int i = 0; i < 360; i++) {
-        monotonic_ms += 10000;
+        pass_time(10000);
         turns(hq, 1);
     }
     link->denied = true;
     for (int i = 0; i < 20; i++) {
-        monotonic_ms += 10000;
+        pass_time(10000);
         turns(hq, 1);
     }
     text = listen_end();
