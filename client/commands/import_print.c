@@ -76,8 +76,8 @@ static void print_hidden_notices(const struct import_print *print)
                 print->codes[i].count - NOTICES_MAX, print->codes[i].code);
 }
 
-/* Print all notices, or only the warnings, as a list under key.  Every row may have a notice, so
- * the notices are streamed rather than collected in memory. */
+/* Print all notices, or only the warnings, as a list under key.  Every row may have a notice,
+ * so the notices are streamed rather than collected in memory. */
 static void print_notice_list(struct import *import, const char *key, bool warnings)
 {
     const char *before = "";
