@@ -134,11 +134,13 @@ static bool all_current(int index)
 static bool is_about_to_sign(int index)
 {
     struct node *node = world.nodes[index].node;
+    const char *error;
+    const char *remedy;
     bool waits;
 
     world.active = index;
-    waits = (node->day_start->last < node->calendar->newest || day_start_is_due(node)) &&
-            days_await_surplus(node);
+    waits = (node->day_start->last < node->calendar->newest && days_await_surplus(node)) ||
+            (day_start_is_due(node) && signing_ready(node, &error, &remedy) == OK);
     store_abort(&node->turn->txn);
     return waits;
 }
