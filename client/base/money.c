@@ -34,7 +34,7 @@ bool money_currency(const char *text, char out[MONEY_CURRENCY_SIZE])
     return true;
 }
 
-/* Return the size of the digits at the start of text, including separators between thousands. */
+/* Return the size of the leading digits, including separators between thousands. */
 static size_t grouped_size(const char *text, const char *separator)
 {
     const size_t gap = strlen(separator);
