@@ -142,7 +142,7 @@
       "address or external id later, use members add --again.\n"                               \
       "\n"                                                                                     \
       "The exit code is 4 until every node has confirmed the erasure. Run the command\n"       \
-      "again to see which nodes have confirmed.\n"                                             \
+      "again to see which nodes have confirmed, and what remains of the person.\n"             \
       "\n"                                                                                     \
       "  --wait S  wait up to S seconds for every node to confirm\n"                           \
       "\n"                                                                                     \

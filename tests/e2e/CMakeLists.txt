@@ -54,7 +54,8 @@ endfunction()
 
 # These tests mostly wait for the daemons' timers, so more of them can run at once.
 e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test doctor_test_slow
-    epoch_test epoch_test_slow erase_test erase_test_slow explain_test explain_test_slow feeds_test
+    epoch_test epoch_test_slow erase_test erase_test_slow erase_reach_test
+    explain_test explain_test_slow feeds_test
     idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
     silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
     unreachable_test watchdog_test)

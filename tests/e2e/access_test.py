@@ -59,6 +59,8 @@ def test_everything_about_a_member():
         fr.ask("members.apply", ops=[put(her, city="Lyon")], **{"import": number})
         fr.ctl("offices", "add", "seat=treasurer", "holder=MARTIN, Odile")
         fr.ctl("offices", "add", "seat=chair", "holder=Someone Else")
+        fr.ctl("offices", "add", "seat=auditor", "holder=X", "appointed_by=Odile Martin")
+        fr.ctl("web", "invite", "Odile Quennevat", "--origin", "https://members.example.org")
         hq.ctl("funding", "add", "source=Odile Quennevat", "year=2031", "amount=5", "currency=EUR")
         fr.ask("review.add", ops=[
             {"fields": {"name": "O. M.", "email": "OLD@example.org"}, "reason": "unsure"},
@@ -81,6 +83,7 @@ def test_everything_about_a_member():
             "email": ("old@example.org", "new@example.org"), "shoe": (None, "\x1b[2J")})
         equal(added["op"], "add")
         equal([office["seat"] for office in report["offices"]], ["treasurer"])
+        equal({x["kind"] for x in report["other"]} - {"income"}, {"appointment", "web_link"})
         equal([roll["date"] for roll in report["rolls"]], [JULY])
         equal([(x["fields"]["name"], x["matched_by"]) for x in report["reviews"]],
               [("O. M.", "email")])

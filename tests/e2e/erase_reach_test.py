@@ -11,6 +11,7 @@ import skips
 from dated import Dated
 from erase_test import files_hold
 from federation import BIN, CLEARED, MENDED, check, main, wait_until
+from lapse_test import go_offline
 
 CANARY = {"name": "Odile Quennevat", "email": "quennevat@example.org", "notes": "of Quennevat"}
 ELECTION = "2031-06-28"
@@ -283,6 +284,32 @@ def test_she_came_back_and_a_feed_is_full():
         check(not holders(f, first, second, third), holders(f, first, second, third))
 
 
+def test_the_former_chapter_is_revoked():
+    with Dated() as f:
+        hq, fr = f.hq, f.join("fr")
+        f.agree()
+        second = transfer(fr, hq, fr.add(**CANARY)["id"])
+        fr.stop()
+        hq.ctl("chapters", "revoke", "fr")
+        result = when_done(hq, second)
+        (former,) = remains(result, "former_chapter")
+        check(not result["clean"] and "revoked" in former["text"], result)
+
+
+def test_a_provisional_lapse_is_erased():
+    with Dated() as f:
+        fr = f.join("fr")
+        member = fr.add(expires="2031-06-25", **CANARY)["id"]
+        go_offline(f)
+        f.set_wrong("fr", 30 * 86400)
+        fr.add(name="Makes The Node Count")
+        other = fr.json("members", "history", member)["other"]
+        check([x["kind"] for x in other] == ["provisional"], other)
+        report(fr, member)
+        fr.ctl("compact")
+        check(not files_hold(fr, b"provisional." + member.encode()), "the note is left")
+
+
 def test_the_former_history_has_expired():
     """The former chapter still erases the id, and says that it cannot check its offices."""
     with Dated() as f:
@@ -349,5 +376,6 @@ def test_an_erasure_by_an_older_version():
 if __name__ == "__main__":
     main(test_a_chapter_is_restored, test_hq_is_restored_alone, test_a_chain_of_transfers,
          test_what_remains, test_a_secretary_is_erased, test_she_came_back_and_a_feed_is_full,
+         test_the_former_chapter_is_revoked, test_a_provisional_lapse_is_erased,
          test_the_former_history_has_expired, test_a_former_chapter_of_an_older_version,
          test_an_erasure_by_an_older_version)
