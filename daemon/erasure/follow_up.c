@@ -21,9 +21,8 @@
 #include <string.h>
 
 #define PASS_SPACING_MS 1000
-#define READS_PER_MS                                                                           \
-    2                 /* the spacing grows with the records, so that passes stay a small load */
-#define SLICE_IDS 512 /* ids read per turn */
+#define READS_PER_MS 2 /* the spacing grows by 1 ms for this many records */
+#define SLICE_IDS 512  /* ids read per turn */
 
 /* --- the steps, which return AGAIN if they must wait -------------------------------------- */
 

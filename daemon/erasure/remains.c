@@ -365,14 +365,14 @@ static bool is_enrolled(const struct node *node, const char *code)
     return place != NULL && place->entry.state == CHAPTER_ENROLLED;
 }
 
-/* How far the erasure has got at the chapter to which a former chapter transferred the person. */
+/* How far the erasure has got at the chapter that received the person from a former one. */
 enum reach {
     REACH_RECORDED, /* its feed has the erasure record, on which the former chapter acts */
     REACH_AWAITED,  /* it will write that record by itself */
     REACH_STOPPED   /* it will not, until an operator acts */
 };
 
-/* Only what happens by itself is awaited.  Anything else is an exception of a finished erasure. */
+/* Await only what happens by itself.  Report anything else as an exception. */
 static enum reach add_unerased(const struct search *search, const struct trail_stop *former,
                                enum reach later)
 {

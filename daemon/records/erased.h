@@ -83,7 +83,7 @@ const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
                         char out[META_NAME_SIZE]);
 enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE],
                              const char *date) MUST_CHECK;
-/* Check whether the erased member ever had this name, in any word order and with any accents. */
+/* Check whether the erased member ever had this name, ignoring word order and accents. */
 enum status erased_had_name(struct node *node, const uint8_t record[ID_SIZE], struct slice name,
                             bool *out_had) MUST_CHECK;
 /* Record that the change `seq` removes an office, if `name` in it is an erased member's. */
