@@ -45,6 +45,11 @@ void daily_turn(struct node *node)
     int64_t pause;
     int32_t today;
 
+    /* A machine whose clock NTP has just set may be switched off again within the hour. */
+    if (node->daily->steps != today_steps(node) && today_trusted(node) != 0) {
+        node->daily->steps = today_steps(node);
+        node->daily->at_ms = now;
+    }
     if (now < node->daily->at_ms)
         return;
     if ((today = today_trusted(node)) == 0) {

@@ -14,6 +14,7 @@ struct node;
 
 struct daily {
     int64_t at_ms;
+    unsigned steps; /* today_steps() when the clock was last trusted */
 };
 
 void daily_turn(struct node *node);

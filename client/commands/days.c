@@ -185,9 +185,9 @@ static enum exit_code print_day(const struct options *options, const json_t *day
         code = table_print(table);
         if (options->verbose)
             table_explain(table);
-        for (size_t i = 0; i < json_array_size(chapters); i++)
-            print_remarks(json_array_get(chapters, i), json_text(day, "date"));
     }
+    for (size_t i = 0; i < json_array_size(chapters); i++)
+        print_remarks(json_array_get(chapters, i), json_text(day, "date"));
     day_note_expired(options, chapters);
     day_note_unknown(options, day);
     for (size_t i = 0; i < json_array_size(missing); i++)

@@ -100,6 +100,7 @@ static enum status find_moment(struct node *node, struct tally *tally)
     const uint64_t day_start = (uint64_t)date_midnight(tally->date);
     const uint64_t recovered = draft_recovered_s(node);
     struct moment_search search = { .tally = tally, .undone_from = INT32_MAX };
+    const uint64_t edited = day_start_edited_s(node);
     uint64_t pruned = 0;
     const enum status status = store_get_meta_uint(&node->turn->txn, META_PRUNED_EDIT, &pruned);
 
@@ -108,6 +109,9 @@ static enum status find_moment(struct node *node, struct tally *tally)
     tally->at = recovered > day_start ? recovered : day_start;
     if (pruned > tally->at)
         tally->at = pruned;
+    /* A clock that was behind gave that change a timestamp before midnight. */
+    if (edited > day_start + CLOCK_BEHIND_S && edited > tally->at)
+        tally->at = edited;
     return store_scan_history(&node->turn->txn, UINT64_MAX, note_change, &search);
 }
 
@@ -137,6 +141,7 @@ static enum status add_roll(struct node *node, struct tally_record *record)
 enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64_t at_most_s,
                        bool provisional)
 {
+    char text[DATE_TEXT_SIZE];
     char name[META_NAME_SIZE];
     struct tally_record record;
     struct mp_writer *writer;
@@ -152,6 +157,12 @@ enum status draft_make(struct node *node, int32_t date, uint64_t waiting, uint64
         record.tally.at = at_most_s;
     if (clock_is_before(date))
         record.tally.at = 0;
+    if (record.tally.at >= (uint64_t)date_midnight(date) + CLOCK_BEHIND_S)
+        log_event(
+            LOG_WARNING,
+            "event=count_was_late date=%s remedy=\"check this computer's clock; the count "
+            "may include changes that were made after the count date began\"",
+            date_format(date, text));
     record.waiting = waiting;
     if ((provisional && (status = early_note_count(node, date)) != OK) ||
         (status = add_roll(node, &record)) != OK)

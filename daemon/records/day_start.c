@@ -237,7 +237,18 @@ bool day_start_holds_lapses(struct node *node, int32_t date)
 
 bool day_start_holds(struct node *node)
 {
-    return day_start_holds_lapses(node, DATE_MAX) && !BUG(CHANGED_BEFORE_COUNT);
+    if (day_start_holds_lapses(node, DATE_MAX))
+        return !BUG(CHANGED_BEFORE_COUNT);
+    node->day_start->edited_ms = clock_boot_ms();
+    return false;
+}
+
+uint64_t day_start_edited_s(struct node *node)
+{
+    const uint64_t now_s = today_is_outvoted(node) ? today_stamp_s(node) : clock_wall_s();
+    const uint64_t ago_s = (uint64_t)(clock_boot_ms() - node->day_start->edited_ms) / 1000;
+
+    return node->day_start->edited_ms != 0 && now_s > ago_s ? now_s - ago_s : 0;
 }
 
 /* R23.9 */

@@ -24,6 +24,7 @@ struct day_start {
     bool counting;
     /* These times use clock_boot_ms(), which keeps running while the machine sleeps. */
     int64_t drained_ms; /* when the incoming queue was last empty */
+    int64_t edited_ms;  /* when a member was last allowed to change; 0: not in this run */
     struct {
         int64_t at_ms; /* the earliest time at which it can have arrived; 0: never */
         uint64_t epoch, seq;
@@ -56,6 +57,9 @@ int32_t day_start_uncounted(struct node *node);
 /* Check whether a change to one of this chapter's members must wait for a count. If so, request
  * the count. The caller must try again in a later turn. */
 bool day_start_holds(struct node *node);
+/* Return when a member was last allowed to change, or 0 if none was since the daemon started.
+ * Unlike the change's timestamp, this time follows a later correction of the clock. */
+uint64_t day_start_edited_s(struct node *node);
 /* Return the date before which memberships may lapse. This is today, or an earlier date if the
  * clock is in doubt or HQ has yet to open a count date. */
 int32_t day_start_lapse_date(struct node *node, int32_t today);

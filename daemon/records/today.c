@@ -103,6 +103,7 @@ static int64_t read_clock(struct node *node)
     if (llabs(wall_ms - boot_ms - today->offset_ms) > STEP_MS) {
         today->offset_ms = wall_ms - boot_ms;
         today->changed_ms = boot_ms;
+        today->steps++;
         today->confirmed = false;
         for (size_t i = 0; i < ORIGINS_MAX; i++)
             today->peers[i].known = false;
@@ -110,6 +111,12 @@ static int64_t read_clock(struct node *node)
         ask_after(node, 0);
     }
     return wall_ms;
+}
+
+unsigned today_steps(struct node *node)
+{
+    (void)read_clock(node);
+    return node->today->steps;
 }
 
 uint32_t today_stated(void)
@@ -267,12 +274,25 @@ bool today_is_pending(struct node *node)
 {
     const enum today_doubt doubt = today_doubt(node);
     const int64_t waited_ms = clock_boot_ms() - node->today->changed_ms;
+    const bool disputed = node->today->dissent != 0;
 
-    if (doubt == TODAY_UNCONFIRMED)
-        return waited_ms < ANYONE_WAIT_MS;
-    return waited_ms < PEERS_WAIT_MS &&
-           (doubt == TODAY_DISPUTED || (doubt == TODAY_BEHIND && !is_lone_hq(node)) ||
-            (doubt == TODAY_TRUSTED && node->today->dissent != 0));
+    if (waited_ms >= (doubt == TODAY_UNCONFIRMED ? ANYONE_WAIT_MS : PEERS_WAIT_MS))
+        return false;
+    switch (doubt) {
+    case TODAY_UNCONFIRMED:
+    case TODAY_DISPUTED:
+        return true;
+    case TODAY_TRUSTED:
+        return disputed;
+    case TODAY_JUMPED: /* NTP steps a clock without a battery after every start */
+        return !disputed && !is_lone_hq(node);
+    case TODAY_BEHIND:
+        return !is_lone_hq(node);
+    case TODAY_UNSET:
+    case TODAY_FAR_AHEAD:
+        break;
+    }
+    return false;
 }
 
 bool today_is_confirmed(const struct node *node)

@@ -5,7 +5,13 @@
  * compares it with the clocks that peers state in their hellos, and with the last time that
  * this node trusted (R23.5). Code that does something irreversible because of the date asks
  * today_trusted() or today_begun(), and waits if the answer is too early. The answers can
- * change in any turn. node_turn() calls today_turn() to store the trusted time. */
+ * change in any turn. node_turn() calls today_turn() to store the trusted time.
+ *
+ *   To do this                                    ask              While in doubt, it gives
+ *   act only on the real date                     today_trusted    0
+ *   act on everything up to some date             today_begun      the earliest plausible date
+ *   write a timestamp, or suggest a date          today_stamp_*    the most plausible time
+ *   do something that can be taken back           today_by_clock   the wall clock's date */
 #ifndef CHAPTERD_RECORDS_TODAY_H
 #define CHAPTERD_RECORDS_TODAY_H
 
@@ -38,7 +44,8 @@ struct today {
     bool loaded;
     int64_t offset_ms;       /* this node's clock, when the votes were counted */
     int64_t changed_ms;      /* clock_boot_ms() of the start or of the last step */
-    bool confirmed;          /* the operator has confirmed the clock since then */
+    unsigned steps;          /* how often the clock has been stepped */
+    bool confirmed;          /* the operator has confirmed the clock since `changed_ms` */
     bool logged;             /* the log says that the clock is in doubt */
     int64_t slept_before_ms; /* how long the machine had slept when the daemon started */
     /* History. */
@@ -88,6 +95,8 @@ bool today_is_pending(struct node *node);
 bool today_is_confirmed(const struct node *node);
 /* Find a peer of the largest group whose clocks disagree with this node's. */
 bool today_dissenter(const struct node *node, uint32_t *out_peer, int64_t *out_ahead_ms);
+/* Return a number that changes whenever the clock is stepped. */
+unsigned today_steps(struct node *node);
 /* Record the operator's confirmation that the clock is right. */
 void today_confirm(struct node *node);
 

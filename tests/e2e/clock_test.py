@@ -196,8 +196,56 @@ def test_steps_while_running():
         f.check_logs()
 
 
+def test_a_clock_that_resumes_where_it_stopped():
+    """A machine without a battery is a week behind until NTP steps its clock."""
+    with Dated(begins="2031-06-28 23:40") as f:
+        fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
+        for date in ("2031-06-28", "2031-07-02"):
+            fill(lu, 1, expires=date)
+        switch_off(f, 7)
+        for node in (lu, fr):
+            restart(f, node, -7 * DAY_S + 1800)  # just after midnight
+        wait_until(lambda: lapsed(lu) == 1, HEARD, "the daily work for 29 June", 0.1)
+        fill(fr, 1)  # really on 5 July
+        for code in ("fr", "lu"):
+            f.set_wrong(code, 0)
+        f.hq.start()
+        equal({code: at[:10] for code, at in column(f.signed(JULY), "at").items()},
+              {"fr": "2031-07-05", "hq": "2031-07-05", "lu": JULY})
+        check("fr counted late" in f.hq.ctl("days", "close", JULY)[1], "closed without a word")
+        wait_until(lambda: lapsed(lu) == 2, HEARD, "the daily work for 5 July", 0.1)
+        f.check_logs()
+
+
+def test_a_lone_hq_that_started_ahead_says_what_happened():
+    with Dated(begins=BEGINS) as f:
+        hq = f.hq
+        member = fill(hq, 1, expires="2031-06-25")[0]
+        restart(f, hq, 31 * DAY_S)
+        f.signed(JULY)
+        restart(f, hq, 0)
+        alarm_with(f, hq, "lapsed too early")
+        hq.ctl("clock", "confirm", "2031-06-20")
+        alarm_with(f, hq, JULY + " is open, but has not begun")
+        check(member in hq.ctl("members", "list", "--status", "lapsed")[1], "not listed")
+        hq.ctl("members", "edit", member, "status=active")
+        hq.ctl("days", "declare", "2031-07-08")
+        f.pass_to("2031-07-08")
+        equal(clock_alarms(hq), [])
+        f.signed("2031-07-08")
+
+
+def test_a_wrong_time_zone_is_named():
+    with Dated(begins=BEGINS) as f:
+        fr = restart(f, f.join("fr", listen=False), 2 * 3600)
+        text = alarm_with(f, fr, "time zone")["text"]
+        check("It shows 2031-06-20 1" in text and " UTC" in text, text)
+
+
 if __name__ == "__main__":
     main(test_a_chapter_that_starts_ahead_loses_nothing, test_hq_a_month_ahead_opens_nothing,
          test_all_catch_up_after_months_despite_one_wrong_peer,
          test_an_offline_chapter_waits_for_its_operator, test_what_is_stored_in_1970_lasts,
-         test_what_is_stored_under_a_clock_ahead_expires, test_steps_while_running)
+         test_what_is_stored_under_a_clock_ahead_expires, test_steps_while_running,
+         test_a_clock_that_resumes_where_it_stopped,
+         test_a_lone_hq_that_started_ahead_says_what_happened, test_a_wrong_time_zone_is_named)

@@ -2,6 +2,7 @@
 /* clock_doubt.c - Put the verdict of records/today.c into words, with a remedy. */
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/finding.h"
+#include "daemon/io/clock.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
@@ -12,13 +13,33 @@
 
 #include <stdlib.h>
 
+#define CHECK_LAPSED "Check the expiry dates in chapterctl members list --status lapsed. "
+#define HOUR_S 3600
+#define ROUND_MS 1800000 /* a hello states a clock only to a quarter of an hour */
+#define ZONE_MS_MAX (15 * HOUR_S * 1000)
+
 static void add_dissent(struct node *node, uint32_t peer, int64_t ahead_ms, struct finding *out)
 {
+    const int64_t rounded_ms = (llabs(ahead_ms) + ROUND_MS / 2) / ROUND_MS * ROUND_MS;
     char span[SPAN_SIZE];
 
     finding_adds(out, "The clock of %s is about %s %s this machine's clock.",
-                 node->feeds->peers[peer]->code, finding_span(llabs(ahead_ms), span),
+                 node->feeds->peers[peer]->code, finding_span(rounded_ms, span),
                  ahead_ms > 0 ? "ahead of" : "behind");
+    if (llabs(ahead_ms) < ZONE_MS_MAX)
+        finding_adds(out,
+                     " A wrong time zone can cause this, even if the local time looks right.");
+}
+
+static void add_time(struct finding *out)
+{
+    const uint64_t now_s = clock_wall_s();
+    const unsigned day_s = (unsigned)(now_s % DATE_SECONDS);
+    char text[DATE_TEXT_SIZE];
+
+    finding_adds(out, "It shows %s %02u:%02u UTC. ",
+                 date_format((int32_t)(now_s / DATE_SECONDS), text), day_s / HOUR_S,
+                 day_s % HOUR_S / 60);
 }
 
 /* Return the latest count date that HQ has not opened although its clock has reached it. */
@@ -55,11 +76,17 @@ static bool by_doubt(struct node *node, struct finding *out)
     }
     finding_adds(out, "%s. ", today_doubt_text(node));
     if (today_by_clock() != 0)
-        finding_adds(out, "It shows %s. ", date_format(today_by_clock(), text));
+        add_time(out);
     if (today_dissenter(node, &peer, &ahead_ms)) {
         add_dissent(node, peer, ahead_ms, out);
         finding_adds(out, " ");
     }
+    /* With no peer to contradict it, the earlier run may have trusted a wrong clock. */
+    if (today_doubt(node) == TODAY_BEHIND)
+        return finding_is(
+            out, CAUSE_CLOCK,
+            "If the clock was ahead then, members may have lapsed too early. " CHECK_LAPSED
+            "Lapsing and the deletion of old history wait until the date is confirmed.");
     return finding_is(
         out, CAUSE_CLOCK,
         "Your data is safe, and you can edit members. Lapsing and the deletion of "
@@ -71,7 +98,20 @@ static bool by_early_opening(struct node *node, struct finding *out)
     const int32_t newest = calendar_of(node)->newest;
     char text[DATE_TEXT_SIZE];
 
-    if (newest <= today_trusted(node) + 1 || !today_peers_deny(node, newest))
+    if (newest <= today_trusted(node) + 1)
+        return false;
+    if (node->self->is_hq) {
+        finding_remedy(out,
+                       "timedatectl   (If the clock is right, do not close that date. If you "
+                       "need a count, declare a later date with chapterctl days declare.)");
+        return finding_is(
+            out, CAUSE_CLOCK,
+            "the count date %s is open, but has not begun by this machine's clock. If the "
+            "clock was ahead, members were counted and lapsed too early. " CHECK_LAPSED
+            "The date cannot be counted again.",
+            date_format(newest, text));
+    }
+    if (!today_peers_deny(node, newest))
         return false;
     finding_remedy(out, "at hq: timedatectl   (then correct the clock if it is wrong)");
     return finding_is(out, CAUSE_CLOCK,

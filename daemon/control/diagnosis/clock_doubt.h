@@ -10,7 +10,7 @@ struct node;
 
 #define CLOCK_DOUBT_REMEDY                                                                     \
     "timedatectl   (correct the clock if it is wrong. If it is right, run chapterctl clock "   \
-    "confirm DATE with today's date.)"
+    "confirm DATE with today's date in UTC.)"
 
 /* Describe a disagreement about the time that needs the operator. Return false if there is
  * none, or if the peers have had no time to answer. */
