@@ -53,7 +53,14 @@ void full_turn(struct node *node)
 {
     struct turn *turn = node->turn;
 
-    if (!turn->full_persists || turn_now(node) < turn->full_checked_ms + FULL_PAUSE_MS)
+    if (!turn->full_persists)
+        return;
+    if (turn->full_cause == FULL_STORE) {
+        store_abort(&turn->txn);
+        if (store_release_freed(turn->store) != OK)
+            return; /* a later turn tries again */
+    }
+    if (turn_now(node) < turn->full_checked_ms + FULL_PAUSE_MS)
         return;
     check_cause(node);
     if (!turn->full_persists)

@@ -347,7 +347,10 @@ def test_full_store():
             added = fr.apply([{"op": "put", "fields": {"name": "M", "notes": "n" * 8000}}] * 500)
             check(all(r["ok"] for r in added), "fr writes")
         for chapter in ("fr", "lu"):
-            result = becomes(lu, chapter, "full-disk", MENDED, "cannot save any changes")
+            result = becomes(lu, chapter, "full-disk", MENDED, "the store is full")
+            # A small write of lu's own may have succeeded since the last failure.
+            check("cannot save any changes" in result["text"]
+                  or "can save only some" in result["text"], result)
             check("df -h " + lu.dir in result["remedy"], result)
 
 

@@ -117,6 +117,26 @@ static void a_full_store_is_read_and_emptied(void **state)
     }
 }
 
+static void the_pages_of_one_large_deletion_are_released(void **state)
+{
+    struct place *place = *state;
+    const uint64_t last = write_until_full(place, 1, 1);
+
+    assert_ok(store_release_freed(place->store));
+    assert_false(store_has_room(place->store));
+    assert_ok(store_begin_write(place->store, &place->txn));
+    for (uint64_t i = 1; i <= last / 2; i++) {
+        uint8_t id[ID_SIZE];
+
+        id_of(i, id);
+        assert_ok(store_drop_row(&place->txn, NUMBER, TIERS_BOTH, id));
+    }
+    assert_ok(store_commit_turn(&place->txn));
+    assert_false(store_has_room(place->store));
+    assert_ok(store_release_freed(place->store));
+    assert_true(store_has_room(place->store));
+}
+
 static void members_are_erased_in_a_full_store(void **state)
 {
     struct place *place = *state;
@@ -264,6 +284,7 @@ int main(void)
 #define TINY(test) cmocka_unit_test_setup_teardown(test, make_tiny, place_free)
     const struct CMUnitTest tests[] = {
         TINY(a_full_store_is_read_and_emptied),
+        TINY(the_pages_of_one_large_deletion_are_released),
         TINY(members_are_erased_in_a_full_store),
         TINY(nothing_else_is_written_to_the_reserve),
         TINY(a_full_store_is_not_blamed_on_an_earlier_full_disk),
