@@ -109,7 +109,8 @@ def renewals(society):
         if code in ("hq", "lu") or left == 0:
             continue
         node = society.nodes[code]
-        members = node.json("members", "list", "--chapter", code, "--limit", str(left))
+        members = node.json("members", "list", "--chapter", code, "--status", "active",
+                            "--limit", str(left))
         lines = [json.dumps({"op": "put", "id": member["id"], "fields": {"expires": "2109-12-31"}})
                  for member in members]
         work.append((node, "\n".join(lines) + "\n", len(lines)))
