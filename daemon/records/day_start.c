@@ -245,7 +245,7 @@ bool day_start_holds(struct node *node)
 
 uint64_t day_start_edited_s(struct node *node)
 {
-    const uint64_t now_s = today_is_outvoted(node) ? today_stamp_s(node) : clock_wall_s();
+    const uint64_t now_s = today_is_guess(node) ? clock_wall_s() : today_stamp_s(node);
     const uint64_t ago_s = (uint64_t)(clock_boot_ms() - node->day_start->edited_ms) / 1000;
 
     return node->day_start->edited_ms != 0 && now_s > ago_s ? now_s - ago_s : 0;
