@@ -3,16 +3,20 @@
 # A file runs in full by default unless it is listed in slow_files or has a quick_NAME list.
 
 # These files run only with tests/run --full.
-set(slow_files churn claims crash hostile_peer idle outside parents pg_once silence size trouble
-    unreachable upgrade)
+set(slow_files churn claims crash hostile_peer idle outside parents pg_once same_answer silence
+    size trouble unreachable upgrade)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
 set(quick_browser test_members)
+set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
 set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)
 set(quick_doctor test_rights_of_files test_a_port_that_is_closed test_from_outside)
+set(quick_dues test_withdrawing test_changing_rates test_expired_members_are_reported
+    test_voters_and_quorum test_money)
 set(quick_epoch test_a_lost_disk test_backup_and_restore test_an_old_copy_is_healed)
 set(quick_erase test_canary_erased test_compact)
+set(quick_erase_reach test_a_chapter_is_restored test_what_remains)
 set(quick_explain test_all_well_everywhere test_unknown_and_not_yet_here test_behind)
 set(quick_faults test_absent_chapter_catches_up_cheaply test_hq_away test_clone_is_seen_and_frozen)
 set(quick_hostile test_a_tap_reads_nothing test_nonsense_at_the_control_socket)
@@ -54,8 +58,8 @@ endfunction()
 
 # These tests mostly wait for the daemons' timers, so more of them can run at once.
 e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test doctor_test_slow
-    epoch_test epoch_test_slow erase_test erase_test_slow erase_reach_test
-    explain_test explain_test_slow feeds_test
+    epoch_test epoch_test_slow erase_test erase_test_slow erase_reach_test erase_reach_test_slow
+    clock_test clock_test_slow explain_test explain_test_slow feeds_test
     idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
     silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
     unreachable_test watchdog_test)

@@ -213,8 +213,8 @@ static void about_recovered(struct request *request, struct alarms *alarms)
         alarm_add(alarms,
                   "no action is needed. To add a person who has rejoined: chapterctl members "
                   "add --again",
-                  "%llu %s erased or removed after the restored backup was made. Their "
-                  "restored data has been deleted again.",
+                  "%llu %s erased, removed or transferred after the restored backup was made. "
+                  "Their restored data has been deleted again.",
                   (unsigned long long)presumed,
                   words_plural(presumed, "member was", "members were"));
     if (erased_unknown(report))
