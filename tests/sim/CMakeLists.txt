@@ -17,6 +17,8 @@ list(FILTER io_sources EXCLUDE REGEX "/(sandbox[a-z_]*|clock|fault)\\.c$") # the
 set(bugs_sources ${node_sources} ${core_sources} ${io_sources})
 add_executable(sim_bugs EXCLUDE_FROM_ALL ${sim_sources} ${bugs_sources})
 target_compile_definitions(sim_bugs PRIVATE CHAPTERD_BUGS)
+set_source_files_properties(sim.c PROPERTIES
+    COMPILE_DEFINITIONS SIM_CASES="${CMAKE_CURRENT_SOURCE_DIR}/cases")
 # Otherwise clang-tidy would check each of these files twice, and editors might use the wrong flags.
 set_target_properties(sim_bugs PROPERTIES EXPORT_COMPILE_COMMANDS OFF)
 target_link_libraries(sim_bugs PRIVATE proto PkgConfig::LMDB PkgConfig::SODIUM

@@ -107,24 +107,28 @@ static int run_plan(const struct sim_plan *plan, const char *name, bool trace)
     return sim_failed() ? 1 : 0;
 }
 
-static int run_file(const char *path, bool trace)
+static bool read_file(const char *path, struct sim_plan *out_plan)
 {
-    static struct sim_plan plan;
     FILE *file = fopen(path, "r");
     int line = 0;
     bool good;
 
     if (file == NULL) {
         perror(path);
-        return 2;
+        return false;
     }
-    good = sim_plan_read(file, &plan, &line);
+    good = sim_plan_read(file, out_plan, &line);
     fclose(file);
-    if (!good) {
+    if (!good)
         fprintf(stderr, "%s:%d: not a plan\n", path, line);
-        return 2;
-    }
-    return run_plan(&plan, path, trace);
+    return good;
+}
+
+static int run_file(const char *path, bool trace)
+{
+    static struct sim_plan plan;
+
+    return read_file(path, &plan) ? run_plan(&plan, path, trace) : 2;
 }
 
 static int minimise(const struct options *options)
@@ -158,10 +162,10 @@ static int minimise(const struct options *options)
 /* Where the mistakes show that few runs meet.  If the nodes have changed so that one does not
  * show there any more, it is searched for like all others. */
 static const uint64_t likely_seeds[BUG_COUNT] = {
-    [BUG_BATCH_KEPT] = 108,
-    [BUG_CENSUS_KEPT] = 95,
+    [BUG_BATCH_KEPT] = 68,
+    [BUG_CENSUS_KEPT] = 21,
     [BUG_FREEZE_FORGOTTEN] = 340,
-    [BUG_FROZEN_TAKEN] = 475,
+    [BUG_FROZEN_TAKEN] = 32,
     [BUG_FROZEN_SERVED] = 116,
     [BUG_CLOSED_TAKEN] = 176,
     [BUG_UNREAD_ROSTER_SIGNS] = 309,
@@ -170,12 +174,34 @@ static const uint64_t likely_seeds[BUG_COUNT] = {
     [BUG_FORMER_KEY_GOOD] = 140,
     [BUG_VOID_HEAD_LEFT] = 1557,
     [BUG_KEY_IN_FORCE_EARLY] = 264,
-    [BUG_MOVER_LET_GO_UNHEARD] = 102,
-    [BUG_MOVER_FORGOTTEN] = 89,
-    [BUG_EARLY_FIGURES_KEPT] = 183,
-    [BUG_LATER_TALLY_COUNTS] = 95,
+    [BUG_MOVER_LET_GO_UNHEARD] = 246,
+    [BUG_MOVER_FORGOTTEN] = 198,
+    [BUG_EARLY_FIGURES_KEPT] = 245,
+    [BUG_LATER_TALLY_COUNTS] = 154,
     [BUG_COMPARED_BEYOND_HORIZON] = 478,
 };
+
+/* Saved plans for the mistakes that too few seeds meet. */
+static const char *const likely_cases[BUG_COUNT] = {
+    [BUG_FORGOTTEN_EPOCH_REUSED] = SIM_CASES "/rekeyed-in-an-epoch-that-hq-forgot.plan",
+    [BUG_HELD_TIER_HQ_UNPROVEN] = SIM_CASES "/tier-hq-by-a-key-replaced-twice.plan",
+};
+
+static bool shows_in_case(enum bug bug)
+{
+    static struct sim_plan plan;
+    struct sim_outcome outcome;
+
+    if (likely_cases[bug] == NULL || !read_file(likely_cases[bug], &plan))
+        return false;
+    bug_made = bug;
+    sim_run_apart(&plan, &outcome);
+    if (outcome.failure[0] == '\0')
+        return false;
+    printf("%-24s saved plan  %s\n", bugs[bug].name, outcome.failure);
+    fflush(stdout);
+    return true;
+}
 
 static void hunt(const struct sim_batch *batch, enum bug bug, struct sim_totals *out_totals,
                  uint64_t *out_seed, char out_failure[512])
@@ -203,6 +229,8 @@ static int try_bugs(const struct options *options)
         char failure[512];
         uint64_t seed = 0;
 
+        if (shows_in_case((enum bug)bug))
+            continue;
         hunt(&batch, (enum bug)bug, &totals, &seed, failure);
         missed += totals.failures == 0;
         if (totals.failures != 0)
