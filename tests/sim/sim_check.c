@@ -403,6 +403,9 @@ void sim_check_node(int index)
     const struct node *node = sim->node;
     size_t jobs = 0;
 
+    /* An HQ that cannot know that it repeats its own epoch also repeats those of chapters. */
+    if (index < world.plan.nodes && world.restored[index] && world.restored[0])
+        world.tainted[index] |= world.tainted[0];
     sim_check_rules(index);
     for (size_t i = 0; i < node->feeds->replica.feed_count && !sim_failed(); i++) {
         check_feed_in_memory(sim, node->feeds->list[i]);

@@ -305,7 +305,9 @@ static void note_who_holds(int index)
     if (index == 0)
         doubt_all_restored();
     for (int i = 0; i < world.plan.nodes; i++) {
-        world.nodes[index].held_of_me[i] = world.nodes[i].node != NULL && i != index
+        const bool is_met = i != 0 || !world.hq_moved; /* otherwise a copy of HQ answers */
+
+        world.nodes[index].held_of_me[i] = world.nodes[i].node != NULL && i != index && is_met
                                                ? world.nodes[i].seen[index].mark[0]
                                                : (struct feed_mark){ 0 };
         world.nodes[i].held_of_me[index] =
