@@ -92,8 +92,8 @@ static void end_here(const struct node *node, struct roster_entry *entry)
     entry->until_seq = mark->seq;
 }
 
-/* R4.6: other nodes roll a revoked feed back to its last head.  If the key that signed that head
- * has left the roster, they can verify it only as the closed head. */
+/* R4.6: other nodes roll a revoked feed back to its last head.  If the key that signed that
+ * head has left the roster, they can verify it only as the closed head. */
 static void keep_end_provable(struct node *node, struct roster_entry *entry)
 {
     const struct node_feed *feed = node->feeds->list[feeds_find(node, entry->code)];

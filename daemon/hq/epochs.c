@@ -59,9 +59,9 @@ bool epochs_is_moving(const struct node *node, const char *code)
     return index != NO_PEER && node->feeds->list[index]->building;
 }
 
-/* R21.9: name the head of HQ's copy of tier hq.  That copy may be the only one, and the key that
- * signed its head may no longer be in the roster.  HQ verified the head when it accepted it, so
- * only a head that has since turned out to be past the end of its key is left out. */
+/* R21.9: name the head of HQ's copy of tier hq.  That copy may be the only one, and the key
+ * that signed its head may no longer be in the roster.  HQ verified the head when it accepted
+ * it, so only a head that has since turned out to be past the end of its key is left out. */
 static void name_tier_hq(const struct node *node, uint32_t index, struct roster_entry *entry)
 {
     const struct feed_mark *held = feeds_mark(node, index, TIER_HQ);

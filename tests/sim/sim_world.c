@@ -414,9 +414,9 @@ static uint64_t reissued_by_hq(void)
     return world.nodes[0].node != NULL ? world.nodes[0].node->turn->counters.reissued : 0;
 }
 
-/* Wait until all agree, and check that they then stay quiet.  Returns false if HQ took up surplus
- * in that time.  sim_settled() does not wait for the surplus of an HQ that may have forked, but
- * a roster entry in it gives the operators more to do. */
+/* Wait until all agree, and check that they then stay quiet.  Returns false if HQ took up
+ * surplus in that time.  sim_settled() does not wait for the surplus of an HQ that may have
+ * forked, but a roster entry in it gives the operators more to do. */
 static bool come_to_rest(int64_t heal_until)
 {
     uint64_t messages;
