@@ -322,6 +322,19 @@ static void keep_proven(struct node *node)
     node->signing->proven_kept = node->signing->proven_epoch;
 }
 
+/* R21.17: HQ has closed the epoch below this node's head without being asked (R21.13).  Store
+ * how far the feed went before the closed state replaces it. */
+static void keep_last_seq(struct node *node)
+{
+    struct epoch_own own = node->signing->own_epoch;
+
+    if (node->signing->phase != EPOCH_REPLACING || own.wanted != 0 || own.instance == 0 ||
+        own.from_seq >= feeds_own_mark(node)->seq)
+        return;
+    own.from_seq = feeds_own_mark(node)->seq;
+    (void)turn_check(node, signing_put(node, &own));
+}
+
 /* R21.3: ignore evidence of an epoch that the roster does not know, if the key that signed it
  * has since been retired.  The evidence may come from a thief. */
 static void forget_void_proof(struct node *node, const struct feed_term *term)
@@ -375,6 +388,7 @@ void epoch_turn(struct node *node)
     node->signing->phase = signing_phase(node, &term);
     set_fetching(node);
     keep_proven(node);
+    keep_last_seq(node);
     if (!signing_own_key_in_force(node) && !BUG(FORMER_KEY_BEGINS))
         return;
     if (node->signing->phase == EPOCH_ASKING && !node->self->is_hq &&

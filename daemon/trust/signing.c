@@ -153,7 +153,9 @@ enum status signing_signed(struct node *node, uint64_t epoch, uint64_t instance,
     struct epoch_own own = { .instance = instance };
     enum status status;
 
-    if (node->signing->own_epoch.instance == instance && node->signing->own_epoch.wanted == 0)
+    /* HQ can open an epoch without changing the instance (R21.13). */
+    if (node->signing->own_epoch.instance == instance && node->signing->own_epoch.wanted == 0 &&
+        (epoch == 1 || first_seq != signing_term(node).closed_seq + 1))
         return OK;
     if (epoch > 1 &&
         (status = store_put_meta_uint(&node->turn->txn, META_EPOCH_FIRST, first_seq)) != OK)
