@@ -261,21 +261,21 @@ static void print_applied(struct session *session, json_t *line, const char *don
 static enum exit_code apply_one(struct session *session, json_t *args, json_t *operation,
                                 const char *done)
 {
-    json_t *result = NULL;
-    json_t *line;
+    json_t *reply = NULL;
+    json_t *result;
     enum exit_code code;
 
     (void)json_object_set_new(args, "ops", json_pack("[o]", operation));
-    code = session_request(session, "members.apply", args, &result);
+    code = session_request(session, "members.apply", args, &reply);
     if (code != EXIT_OK)
         return code;
-    line = json_array_get(json_object_get(result, "results"), 0);
-    written_explain_older(result, operation, line);
-    if (json_is_true(json_object_get(line, "ok")))
-        print_applied(session, line, done);
+    result = json_array_get(json_object_get(reply, "results"), 0);
+    written_explain_older(reply, operation, result);
+    if (json_is_true(json_object_get(result, "ok")))
+        print_applied(session, result, done);
     else
-        code = report_refusal(session_options(session), line);
-    json_decref(result);
+        code = report_refusal(session_options(session), result);
+    json_decref(reply);
     return code;
 }
 

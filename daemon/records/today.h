@@ -103,7 +103,7 @@ void today_confirm(struct node *node);
 /* Return this node's clock as a hello states it (R18.8). */
 uint32_t today_stated(void);
 /* Record the clock that a peer's hello states. */
-void today_note_peer(struct node *node, uint32_t peer, uint32_t stated, bool vouches);
+void today_note_peer(struct node *node, uint32_t index, uint32_t stated, bool vouches);
 /* Check whether it is time to exchange hellos with the peers that today_is_unsettled() names.
  * If so, schedule the next time. */
 bool today_take_ask(struct node *node);
