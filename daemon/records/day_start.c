@@ -20,6 +20,7 @@
 #include "proto/date.h"
 
 #include <stdio.h>
+#include <string.h>
 
 /* a heartbeat this soon after midnight may have been sent before it */
 #define UNDER_WAY_MS 10000
@@ -42,6 +43,7 @@ void day_start_note_beat(struct node *node, const struct beat *beat)
     day_start->beat.at_ms = day_start->drained_ms;
     day_start->beat.epoch = beat->epoch;
     day_start->beat.seq = beat->seq;
+    memcpy(day_start->beat.hash, beat->head_hash, HASH_SIZE);
     day_start->beat.vouches = node->links->contacts[feeds_find_peer(node, "hq")].vouches;
 }
 
@@ -60,6 +62,7 @@ bool day_start_is_denied(struct node *node, int32_t date)
 {
     const struct day_start *day_start = node->day_start;
     const struct contact *hq = hq_heard(node);
+    const struct feed *feed;
     const struct feed_mark *held;
 
     if (date <= calendar_of(node)->newest)
@@ -70,7 +73,13 @@ bool day_start_is_denied(struct node *node, int32_t date)
         return false;
     if (!hq->knows_days)
         return true;
-    held = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
+    feed = &node->feeds->list[feeds_find(node, "hq")]->replica.feed;
+    held = &feed->tier[TIER_FEDERATION];
+    /* After a fork, the heartbeat may name another history, in which the date is open. */
+    if (feed->freeze != FREEZE_NONE ||
+        feed_contradicts(feed, day_start->beat.epoch, day_start->beat.seq,
+                         day_start->beat.hash) != NULL)
+        return false;
     return day_start->beat.vouches && held->epoch == day_start->beat.epoch &&
            held->seq >= day_start->beat.seq &&
            day_start->beat.at_ms + clock_wall_ms() - clock_boot_ms() >=

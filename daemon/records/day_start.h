@@ -28,6 +28,7 @@ struct day_start {
     struct {
         int64_t at_ms; /* the earliest time at which it can have arrived; 0: never */
         uint64_t epoch, seq;
+        uint8_t hash[HASH_SIZE];
         bool vouches; /* from the hello that preceded it */
     } beat;           /* HQ's newest heartbeat that came directly from HQ */
     /* Used only at HQ. */
