@@ -484,6 +484,15 @@ static bool loses_all(int index)
     return false;
 }
 
+/* Check whether HQ revokes the chapter and may lose the head at which it did. */
+static bool may_lose_its_end(int index)
+{
+    for (size_t i = 0; i < world.plan.action_count; i++)
+        if (world.plan.actions[i].a == index && world.plan.actions[i].kind == ACTION_REVOKE)
+            return is_copied(0);
+    return false;
+}
+
 /* A bit of a stored sum turns over while nobody looks. */
 void sim_damage(int index, int origin)
 {
@@ -495,7 +504,7 @@ void sim_damage(int index, int origin)
 
     /* Nor the one copy that is left of what its origin loses. */
     if (sim->node == NULL || index == origin || sim_lies(index) || is_copied(index) ||
-        loses_all(origin) ||
+        loses_all(origin) || may_lose_its_end(origin) ||
         (feed = feeds_find(sim->node, world.nodes[origin].code)) == NO_PEER ||
         (generation = sim->node->feeds->list[feed]->stored.tier[0].generation) == 0 ||
         sim->node->feeds->list[feed]->building)
