@@ -523,6 +523,7 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
     const int64_t broke_at_ms = world.broke_at_ms[sim - world.nodes][to];
     struct wire_want want;
     struct sim_want *last;
+    struct feed_term term;
     uint32_t feed;
     int origin;
 
@@ -532,7 +533,9 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
     }
     last = &sim->seen[origin].want[want.tiers];
     feed = feeds_find(sim->node, want.origin);
-    if (!sim->node->feeds->list[feed]->replica.tier[0].damaged &&
+    roster_term_of(sim->node, want.origin, &term);
+    /* A request that follows the news of the feed's end asks for another head. */
+    if (last->ended == term.ended && !sim->node->feeds->list[feed]->replica.tier[0].damaged &&
         !sim->node->feeds->list[feed]->replica.own &&
         last->at_ms > world.nodes[to].started_ms && last->at_ms > sim->started_ms &&
         last->at_ms > broke_at_ms && last->to == to && last->epoch == want.epoch &&
@@ -541,9 +544,11 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
         sim_fail("%s wants %s of %s since %llu again, %lld ms later", sim->code, want.origin,
                  world.nodes[to].code, (unsigned long long)want.since,
                  (long long)(world.now_ms - last->at_ms));
-    *last = (struct sim_want){
-        .to = to, .epoch = want.epoch, .since = want.since, .at_ms = world.now_ms
-    };
+    *last = (struct sim_want){ .to = to,
+                               .epoch = want.epoch,
+                               .since = want.since,
+                               .at_ms = world.now_ms,
+                               .ended = term.ended };
     memcpy(last->hash, want.hash, HASH_SIZE);
 }
 
