@@ -337,6 +337,7 @@ void sim_check_sent(int from, int to, struct slice message); /* to -1: published
 void sim_check_rows(int index);                              /* everything recounted */
 /* sim_final.c */
 bool sim_settled(void);
+bool sim_fork_owes_tally(void);     /* a node that may have forked is about to sign one */
 void sim_check_final(bool at_rest); /* some time after the faults: nothing is left over */
 
 /* sim_workers.c */

@@ -145,6 +145,15 @@ static bool is_about_to_sign(int index)
     return waits;
 }
 
+bool sim_fork_owes_tally(void)
+{
+    for (int i = 0; i < world.plan.nodes; i++)
+        if (world.tainted[i] && world.nodes[i].node != NULL && !sim_is_shut_out(i) &&
+            is_about_to_sign(i))
+            return true;
+    return false;
+}
+
 /* What is lacking; NULL: nothing. */
 static const char *unsettled(void)
 {

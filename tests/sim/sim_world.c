@@ -416,7 +416,8 @@ static uint64_t reissued_by_hq(void)
 
 /* Wait until all agree, and check that they then stay quiet.  Returns false if HQ took up
  * surplus in that time.  sim_settled() does not wait for the surplus of an HQ that may have
- * forked, but a roster entry in it gives the operators more to do. */
+ * forked, but a roster entry in it gives the operators more to do.
+ * It also returns false if a forked node has recovered in that time and owes a tally. */
 static bool come_to_rest(int64_t heal_until)
 {
     uint64_t messages;
@@ -435,7 +436,8 @@ static bool come_to_rest(int64_t heal_until)
     messages = world.messages;
     too_many = messages_too_many();
     sim_run_until(world.now_ms + QUIET_MS);
-    if (world.tainted[0] && reissued_by_hq() != reissued && world.now_ms < heal_until)
+    if (world.now_ms < heal_until &&
+        ((world.tainted[0] && reissued_by_hq() != reissued) || sim_fork_owes_tally()))
         return false;
     messages = world.messages - messages;
     /* A beat of each origin, two vectors of each node, over every link; where a feed is frozen
