@@ -484,12 +484,12 @@ static bool loses_all(int index)
     return false;
 }
 
-/* Check whether HQ revokes the chapter and may lose the head at which it did. */
-static bool may_lose_its_end(int index)
+/* Check whether HQ revokes the origin at a head that only this holder may have. */
+static bool may_hold_its_end(int holder, int origin)
 {
     for (size_t i = 0; i < world.plan.action_count; i++)
-        if (world.plan.actions[i].a == index && world.plan.actions[i].kind == ACTION_REVOKE)
-            return is_copied(0);
+        if (world.plan.actions[i].a == origin && world.plan.actions[i].kind == ACTION_REVOKE)
+            return holder == 0 || is_copied(0);
     return false;
 }
 
@@ -504,7 +504,7 @@ void sim_damage(int index, int origin)
 
     /* Nor the one copy that is left of what its origin loses. */
     if (sim->node == NULL || index == origin || sim_lies(index) || is_copied(index) ||
-        loses_all(origin) || may_lose_its_end(origin) ||
+        loses_all(origin) || may_hold_its_end(index, origin) ||
         (feed = feeds_find(sim->node, world.nodes[origin].code)) == NO_PEER ||
         (generation = sim->node->feeds->list[feed]->stored.tier[0].generation) == 0 ||
         sim->node->feeds->list[feed]->building)
