@@ -132,6 +132,7 @@ struct sim_node {
     int64_t wall_offset_ms;
     int64_t booted_ms; /* when its machine was last switched on, including sleep */
     bool clock_moved;  /* ever */
+    bool hq_misquoted; /* ever: a bit flip changed what a hello of HQ told it about time */
     int64_t wake_at_ms;
     int64_t restart_at_ms;
     int64_t paused_until_ms;

@@ -31,6 +31,7 @@ static const int32_t dates[DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
 struct origins_day {
     struct sim_truth truth;        /* of its last turn before midnight, with the lapses */
     bool knew_days;                /* by then */
+    bool misled;                   /* it denied the begun day after a garbled hello */
     uint64_t denied_seq;           /* where it stood when HQ last denied the day */
     bool in_feed;                  /* its tally, after its last turn */
     uint64_t first[SIM_NODES_MAX]; /* of each node: the salt of the tally that it first held */
@@ -204,7 +205,9 @@ static void check_own(int index, int day)
         return;
     if (record.tally.seq < own->denied_seq)
         sim_fail("%s signs figures from before HQ denied their day", sim->code);
-    if (own->knew_days && !sim->clock_moved && !world.nodes[0].clock_moved &&
+    /* A hello is not signed. If a bit flip changes its claims about time, the node cannot tell
+     * that from an HQ with a wrong clock or without count dates (R23.6, R23.7). */
+    if (own->knew_days && !own->misled && !sim->clock_moved && !world.nodes[0].clock_moved &&
         !is_true(&record, &own->truth))
         sim_fail("the tally of %s is not its census of midnight", sim->code);
     if (day > 0 && !world.restored[0] && origins[index][0].knew_days &&
@@ -266,9 +269,13 @@ void sim_days_check(int index)
 
         if (index == 0)
             check_beat(sim, day);
+        if (!is_past(day, sim->ran_ms))
+            own->misled = false;
         if (node->turn->counters.commits_failed == 0 && !own->in_feed &&
-            day_start_is_denied(node, dates[day]))
+            day_start_is_denied(node, dates[day])) {
             own->denied_seq = feeds_own_mark(node)->seq;
+            own->misled = sim->hq_misquoted;
+        }
         if (commits == days.commits[index])
             continue;
         if (!is_past(day, sim->ran_ms)) {

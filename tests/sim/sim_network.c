@@ -58,6 +58,16 @@ static int64_t draw_delay(int from, int to)
     return 1 + (int64_t)sim_link_random(from, to, 4);
 }
 
+/* Return a hello's stated clock and its bits about count dates, or 0 for any other message. */
+static uint32_t time_claims_of(struct slice message)
+{
+    struct wire_hello hello;
+
+    if (wire_type_of(message) != WIRE_HELLO || wire_read_hello(message, &hello) != OK)
+        return 0;
+    return hello.capabilities & (WIRE_DAYS | WIRE_VOUCHES | WIRE_CLOCK_MAX << WIRE_CLOCK_SHIFT);
+}
+
 /* A relay that garbles what it hands on: the link itself is authenticated. */
 static void garble(int from, int to, struct sim_packet *packet)
 {
@@ -67,8 +77,13 @@ static void garble(int from, int to, struct sim_packet *packet)
         return;
     if (meets(FAULT_FLIP, from, to)) {
         const uint64_t bit = sim_link_random(from, to, 8);
+        const uint32_t sent = time_claims_of(packet->message.data);
+        uint32_t received;
 
         packet->bytes[sim_link_random(from, to, size)] ^= (uint8_t)(1u << bit);
+        received = time_claims_of(packet->message.data);
+        if (received != 0 && received != sent && strcmp(world.nodes[from].code, "hq") == 0)
+            world.nodes[to].hq_misquoted = true;
     }
     if (meets(FAULT_TRUNCATE, from, to))
         packet->message.data.size = sim_link_random(from, to, size);
