@@ -167,6 +167,8 @@ size_t mp_map_begin(struct mp_writer *writer) MUST_CHECK;
 void mp_map_end(struct mp_writer *writer, size_t map);
 /* Append bytes that are already encoded. */
 void mp_write_raw(struct mp_writer *writer, struct slice raw);
+/* Append what was written to `part`.  If that writer failed, this one fails in the same way. */
+void mp_write_part(struct mp_writer *writer, const struct mp_writer *part);
 /* Write a key and its value.  The keys of a map must be written in ascending order. */
 void mp_write_key_text(struct mp_writer *writer, const char *key, const char *text);
 void mp_write_key_uint(struct mp_writer *writer, const char *key, uint64_t value);

@@ -176,6 +176,13 @@ void mp_write_raw(struct mp_writer *writer, struct slice raw)
     (void)append(writer, (const char *)raw.data, raw.size);
 }
 
+void mp_write_part(struct mp_writer *writer, const struct mp_writer *part)
+{
+    if (writer->status == OK)
+        writer->status = part->status;
+    mp_write_raw(writer, mp_writer_bytes(part));
+}
+
 void mp_write_key_text(struct mp_writer *writer, const char *key, const char *text)
 {
     mp_write_text(writer, key);

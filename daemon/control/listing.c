@@ -24,7 +24,5 @@ void listing_write(struct mp_writer *writer, const char *key, const struct listi
 {
     mp_write_text(writer, key);
     mp_write_array(writer, listing->count);
-    mp_write_raw(writer, mp_writer_bytes(&listing->items));
-    if (writer->status == OK)
-        writer->status = listing->items.status;
+    mp_write_part(writer, &listing->items);
 }

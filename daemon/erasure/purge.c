@@ -167,7 +167,7 @@ static void tell(struct node *node, const struct link *link, const char *of, con
         return;
     writer = turn_writer(node);
     wire_write_cleared_begin(writer, statement.count);
-    mp_write_raw(writer, mp_writer_bytes(&statement.writer));
+    mp_write_part(writer, &statement.writer);
     turn_send(node, link->handle, mp_writer_bytes(writer));
     if (!node->self->is_hq || statement.awaited.name[0] == '\0')
         return;

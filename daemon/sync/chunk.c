@@ -54,7 +54,7 @@ enum status chunk_write(struct node *node, struct mp_writer *writer,
     if (status != OK)
         return status;
     wire_write_changes_begin(writer, about, count);
-    mp_write_raw(writer, mp_writer_bytes(&rows));
+    mp_write_part(writer, &rows);
     wire_write_changes_end(
         writer, *out_more && !BUG(EVERY_CHUNK_ENDS) ? SLICE_NONE : signed_head_bytes(head));
     return OK;

@@ -505,6 +505,24 @@ static void test_refusals(void **state)
     assert_int_equal(reader.status, INVALID);
 }
 
+static void test_a_failed_part_fails_the_whole(void **state)
+{
+    uint8_t small[2];
+    uint8_t large[64];
+    struct mp_writer part;
+    struct mp_writer whole;
+
+    (void)state;
+    mp_writer_init(&part, small, sizeof small);
+    mp_writer_init(&whole, large, sizeof large);
+    mp_write_text(&part, "a");
+    mp_write_part(&whole, &part);
+    assert_int_equal(mp_writer_bytes(&whole).size, 2);
+    mp_write_text(&part, "b");
+    mp_write_part(&whole, &part);
+    assert_int_equal(whole.status, TOO_LARGE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -516,6 +534,7 @@ int main(void)
         cmocka_unit_test(test_sticky_error),
         cmocka_unit_test(test_typed_reads),
         cmocka_unit_test(test_refusals),
+        cmocka_unit_test(test_a_failed_part_fails_the_whole),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

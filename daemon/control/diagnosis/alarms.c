@@ -583,6 +583,6 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     for (size_t i = 0; i < count; i++)
         about_feed(node, order[i], &alarms);
     mp_write_array(writer, alarms.count);
-    mp_write_raw(writer, mp_writer_bytes(&alarms.list));
+    mp_write_part(writer, &alarms.list);
     return alarms.list.status;
 }

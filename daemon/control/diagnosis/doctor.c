@@ -389,7 +389,7 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "findings");
     mp_write_array(writer, diagnosis.count);
-    mp_write_raw(writer, mp_writer_bytes(&diagnosis.list));
+    mp_write_part(writer, &diagnosis.list);
     mp_map_end(writer, map);
     return diagnosis.list.status;
 }

@@ -190,7 +190,7 @@ enum status control_invite_list(struct request *request, struct mp_writer *write
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "invitations");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_write_part(writer, &list);
     mp_map_end(writer, map);
     return list.status;
 }

@@ -147,7 +147,7 @@ static enum status write_answer(struct request *request, const struct search *se
     mp_write_key_uint(writer, "found", search->found);
     mp_write_text(writer, "members");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&rows));
+    mp_write_part(writer, &rows);
     mp_map_end(writer, map);
     return OK;
 }

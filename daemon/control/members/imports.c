@@ -87,7 +87,7 @@ enum status control_import_list(struct request *request, struct mp_writer *write
     mp_write_key_uint(writer, "days", history_undo_days(request->node));
     mp_write_text(writer, "imports");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_write_part(writer, &list);
     mp_map_end(writer, map);
     return list.status;
 }
@@ -201,7 +201,7 @@ static enum status answer_undo(struct request *request, struct undo *undo, struc
     mp_write_key_uint(writer, "import", by->number);
     mp_write_text(writer, "left");
     mp_write_array(writer, page->count);
-    mp_write_raw(writer, mp_writer_bytes(&page->left));
+    mp_write_part(writer, &page->left);
     mp_map_end(writer, map);
     return page->left.status;
 }

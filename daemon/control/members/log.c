@@ -352,7 +352,7 @@ static void write_answer(const struct log *log, struct mp_writer *writer)
                               log->after[order[i]]);
     mp_write_text(writer, "changes");
     mp_write_array(writer, log->count);
-    mp_write_raw(writer, mp_writer_bytes(&log->changes));
+    mp_write_part(writer, &log->changes);
     mp_write_key_bool(writer, "more", log->more);
     mp_map_end(writer, map);
 }

@@ -282,7 +282,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
     expiry_filter_write(&page->filter.expiry, writer);
     mp_write_text(writer, "members");
     mp_write_array(writer, page->count);
-    mp_write_raw(writer, mp_writer_bytes(page->rows));
+    mp_write_part(writer, page->rows);
     if (page->like != NULL) {
         mp_write_key_uint(writer, "others_active", import_candidates_others_active(page->like));
         mp_write_key_uint(writer, "reached", page->reached);

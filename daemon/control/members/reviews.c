@@ -158,7 +158,7 @@ enum status control_review_list(struct request *request, struct mp_writer *write
     }
     mp_write_text(writer, "reviews");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_write_part(writer, &list);
     mp_map_end(writer, map);
     return list.status;
 }

@@ -79,7 +79,7 @@ static enum status answer_tiers(struct request *request, struct mp_writer *write
     mp_write_key_uint(writer, "changed", tier_config->changed);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_write_part(writer, &list);
     write_pending(writer, tier_config);
     mp_write_key_uint(writer, "refused", tier_config->refused);
     mp_map_end(writer, map);
@@ -247,7 +247,7 @@ static void write_fields(struct request *request, const struct node_feed *feed,
     mp_write_key_bool(writer, "complete", feed->replica.own);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&list));
+    mp_write_part(writer, &list);
     mp_write_key_text(writer, "id", text);
     if (is_leaving)
         mp_write_key_text(writer, "sealed_for", transfer.old.to);

@@ -275,7 +275,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
     mp_write_key_uint(writer, "done", count - failed_count);
     mp_write_text(writer, "failed");
     mp_write_array(writer, failed_count);
-    mp_write_raw(writer, mp_writer_bytes(&failed));
+    mp_write_part(writer, &failed);
     consequences_write_counts(writer, &counts);
     mp_map_end(writer, reply);
     return OK;

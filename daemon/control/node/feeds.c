@@ -103,7 +103,7 @@ enum status control_feeds_export(struct request *request, struct mp_writer *writ
         return request_error(request, NO_MEMORY, "try again later",
                              "the daemon is out of memory");
     if (!private)
-        mp_write_raw(writer, mp_writer_bytes(&chunk));
+        mp_write_part(writer, &chunk);
     mp_map_end(writer, map);
     return OK;
 }

@@ -82,7 +82,7 @@ enum status control_surplus_list(struct request *request, struct mp_writer *writ
     mp_write_key_bool(writer, "more", listing.more);
     mp_write_text(writer, "surplus");
     mp_write_array(writer, listing.count);
-    mp_write_raw(writer, mp_writer_bytes(&listing.list));
+    mp_write_part(writer, &listing.list);
     mp_map_end(writer, map);
     return listing.list.status;
 }

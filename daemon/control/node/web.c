@@ -159,7 +159,7 @@ enum status control_web_list(struct request *request, struct mp_writer *writer)
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "links");
     mp_write_array(writer, count);
-    mp_write_raw(writer, mp_writer_bytes(&rows));
+    mp_write_part(writer, &rows);
     mp_map_end(writer, map);
     return rows.status;
 }
