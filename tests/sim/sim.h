@@ -297,6 +297,7 @@ void sim_check_rules_final(void); /* once all agree, at rest */
 /* sim_load.c */
 struct sim_request *sim_open_request(int node);
 bool sim_answered(struct sim_request *request, int64_t within_ms);
+#define SIM_EMAILS 37 /* a write's e-mail address has its value modulo this number */
 void sim_write(int index, uint32_t dice);
 bool sim_written_lapsed(uint32_t value); /* the writer gives that member this status */
 bool sim_is_busy(size_t op);             /* somebody waits for an answer about it */

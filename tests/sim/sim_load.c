@@ -93,7 +93,7 @@ static void write_fields(struct mp_writer *writer, uint32_t value)
 
     mp_write_map(writer, 7u + (expires != NULL));
     mp_write_key_text(writer, "country", countries[value % 5]);
-    (void)snprintf(text, sizeof text, "P%u@example.org", value % 37);
+    (void)snprintf(text, sizeof text, "P%u@example.org", value % SIM_EMAILS);
     mp_write_key_text(writer, "email", text);
     if (expires != NULL)
         mp_write_key_text(writer, "expires", expires);

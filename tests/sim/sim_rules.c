@@ -120,6 +120,22 @@ static bool is_of_longer_name(const uint8_t *bytes, const uint8_t *name, size_t 
            ((size_t)(name - bytes) < size || memcmp(name - size, key, size) != 0);
 }
 
+/* Likewise, what follows unused bytes may overwrite the end of a name: a page number 0x37 turns
+ * "name 32" into "name 37".  The e-mail address right before the name shows whose it was. */
+static bool follows_email_of_another(const uint8_t *bytes, const uint8_t *name,
+                                     uint32_t generation)
+{
+    for (uint32_t other = 0; other < SIM_EMAILS; other++) {
+        char text[32];
+        const size_t size =
+            (size_t)snprintf(text, sizeof text, "P%u@example.org\xa4name", other);
+
+        if ((size_t)(name - bytes) >= size && memcmp(name - size, text, size) == 0)
+            return other != generation % SIM_EMAILS;
+    }
+    return false;
+}
+
 static bool file_tells_name(const uint8_t *bytes, size_t size, uint32_t generation)
 {
     const uint8_t *end = bytes + size;
@@ -130,7 +146,8 @@ static bool file_tells_name(const uint8_t *bytes, size_t size, uint32_t generati
 
     name[0] = (char)(0xa0 | (length - 1)); /* else it begins that of another */
     while ((at = memmem(at, (size_t)(end - at), name, length)) != NULL) {
-        if (!is_of_longer_name(bytes, at, length, end))
+        if (!is_of_longer_name(bytes, at, length, end) &&
+            !follows_email_of_another(bytes, at, generation))
             return true;
         at++;
     }
