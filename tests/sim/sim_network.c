@@ -68,6 +68,15 @@ static uint32_t time_claims_of(struct slice message)
     return hello.capabilities & (WIRE_DAYS | WIRE_VOUCHES | WIRE_CLOCK_MAX << WIRE_CLOCK_SHIFT);
 }
 
+static void note_misheard(int from, struct slice message)
+{
+    struct wire_want want;
+
+    if (wire_read_want(message, &want) == OK && (want.tiers & TIERS_HQ) &&
+        strcmp(want.origin, world.nodes[from].code) == 0)
+        world.misheard[sim_node_of(want.origin)] = true;
+}
+
 /* A relay that garbles what it hands on: the link itself is authenticated. */
 static void garble(int from, int to, struct sim_packet *packet)
 {
@@ -80,6 +89,7 @@ static void garble(int from, int to, struct sim_packet *packet)
         const uint32_t sent = time_claims_of(packet->message.data);
         uint32_t received;
 
+        note_misheard(from, packet->message.data);
         packet->bytes[sim_link_random(from, to, size)] ^= (uint8_t)(1u << bit);
         received = time_claims_of(packet->message.data);
         if (received != 0 && received != sent && strcmp(world.nodes[from].code, "hq") == 0)
