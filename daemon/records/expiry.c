@@ -68,17 +68,24 @@ static enum status add_period(struct node *node, uint64_t from_s, uint64_t until
 
 /* --- timestamps --------------------------------------------------------------------------- */
 
+/* Return the earlier of two times, where 0 means none. */
+static uint64_t earlier(uint64_t a_s, uint64_t b_s)
+{
+    return a_s == 0 || (b_s != 0 && b_s < a_s) ? b_s : a_s;
+}
+
+/* While the clock is in doubt, a timestamp can be earlier than the one before it. */
 uint64_t expiry_stamp_s(struct node *node)
 {
     struct expiry *expiry = node->expiry;
     const uint64_t stamp_s = today_stamp_s(node);
-    const bool in_doubt = today_doubt(node) != TODAY_TRUSTED;
 
-    if (expiry->first_s == 0 || (in_doubt && !expiry->in_doubt)) {
+    if (today_doubt(node) != TODAY_TRUSTED) {
+        expiry->doubt_s = earlier(expiry->doubt_s, stamp_s);
+    } else if (expiry->first_s == 0) {
         expiry->first_s = stamp_s;
         expiry->first_ms = clock_boot_ms();
     }
-    expiry->in_doubt |= in_doubt;
     return stamp_s;
 }
 
@@ -108,18 +115,16 @@ enum status expiry_turn(struct node *node)
 {
     struct expiry *expiry = node->expiry;
     const uint64_t now_s = today_trusted_s(node);
-    uint64_t from_s = expiry->open_s;
+    uint64_t from_s = earlier(expiry->open_s, expiry->doubt_s);
     enum status status;
 
     if (now_s == 0)
-        return expiry->in_doubt && (from_s == 0 || expiry->first_s < from_s)
-                   ? set_open(node, expiry->first_s)
-                   : OK;
-    if (was_behind(expiry, now_s) && (from_s == 0 || expiry->first_s < from_s))
-        from_s = expiry->first_s;
-    if (from_s != 0 || today_is_confirmed(node))
+        return from_s != expiry->open_s ? set_open(node, from_s) : OK;
+    if (was_behind(expiry, now_s))
+        from_s = earlier(from_s, expiry->first_s);
+    if (was_behind(expiry, now_s) || today_is_confirmed(node))
         expiry->first_s = 0;
-    expiry->in_doubt = false;
+    expiry->doubt_s = 0;
     if (from_s != 0 && now_s > from_s + DATE_SECONDS &&
         (status = add_period(node, from_s, now_s)) != OK)
         return status;

@@ -13,9 +13,9 @@
 struct node;
 
 struct expiry {
-    uint64_t first_s; /* the first timestamp since the clock was last confirmed; 0: none */
+    uint64_t first_s; /* the first trusted timestamp since the last confirmation; 0: none */
     int64_t first_ms; /* clock_boot_ms() at that moment */
-    bool in_doubt;    /* a timestamp was made while the clock was in doubt */
+    uint64_t doubt_s; /* the earliest timestamp made during the present doubt; 0: none */
     uint64_t open_s;  /* the start of the stored period that has not ended; 0: none */
 };
 
