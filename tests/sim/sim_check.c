@@ -93,10 +93,10 @@ static void check_may_sign(const struct sim_node *sim, int origin, const struct 
 {
     const struct node *node = sim->node;
 
-    /* R21.4: a second daemon that has signed nothing takes the epoch for its own, until it is
-     * shown a head of it.  That ends as a fork does. */
-    const bool cannot_know =
-        sim->clone && sim->was_blank && node->signing->proven_epoch < mark->epoch;
+    /* R21.4: a second daemon or a restored directory that has signed nothing takes the epoch
+     * for its own, until it is shown a head of it.  That ends as a fork does. */
+    const bool cannot_know = (sim->clone || world.tainted[origin]) && sim->was_blank &&
+                             node->signing->proven_epoch < mark->epoch;
 
     /* HQ may have lost that it opened an epoch, and count it once more. */
     if (sim->was_recovering && !cannot_know && mark->epoch <= newest_epoch(origin) &&
