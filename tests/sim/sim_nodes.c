@@ -501,6 +501,7 @@ void sim_damage(int index, int origin)
     struct digest_sum sum;
     uint32_t feed;
     uint32_t generation;
+    enum status status;
 
     /* Nor the one copy that is left of what its origin loses. */
     if (sim->node == NULL || index == origin || sim_lies(index) || is_copied(index) ||
@@ -517,7 +518,9 @@ void sim_damage(int index, int origin)
         return;
     }
     world.active = SIM_NODES_MAX; /* nobody: this commit is not the node's */
-    sim_must(store_commit_turn(&txn), "commit");
+    if ((status = store_commit_turn(&txn)) == NO_SPACE)
+        return;
+    sim_must(status, "commit");
     sim->seen[origin].damaged = generation;
     world.hits[FAULT_ROT]++;
 }
