@@ -215,8 +215,9 @@ int32_t day_start_uncounted(struct node *node)
 
     if (!node->day_start->known || base == 0)
         return 0;
+    /* HQ may yet open the date on which this chapter began to track count dates. */
     if (calendar->newest == 0 && date < base)
-        date = base;
+        date = node->self->is_hq ? base : base - 1;
     do {
         date = calendar_next(calendar, date);
         if (date <= calendar->newest && today_trusted(node) != 0 &&
