@@ -119,6 +119,14 @@ static bool fetches_first(const struct node *node)
            turn_now(node) < tier->behind_since_ms + FETCH_FIRST_MS;
 }
 
+/* R21.7: a frozen feed is not served, so HQ would wait for its head forever.  HQ does not
+ * freeze its own copy if the fork's evidence is signed by a key that it has since retired. */
+static bool hq_waits_in_vain(const struct node *node)
+{
+    return node->recovery->waiting_instance == node->signing->own_epoch.wanted &&
+           feed_frozen(&feeds_own(node)->replica.feed, signing_term(node).epoch);
+}
+
 /* R21.7 */
 static void ask(struct node *node)
 {
@@ -126,7 +134,8 @@ static void ask(struct node *node)
     const struct store_feed_tier *mine = &feeds_own(node)->stored.tier[TIER_FEDERATION];
     const struct wire_epoch_request request = {
         .instance = node->signing->own_epoch.wanted,
-        .head = mine->head.size != 0 ? signed_head_bytes(&mine->head) : SLICE_NONE,
+        .head = mine->head.size != 0 && !hq_waits_in_vain(node) ? signed_head_bytes(&mine->head)
+                                                                : SLICE_NONE,
     };
     struct mp_writer *writer;
 
@@ -155,6 +164,8 @@ void epoch_on_reply(struct node *node, struct link *link, struct slice message)
         reply.instance != node->signing->own_epoch.wanted ||
         node->signing->own_epoch.wanted == 0)
         return;
+    node->recovery->waiting_instance =
+        reply.answer == EPOCH_WAITS_FOR_HEAD ? reply.instance : 0;
     if (reply.answer != EPOCH_LATER)
         node->signing->locked_out = reply.answer == EPOCH_LOCKED_OUT;
     if (reply.answer == EPOCH_LOCKED_OUT) {

@@ -15,7 +15,8 @@ struct node;
 struct store_txn;
 
 struct recovery {
-    int64_t ask_at_ms; /* when to ask HQ next */
+    int64_t ask_at_ms;         /* when to ask HQ next */
+    uint64_t waiting_instance; /* the instance that HQ last answered by waiting for the head */
 };
 
 enum status epoch_load(struct node *node, struct store_txn *txn) MUST_CHECK;
