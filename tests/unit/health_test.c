@@ -38,6 +38,7 @@ static void test_since_when(void **state)
         { RULE_DAYS_MISSED_MAX, { true, 1, 0 }, HEALTH_AT_RISK, 960 },
         { RULE_OFFICES, { true, 1, 1 }, HEALTH_GOOD, 0 },
         { RULE_OFFICES, { true, 1, 2 }, HEALTH_AT_RISK, 970 },
+        { RULE_OFFICES, { true, 980, 2 }, HEALTH_AT_RISK, 980 },
         { RULE_OFFICES, { true, 1, 3 }, HEALTH_FAILING, 990 },
     };
 
