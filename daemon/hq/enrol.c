@@ -228,9 +228,11 @@ enum status enrol_invite(struct node *node, const char *code, const char *name,
     memcpy(invitation.code, code, strlen(code));
     memcpy(invitation.name, name, strlen(name));
     memcpy(invitation.country, country, strlen(country));
-    invitation.created = today_stamp_s(node);
-    invitation.guessed = today_is_guess(node);
-    invitation.expires = invitation.created + ttl_s;
+    invitation.expires = today_stamp_s(node) + ttl_s;
+    if (today_doubt(node) != TODAY_TRUSTED) {
+        invitation.created = invitation.expires - ttl_s;
+        invitation.guessed = today_is_guess(node);
+    }
     invitation.approve = terms->approve;
     invitation.rekey = terms->rekey;
     invitation.records_max =

@@ -15,16 +15,19 @@
 
 /* The stored format is [5, code, name, country, expires, used, sign key, curve key,
  * records_max, bytes_max, approve, waiting, address, rekey, created, guessed].  The keys and
- * the address are those of the chapter that used the invitation or awaits approval. */
+ * the address are those of the chapter that used the invitation or awaits approval.  Version 4
+ * lacks the last two values.  It is written whenever they are not needed, because earlier
+ * builds cannot read version 5. */
 enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                            const struct invitation *invitation)
 {
+    const bool in_doubt = invitation->created != 0 && !invitation->used;
     uint8_t bytes[INVITATION_SIZE_MAX];
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 16);
-    mp_write_uint(&writer, INVITATION_VERSION);
+    mp_write_array(&writer, in_doubt ? 16 : 14);
+    mp_write_uint(&writer, in_doubt ? INVITATION_VERSION : 4);
     mp_write_text(&writer, invitation->code);
     mp_write_text(&writer, invitation->name);
     mp_write_text(&writer, invitation->country);
@@ -38,8 +41,10 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
     mp_write_bool(&writer, invitation->waiting);
     mp_write_text(&writer, invitation->address);
     mp_write_bool(&writer, invitation->rekey);
-    mp_write_uint(&writer, invitation->created);
-    mp_write_bool(&writer, invitation->guessed);
+    if (in_doubt) {
+        mp_write_uint(&writer, invitation->created);
+        mp_write_bool(&writer, invitation->guessed);
+    }
     if (writer.status != OK)
         return writer.status;
     return store_put_invite(txn, hash, mp_writer_bytes(&writer));
@@ -174,9 +179,11 @@ enum status invitation_redate(struct node *node, uint64_t now_s)
         return node->turn->error;
     status = store_next_invite(&node->turn->txn, NULL, hash, &value);
     while (status == OK && (status = invitation_read(value, &invitation)) == OK) {
-        if (!invitation.used && (invitation.guessed || invitation.created > now_s + AHEAD_S)) {
-            invitation.expires = now_s + (invitation.expires - invitation.created);
-            invitation.created = now_s;
+        if (invitation.created != 0) {
+            if (!invitation.used &&
+                (invitation.guessed || invitation.created > now_s + AHEAD_S))
+                invitation.expires = now_s + (invitation.expires - invitation.created);
+            invitation.created = 0;
             invitation.guessed = false;
             if (turn_write(node) == NULL)
                 return node->turn->error;

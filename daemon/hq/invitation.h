@@ -25,7 +25,7 @@ struct invitation {
     char code[CODE_SIZE];
     char name[NAME_SIZE_MAX];
     char country[3];
-    uint64_t created; /* 0 if unknown */
+    uint64_t created; /* set only until the clock that dated it is trusted */
     bool guessed;     /* the clock was unusable, so `created` may be far too early */
     uint64_t expires;
     uint64_t records_max; /* limit of the feed, copied to the roster entry */
