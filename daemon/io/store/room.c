@@ -9,8 +9,6 @@
 #include <sys/stat.h>
 
 #define RESERVE_PAGES_MIN 64
-#define SMALL_COMMIT_PAGES 32 /* more than store_release_freed() itself frees */
-#define META_RELEASED "released"
 #define RESERVE_SIZE_MAX (1024ull * 1024 * 1024)
 
 void room_reserve(struct store *store)
@@ -118,20 +116,4 @@ bool store_has_room(struct store *store)
     if (room_left(store, &pages) != OK || pages < store->reserve_pages)
         return false;
     return store_full_cause(store) == FULL_STORE || status_file_can_grow(store);
-}
-
-enum status store_release_freed(struct store *store)
-{
-    CLEANUP(store_abort) struct store_txn txn = { 0 };
-    uint64_t usable;
-    enum status status;
-
-    if ((status = room_left(store, &usable)) != OK || usable >= store->reserve_pages ||
-        store->map_pages <
-            store_used_bytes(store) / store->page_size + usable + SMALL_COMMIT_PAGES)
-        return status;
-    if ((status = store_begin_write(store, &txn)) != OK ||
-        (status = store_put_meta_uint(&txn, META_RELEASED, 1)) != OK)
-        return status;
-    return store_commit_turn(&txn);
 }
