@@ -385,7 +385,7 @@
       "confirm that this computer's clock is right", 0,                                        \
       "Use this when chapterctl status doubts the clock and no other node can confirm\n"       \
       "it. DATE is today's date in UTC, and must match the clock. Take it from a\n"            \
-      "calendar, because members that a wrong date lapses stay lapsed.\n"                      \
+      "calendar. A wrong date can lapse members, and that is not undone.\n"                    \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl clock confirm 2027-03-10\n")                                               \

@@ -247,7 +247,8 @@ enum status erase_put_state(struct node *node, const uint8_t record[ID_SIZE],
 
 /* Write the member's erasure record, and let the horizon pass it.  `is_awaited` says that
  * another chapter may want to know when the purge is complete. */
-static enum status record_it(struct node *node, const uint8_t id[ID_SIZE], bool is_awaited)
+static enum status write_erasure_record(struct node *node, const uint8_t id[ID_SIZE],
+                                        bool is_awaited)
 {
     uint8_t record[ID_SIZE];
     char key[META_NAME_SIZE];
@@ -357,7 +358,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
         return status;
     /* A full feed must not prevent the erasure.  The report says that the record is missing. */
-    if ((status = record_it(node, id, may_have_left)) == TOO_LARGE)
+    if ((status = write_erasure_record(node, id, may_have_left)) == TOO_LARGE)
         status = node->batch->changes == 0 ? OK : typed_records_wipe(node);
     if (status != OK)
         return status;
@@ -373,7 +374,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
 static enum status complete(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                             uint64_t *out_seq)
 {
-    enum status status = record_it(node, id, true);
+    enum status status = write_erasure_record(node, id, true);
 
     if (status != OK)
         return status == TOO_LARGE ? OK : status;

@@ -25,7 +25,6 @@
 
 #define TEXT_SIZE (BACKUP_PATH_SIZE + 256)
 #define COMMAND_SIZE 256
-#define STOPS_MAX 64  /* transfers followed; the records of a faulty chapter may form a loop */
 #define LISTED_MAX 10 /* backups, and imported files, that are named one by one */
 #define NAMED_MAX 100 /* offices, and income entries, that are listed */
 
@@ -318,7 +317,7 @@ static enum status find_later_chapter(const struct search *search)
     size_t count = 0;
     enum status status = OK;
 
-    while (count < STOPS_MAX &&
+    while (count < TRAIL_STOPS_MAX &&
            (status = trail_follow(node, RECORD_DEPARTURE, &stop, &stop)) == OK) {
         count++;
         if (erased_record(node, feeds_find(node, stop.chapter), stop.member, &value) != OK)
@@ -474,7 +473,7 @@ static enum status find_former_chapters(const struct search *search)
         struct slice value;
         bool is_member = false;
 
-        has_earlier = count == STOPS_MAX;
+        has_earlier = count == TRAIL_STOPS_MAX;
         if (has_earlier || (status = trail_is_member(node, &stop, &is_member)) != OK)
             break;
         if (is_member) {

@@ -17,8 +17,8 @@ struct node;
 struct provisional;
 
 struct lapse {
-    int32_t
-        applied; /* the date for which a job last applied the rule, other than for a count */
+    /* The date for which a job last applied the rule, other than for a count. */
+    int32_t applied;
     /* The number of expired members that the operator has been asked to confirm; 0 if none. */
     uint64_t asked;
     uint64_t in_grace; /* expired members whose grace period is not over */

@@ -3,7 +3,7 @@
  * runs.
  *
  * write.c applies this rule to every addition and edit of a member, whichever program sent it.
- * Only undo and restore bypass it.  An import's preview gets the rule's answers through the
+ * Undo, restore and lapsing bypass it.  An import's preview gets the rule's answers through the
  * command "members.status_rule".  members/lapse.h lapses members as time passes. */
 #ifndef CHAPTERD_OWN_MEMBERSHIP_H
 #define CHAPTERD_OWN_MEMBERSHIP_H

@@ -9,6 +9,9 @@
 
 #include "proto/record.h"
 
+/* The most transfers to follow, because a faulty chapter's records may form a loop. */
+#define TRAIL_STOPS_MAX 64
+
 struct node;
 
 /* One membership of a person. */

@@ -51,7 +51,7 @@ static bool are_seats_valid(const struct rules *rules)
 static enum status set_rule(struct request *request, enum rule_kind kind, struct rules *rules)
 {
     const struct slice raw = mp_map_get(ARGUMENT(request, fields)->text, rule_name(kind));
-    const int32_t today = (int32_t)(today_stamp_s(request->node) / DATE_SECONDS);
+    const int32_t today = today_stamp_date(request->node);
     struct rules wanted = { .seats = { "" } };
     struct mp_reader reader;
 

@@ -21,7 +21,6 @@
 #include <stdarg.h>
 #include <stdio.h>
 
-#define STOPS_MAX 64 /* transfers followed; a faulty chapter's records may form a loop */
 #define ROLL_BLOCK_VISITS 16 /* a block costs about as much as this many rows */
 
 static void add_other(struct held *held, const char *kind, const char *format, ...)
@@ -148,7 +147,8 @@ static enum status list_trail(struct held *held, uint32_t feed, enum record_type
 
     memcpy(stop.chapter, code_of(held, feed), CODE_SIZE);
     for (size_t i = 0;
-         i < STOPS_MAX && (status = trail_follow(held->node, type, &stop, &stop)) == OK; i++) {
+         i < TRAIL_STOPS_MAX && (status = trail_follow(held->node, type, &stop, &stop)) == OK;
+         i++) {
         struct mp_writer *writer = held_add(held, HELD_MEMBERSHIPS);
 
         const size_t map = mp_map_begin(writer);

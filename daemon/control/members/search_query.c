@@ -62,6 +62,8 @@ size_t search_text_of(const struct record_view *member, char out_text[SEARCH_TEX
     return size;
 }
 
+/* Compare sums that do not depend on the order of the bytes.  Different letters can give the
+ * same sum, so the caller must confirm a match. */
 static bool has_same_letters(const char *a, const char *b, size_t size)
 {
     uint64_t difference = 0;
