@@ -100,6 +100,23 @@ struct transport_topics {
 /* Set the topics that a dialled link subscribes to. They persist across reconnections. */
 void transport_subscribe(struct transport *transport, transport_link link,
                          const struct transport_topics *topics);
+/* Reconnect a dialled link if no byte arrives on either of its connections for silence_ms. The
+ * default is TRANSPORT_SILENCE_MS, and 0 leaves it to TCP keep-alives. A `spare` link is not
+ * needed at present, so it reconnects rarely. */
+#define TRANSPORT_SILENCE_MS 75000
+void transport_expect(struct transport *transport, transport_link link, int64_t silence_ms,
+                      bool spare);
+struct transport_traffic {
+    uint64_t received;     /* bytes from the peer */
+    uint64_t acknowledged; /* bytes that the peer's machine has confirmed */
+    uint64_t unsent;       /* bytes in the kernel that it has not confirmed yet */
+    int64_t round_trip_ms;
+};
+/* Get the bytes of a link's direct (DEALER or ROUTER) connection, including parts of messages.
+ * With `published`, get those of a dialled link's SUB connection instead. The counters never go
+ * back while the link is up. Return false if they are unknown. */
+bool transport_traffic(struct transport *transport, transport_link link, bool published,
+                       struct transport_traffic *out);
 /* Close a link. A dialled link does not reconnect. */
 void transport_hang_up(struct transport *transport, transport_link link);
 /* Check whether an incoming link has been closed or is unknown. */

@@ -68,6 +68,25 @@ void transport_hang_up(struct transport *transport, transport_link link)
     (void)link;
 }
 
+void transport_expect(struct transport *transport, transport_link link, int64_t silence_ms,
+                      bool spare)
+{
+    (void)transport;
+    (void)link;
+    (void)silence_ms;
+    (void)spare;
+}
+
+bool transport_traffic(struct transport *transport, transport_link link, bool published,
+                       struct transport_traffic *out)
+{
+    (void)transport;
+    (void)link;
+    (void)published;
+    (void)out;
+    return false;
+}
+
 bool transport_is_gone(struct transport *transport, transport_link link)
 {
     (void)transport;

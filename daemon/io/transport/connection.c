@@ -10,8 +10,11 @@
 #include "daemon/io/transport/state.h"
 
 #include <fcntl.h>
+#include <linux/sockios.h>
+#include <linux/tcp.h>
 #include <netinet/in.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 uint16_t connection_port(int fd, connection_end_name *name)
@@ -29,12 +32,15 @@ uint16_t connection_port(int fd, connection_end_name *name)
     return port;
 }
 
-struct connection connection_of(zmq_msg_t *frame)
+struct connection connection_at(int fd)
 {
-    const int fd = zmq_msg_get(frame, ZMQ_SRCFD);
-
     return fd < 0 ? (struct connection){ .fd = -1 }
                   : (struct connection){ .fd = fd, .port = connection_port(fd, getpeername) };
+}
+
+struct connection connection_of(zmq_msg_t *frame)
+{
+    return connection_at(zmq_msg_get(frame, ZMQ_SRCFD));
 }
 
 bool connection_key(zmq_msg_t *frame, uint8_t out_key[KEY_SIZE])
@@ -47,6 +53,25 @@ bool connection_key(zmq_msg_t *frame, uint8_t out_key[KEY_SIZE])
 bool connection_is_open(const struct connection *connection)
 {
     return connection_port(connection->fd, getpeername) == connection->port;
+}
+
+bool connection_traffic(const struct connection *connection, struct transport_traffic *out)
+{
+    struct tcp_info info = { 0 };
+    socklen_t size = sizeof info;
+    int unsent = 0;
+
+    /* Check the descriptor last, because libzmq may reuse it at any time. */
+    if (connection->port == 0 ||
+        getsockopt(connection->fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
+        size < offsetof(struct tcp_info, tcpi_segs_out) ||
+        ioctl(connection->fd, SIOCOUTQ, &unsent) != 0 || !connection_is_open(connection))
+        return false;
+    *out = (struct transport_traffic){ .received = info.tcpi_bytes_received,
+                                       .acknowledged = info.tcpi_bytes_acked,
+                                       .unsent = (uint64_t)unsent,
+                                       .round_trip_ms = info.tcpi_rtt / 1000 };
+    return true;
 }
 
 /* Discard what the peer has sent already.  Otherwise libzmq would still process it, and it

@@ -25,7 +25,11 @@ bool connection_key(zmq_msg_t *frame, uint8_t out_key[KEY_SIZE]);
  * getpeername for the remote end or getsockname for the local end. */
 typedef int connection_end_name(int fd, struct sockaddr *address, socklen_t *size);
 uint16_t connection_port(int fd, connection_end_name *name);
+/* Return the connection that the descriptor has at present. */
+struct connection connection_at(int fd);
 bool connection_is_open(const struct connection *connection);
+/* Get the kernel's counters. Return false if the connection has closed. */
+bool connection_traffic(const struct connection *connection, struct transport_traffic *out);
 /* Shut the connection down. Do nothing if its descriptor has been reused for another
  * connection. */
 void connection_end(struct transport *transport, const struct connection *connection);

@@ -126,6 +126,7 @@ bool dial_next_event(struct dial *dial, unsigned *out_event)
 {
     zmq_msg_t frame;
     uint16_t event = 0;
+    int32_t value = -1;
 
     if (dial->monitor == NULL)
         return false;
@@ -134,8 +135,13 @@ bool dial_next_event(struct dial *dial, unsigned *out_event)
         zmq_msg_close(&frame);
         return false;
     }
-    if (zmq_msg_size(&frame) >= sizeof event)
+    if (zmq_msg_size(&frame) >= sizeof event + sizeof value) {
         memcpy(&event, zmq_msg_data(&frame), sizeof event);
+        memcpy(&value, (const char *)zmq_msg_data(&frame) + sizeof event, sizeof value);
+    }
+    /* If libzmq has reused the descriptor already, a later event ends this connection. */
+    if (event == ZMQ_EVENT_CONNECTED)
+        dial->connection = connection_at(value);
     while (zmq_msg_more(&frame) != 0)
         if (socket_receive(dial->monitor, &frame) < 0)
             break;

@@ -7,21 +7,23 @@
 #define CHAPTERD_TRANSPORT_DIAL_H
 
 #include "daemon/io/transport.h"
+#include "daemon/io/transport/connection.h"
 #include "daemon/io/transport/reach.h"
 #include "daemon/io/transport/topics.h"
 
 struct dial {
     int type; /* ZMQ_DEALER or ZMQ_SUB */
     uint16_t port;
-    struct topics *topics; /* for a SUB */
-    void *socket;          /* NULL while waiting to reconnect */
-    void *monitor;         /* PAIR */
-    struct reach *search;  /* the running search for a reachable address */
-    bool connected;        /* there is a TCP connection */
-    bool up;               /* the handshake succeeded */
-    bool refused;          /* the peer rejected the last handshake */
-    bool ended;            /* the connection closed, but messages remain to be read */
-    bool lost_address;     /* search for an address before the next attempt */
+    struct topics *topics;        /* for a SUB */
+    void *socket;                 /* NULL while waiting to reconnect */
+    void *monitor;                /* PAIR */
+    struct reach *search;         /* the running search for a reachable address */
+    bool connected;               /* there is a TCP connection */
+    bool up;                      /* the handshake succeeded */
+    bool refused;                 /* the peer rejected the last handshake */
+    bool ended;                   /* the connection closed, but messages remain to be read */
+    bool lost_address;            /* search for an address before the next attempt */
+    struct connection connection; /* while `connected` */
     int64_t opened_ms;
     int64_t connected_ms;
     int64_t pause_ms;

@@ -324,6 +324,7 @@ enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE
     memcpy(dialled->host, host, strlen(host) + 1);
     if (reach_is_numeric(host))
         memcpy(dialled->address, host, strlen(host) + 1);
+    dialled->silence_ms = TRANSPORT_SILENCE_MS;
     dialled->dealer.type = ZMQ_DEALER;
     dialled->dealer.port = port;
     dialled->sub.type = ZMQ_SUB;
@@ -347,6 +348,17 @@ void transport_subscribe(struct transport *transport, transport_link link,
         sub_now(transport, dialled, zclock_mono());
     else if (dialled->sub.socket != NULL)
         socket_mark_dirty(transport, dialled->sub.socket);
+}
+
+void transport_expect(struct transport *transport, transport_link link, int64_t silence_ms,
+                      bool spare)
+{
+    struct dialled *dialled = dialled_find(transport, link);
+
+    if (dialled == NULL)
+        return;
+    dialled->silence_ms = silence_ms;
+    dialled->spare = spare;
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

@@ -26,6 +26,8 @@ struct dialled {
     struct topics topics;
     int64_t grace_at_ms; /* after this time, the link counts as up even without the SUB */
     int64_t lost_ms;     /* when the DEALER last lost an established connection */
+    int64_t silence_ms;  /* see transport_expect() */
+    bool spare;
     bool up;             /* derived from the state of both sockets */
     bool up_told;        /* the state that transport_receive() last reported */
     bool bounced;        /* the link went down since that report, even if it is up again */

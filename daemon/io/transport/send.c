@@ -110,3 +110,18 @@ bool transport_is_gone(struct transport *transport, transport_link link)
     return peer == NULL ||
            (peer->connection.port != 0 && !connection_is_open(&peer->connection));
 }
+
+bool transport_traffic(struct transport *transport, transport_link link, bool published,
+                       struct transport_traffic *out)
+{
+    const struct peer *peer = peers_find(&transport->peers, link);
+    const struct dialled *dialled;
+    const struct dial *dial;
+
+    if (peer != NULL)
+        return !published && connection_traffic(&peer->connection, out);
+    if ((dialled = dialled_find(transport, link)) == NULL)
+        return false;
+    dial = published ? &dialled->sub : &dialled->dealer;
+    return dial->up && connection_traffic(&dial->connection, out);
+}
