@@ -1,0 +1,212 @@
+#!/usr/bin/python3
+# SPDX-License-Identifier: MPL-2.0
+"""Measure chapterd on metered and slow lines, with real TCP in network namespaces.
+
+lines.py idle                   bytes per day and processor time of 86 idle nodes
+lines.py idle --nodes 500       the same for a larger federation
+lines.py idle --restarting      the same while a neighbor of the metered chapter keeps restarting
+lines.py slow                   a first sync and an import at 64 kbit/s with a 600 ms round trip
+lines.py poor                   a first sync at 16 kbit/s with 3 % loss and a cut every 2 minutes
+
+Needs root and a release build. CHAPTERD_BIN names another build. Bytes are those of whole IP
+packets. Every second chapter listens, so each chapter dials HQ and three other chapters."""
+
+import argparse
+import csv
+import os
+import subprocess
+import sys
+import time
+
+sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "e2e"))
+
+from federation import SAMPLES, Failed, Node, check, need_descriptors, wait_until  # noqa: E402
+from idle import core_seconds  # noqa: E402
+from network import MISSING, Networked  # noqa: E402
+
+DAY_S = 86400
+SLOW = {"kbit": 64, "round_trip_s": 0.6}
+POOR = {"kbit": 16, "round_trip_s": 0.6, "loss": 0.03}
+CUT_EVERY_S, CUT_FOR_S = 120, 5
+RESTART_EVERY_S = 10
+PATIENCE_S = 3600
+
+
+def report(what: str, value: str) -> None:
+    print(f"{what:<62} {value}", flush=True)
+
+
+def generate(directory: str, chapters: str, members: int) -> None:
+    subprocess.run([os.path.join(SAMPLES, "generate.py"), "--chapters", chapters, "--members",
+                    str(members), "--out", directory], check=True, stdout=subprocess.DEVNULL)
+
+
+def populate(f: Networked, chapters: int, members: int) -> None:
+    """Join that many chapters, and import the sample members at the first 85."""
+    with open(os.path.join(SAMPLES, "chapters.csv"), encoding="utf-8", newline="") as file:
+        sampled = [row["id"] for row in csv.DictReader(file)][:chapters]
+    codes = sampled + [f"c{n:03}" for n in range(chapters - len(sampled))]
+    generate(os.path.join(f.dir, "samples"), ",".join(sampled), members)
+    for first in range(0, len(codes), 100):
+        batch = codes[first:first + 100]
+        f.all_have_roster(f.join_all(batch[::2], batch[1::2]), PATIENCE_S)
+    for code in sampled:
+        f.nodes[code].ctl("import", os.path.join(f.dir, "samples", code + ".csv"), "--apply",
+                          timeout=300)
+    wait_all_current(f)
+    f.hq_has_all(PATIENCE_S)
+
+
+def positions(node: Node) -> dict[str, int]:
+    return {feed["chapter"]: feed["seq"] for feed in node.ask("status", 60)["feeds"]}
+
+
+def is_current(node: Node, wanted: dict[str, int]) -> bool:
+    feeds = node.ask("status", 60)["feeds"]
+    return ({feed["chapter"]: feed["seq"] for feed in feeds} == wanted
+            and all(feed["state"] == "current" for feed in feeds))
+
+
+def wait_all_current(f: Networked) -> None:
+    """Ask one node at a time, because the answers of hundreds of nodes are large."""
+    for node in f.running():
+        wait_until(lambda: is_current(node, positions(f.hq)), PATIENCE_S,
+                   f"all feeds are current at {node.code}", pause=0.5)
+
+
+# --- idle ---------------------------------------------------------------------------------------
+
+def spend(seconds: float, restarting: Node | None) -> None:
+    end = time.monotonic() + seconds
+    while restarting and end - time.monotonic() > RESTART_EVERY_S:
+        restarting.stop()
+        restarting.start(wait=False)
+        time.sleep(RESTART_EVERY_S)
+    time.sleep(max(0, end - time.monotonic()))
+
+
+def idle(options: argparse.Namespace) -> None:
+    with Networked("Benchmark Society", hq_line=True) as f:
+        began = time.monotonic()
+        populate(f, options.nodes - 2, options.members)
+        f.add_line("metered")
+        metered = f.join("metered", listen=False)
+        wait_all_current(f)
+        report(f"{options.nodes} nodes have joined and are current after",
+               f"{time.monotonic() - began:.0f} s")
+        neighbors = [p["chapter"] for p in metered.status()["peers"] if p["chapter"] != "hq"]
+        restarting = f.nodes[neighbors[0]] if options.restarting else None
+        nodes = [node for node in f.running() if node is not restarting]
+
+        def totals() -> tuple[float, ...]:
+            return (f.lines["metered"].bytes(), f.lines["hq"].bytes(),
+                    sum(core_seconds(node.process.pid) for node in nodes))
+
+        spend(options.seconds / 5, restarting)
+        before = totals()
+        spend(options.seconds, restarting)
+        chapter, hq, cores = ((b - a) / options.seconds for a, b in zip(before, totals()))
+        report("a dial-only chapter, per day", f"{chapter * DAY_S / 1e6:.1f} MB")
+        report("HQ, per day", f"{hq * DAY_S / 1e6:.0f} MB")
+        report("processor time of all daemons", f"{100 * cores:.2f} % of a core")
+        report("private memory of the chapter, and of HQ",
+               f"{metered.private_memory() / 1e6:.0f} MB, {f.hq.private_memory() / 1e6:.0f} MB")
+        wanted = positions(f.hq)
+        check(all(is_current(node, wanted) for node in nodes), "a feed is not current")
+        f.check_logs()
+
+
+# --- slow and poor lines ------------------------------------------------------------------------
+
+def first_sync(f: Networked, code: str, cuts: bool = False, **quality: float) -> tuple[float, int]:
+    """Join over a new line. Return the seconds from the daemon's start until it has every feed,
+    and the bytes that it received meanwhile."""
+    line = f.add_line(code, **quality)
+    node = f.join(code, listen=False, start=False)
+    wanted = {origin: seq for origin, seq in positions(f.hq).items() if origin != code}
+    began, before = time.monotonic(), line.down.bytes
+    node.start()
+    cut_count = 0
+
+    def finished() -> bool:
+        nonlocal cut_count
+        if cuts and time.monotonic() - began >= CUT_EVERY_S * (cut_count + 1):
+            cut_count += 1
+            line.cut(CUT_FOR_S)
+        held = positions(node)
+        return all(held.get(origin, 0) >= seq for origin, seq in wanted.items())
+
+    wait_until(finished, PATIENCE_S, f"{code} has every feed", pause=0.5)
+    result = time.monotonic() - began, line.down.bytes - before
+    verified = node.ask("verify", 60, deep=True)
+    check(verified["ok"] == verified["origins"], f"verify at {code}: {verified}")
+    return result
+
+
+def upload(f: Networked, code: str, members: int) -> tuple[float, int]:
+    """Import at a chapter. Return the seconds until HQ has everything, and the bytes sent."""
+    node, line, directory = f.nodes[code], f.lines[code], os.path.join(f.dir, "upload")
+    generate(directory, "fr", members)
+    wait_all_current(f)
+    began, before = time.monotonic(), line.up.bytes
+    node.ctl("import", os.path.join(directory, "fr.csv"), "--apply", timeout=300)
+    seq = positions(node)[code]
+    wait_until(lambda: any(feed["chapter"] == code and feed["hq_seq"] >= seq
+                           for feed in f.hq.ask("status")["feeds"]),
+               PATIENCE_S, f"HQ has the members of {code}", pause=0.5)
+    return time.monotonic() - began, line.up.bytes - before
+
+
+def compare(what: str, needed_bytes: int, kbit: float, seconds: float, carried: int) -> None:
+    """The bytes that a transfer needs are those of the same transfer on a fast line."""
+    needed_s = needed_bytes * 8 / (1000 * kbit)
+    report(f"{what}: bytes on a fast line, and on this one",
+           f"{needed_bytes / 1000:.0f} kB, {carried / 1000:.0f} kB")
+    report(f"{what}: time", f"{seconds:.0f} s, {seconds / needed_s:.2f} times the"
+           f" {needed_s:.0f} s that the bytes need")
+
+
+def slow(options: argparse.Namespace) -> None:
+    with Networked("Benchmark Society") as f:
+        populate(f, options.nodes - 1, options.members)
+        needed = first_sync(f, "fast")[1]
+        compare("first sync", needed, SLOW["kbit"], *first_sync(f, "slow", **SLOW))
+        imported = options.members // 10
+        seconds, carried = upload(f, "slow", imported)
+        compare(f"import of {imported} members", upload(f, "fast", imported)[1], SLOW["kbit"],
+                seconds, carried)
+        f.check_logs()
+
+
+def poor(options: argparse.Namespace) -> None:
+    with Networked("Benchmark Society") as f:
+        populate(f, options.nodes - 1, options.members)
+        needed = first_sync(f, "fast")[1]
+        compare("first sync", needed, POOR["kbit"], *first_sync(f, "poor", cuts=True, **POOR))
+        f.check_logs()
+
+
+def main() -> None:
+    measures = {"idle": idle, "slow": slow, "poor": poor}
+    parser = argparse.ArgumentParser(description=__doc__,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("measure", choices=measures)
+    parser.add_argument("--nodes", type=int, default=86, help="including HQ (default: 86)")
+    parser.add_argument("--members", type=int, default=28000, help="default: 28000")
+    parser.add_argument("--seconds", type=int, default=600,
+                        help="how long to measure idle nodes (default: 600)")
+    parser.add_argument("--restarting", action="store_true")
+    options = parser.parse_args()
+    if options.nodes < 3 or options.seconds < 1:
+        parser.error("--nodes must be at least 3, and --seconds at least 1")
+    if MISSING:
+        sys.exit(MISSING)
+    need_descriptors(8192)
+    try:
+        measures[options.measure](options)
+    except Failed as failure:
+        sys.exit(f"failed: {failure}")
+
+
+if __name__ == "__main__":
+    main()
