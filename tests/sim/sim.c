@@ -8,6 +8,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_restores.h"
 
 #ifdef CHAPTERD_BUGS
@@ -38,6 +39,8 @@ static int usage(void)
         "       sim --case FILE... [--trace]           runs such files\n"
         "       --restores                             a restore of HQ in every seed\n"
         "       --clocks                               wrong clocks in most seeds\n"
+        "       --lines                                a slow line in most seeds\n"
+        "       --trials                               a trial of the traffic in every seed\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -313,6 +316,10 @@ static bool read_options(int argc, char **argv, struct options *options)
             sim_restores_always = true;
         } else if (strcmp(argv[i], "--clocks") == 0) {
             sim_clocks_always = true;
+        } else if (strcmp(argv[i], "--lines") == 0) {
+            sim_lines_always = true;
+        } else if (strcmp(argv[i], "--trials") == 0) {
+            sim_trials_always = true;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {

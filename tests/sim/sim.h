@@ -23,6 +23,11 @@
  *   sim_clocks.c     Set wrong clocks, and check the nodes against the true time.
  *   sim_clocks_plan.c  Add wrong clocks and long outages to a plan.
  *   sim_network.c    Implement transport.h, with network faults.
+ *   sim_lines.c      Carry bytes over lines with a limited rate.
+ *   sim_lines_plan.c Add slow lines to a plan, or replace it by a trial of the traffic.
+ *   sim_traffic.c    Check how long a transfer takes and how much idle nodes send.
+ *   sim_freshness.c  Check that no stale feed is shown as current.
+ *   sim_relay.c      Delay and replay what proves that a feed is current.
  *   sim_packets.c    Hold the packets that are in transit.
  *   sim_crypto.c     Cache verified signatures.
  *   sim_liar.c       Falsify the messages of a dishonest chapter.
@@ -39,7 +44,7 @@
 #include "daemon/turn/turn.h"
 #include "tests/sim/sim_plan.h"
 
-#define SIM_CONNECTIONS_MAX 1024
+#define SIM_CONNECTIONS_MAX 4096
 #define SIM_BEGINS_MS 1790000000000 /* by the wall clock */
 #define SIM_OPS_MAX 4096
 #define SIM_VALUES_MAX 8
@@ -70,8 +75,38 @@ struct sim_packet {
     int connection; /* -1: none, a local client's */
     int stream;
     uint64_t connection_life;
+    int64_t delay_ms; /* from its last byte's departure to its arrival */
+    size_t uncounted; /* bytes that its stream does not count as received yet */
+    bool departing;   /* it is on a slow line, and at_ms is when its next segment has left */
+    size_t segment;   /* the size of that segment */
+    bool trickled;    /* by a dishonest sender */
     struct transport_message message;
     uint8_t *bytes;
+};
+
+/* One direction of a TCP connection. */
+struct sim_stream {
+    int64_t last_at_ms;                        /* when its newest packet arrives */
+    uint32_t flying;                           /* packets that were sent and have not arrived */
+    uint64_t sent, received;                   /* bytes, with ZeroMQ's framing */
+    bool busy;                                 /* a packet is departing, */
+    struct sim_packet *waiting, *last_waiting; /* and these follow it */
+};
+
+/* A node's access to the network.  All its connections share it. */
+enum sim_direction { SIM_UP, SIM_DOWN, SIM_DIRECTIONS };
+struct sim_line {
+    uint32_t bytes_per_s[SIM_DIRECTIONS]; /* 0: unlimited */
+    int64_t free_at_us[SIM_DIRECTIONS];
+    int64_t flap_every_ms, flap_at_ms; /* when it loses all connections, 0: never */
+};
+
+/* What concerns the packets of one node to another. */
+struct sim_pair {
+    bool cut;
+    int64_t broke_at_ms; /* a connection of the two */
+    uint64_t dice;
+    uint64_t bytes; /* with the TCP/IP headers of both directions */
 };
 
 struct sim_connection {
@@ -85,9 +120,13 @@ struct sim_connection {
     transport_link dial_link;
     transport_link serve_link;
     int64_t retry_at_ms;
-    int64_t silent_since_ms; /* cut off since, 0: not */
-    int64_t last_at_ms[SIM_STREAMS];
-    uint32_t flying[SIM_STREAMS];
+    int64_t cut_since_ms; /* 0: it is not cut */
+    int64_t up_since_ms;
+    int64_t heard_ms;   /* when the dialler last received a byte */
+    int64_t silence_ms; /* from transport_expect() */
+    bool spare;         /* the same */
+    int failures;       /* attempts to connect since it was last up */
+    struct sim_stream streams[SIM_STREAMS];
     bool deaf_to[1 + SIM_NODES_MAX]; /* topics: the empty one, then by node */
 };
 
@@ -147,15 +186,18 @@ struct sim_node {
     bool was_blank;      /* the same: it had signed nothing, and asked for no epoch */
     int64_t started_ms;
     uint64_t starts;
-    int64_t ran_ms;                             /* its last turn */
-    uint64_t compactions;                       /* of its node, as it was seen last */
-    struct feed_mark held_of_me[SIM_NODES_MAX]; /* by whom, up to where, when it was restored */
+    int64_t ran_ms;               /* its last turn */
+    uint64_t compactions;         /* of its node, as it was seen last */
+    struct feed_mark *held_of_me; /* by whom, up to where, when it was restored */
     uint64_t turns;
     struct beat beat; /* its newest own one that left */
     struct sim_packet *inbox;
     struct sim_packet **inbox_end;
-    struct sim_packet *current;          /* its bytes are what transport_receive handed out */
-    struct sim_seen seen[SIM_NODES_MAX]; /* by origin */
+    struct sim_packet *current; /* its bytes are what transport_receive handed out */
+    struct sim_seen *seen;      /* by origin */
+    struct sim_line line;
+    uint64_t incoming[SIM_CONNECTIONS_MAX / 64]; /* the set of connections that it accepted */
+    int64_t checked_ms;                          /* when all its feeds were last checked */
 };
 
 /* Every head that an honest node signed and made durable. */
@@ -205,9 +247,10 @@ struct world {
     int connection_count;      /* those beyond were never used */
     struct sim_packet **queue; /* a heap by (at_ms, order) */
     size_t queue_size, queue_capacity;
-    bool cut[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1];
-    int64_t broke_at_ms[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1]; /* a connection of the two */
-    uint64_t link_dice[SIM_NODES_MAX + 1][SIM_NODES_MAX + 1];
+    int64_t connections_due_ms; /* no connection changes by itself before then */
+    struct sim_pair *pairs;     /* see sim_pair() */
+    bool watched;               /* see ACTION_WATCH */
+    int64_t watched_ms;
     transport_link next_link;
     struct sim_op ops[SIM_OPS_MAX];
     size_t op_count;
@@ -250,7 +293,9 @@ void sim_run_plan(const struct sim_plan *plan, bool trace);
 void sim_begin(const struct sim_plan *plan, bool trace);
 void sim_end(void);
 int sim_node_of(const char *code); /* the first of that code, -1: none */
-bool sim_lies(int index);          /* a chapter; HQ never does */
+struct sim_pair *sim_pair(int from, int to);
+void sim_forget_seen(int index); /* its directory is replaced */
+bool sim_lies(int index);        /* a chapter; HQ never does */
 
 bool sim_step(int64_t until_ms); /* one instant further; false after a failure */
 void sim_run_until(int64_t until_ms);
@@ -303,6 +348,7 @@ void sim_write(int index, uint32_t dice);
 bool sim_written_lapsed(uint32_t value); /* the writer gives that member this status */
 bool sim_is_busy(size_t op);             /* somebody waits for an answer about it */
 size_t sim_place_of(const struct sim_op *op, uint32_t value);
+void sim_import(int index, uint32_t members);
 void sim_take_replies(void);
 void sim_check_reply(transport_link link, struct slice data);
 void sim_check_promises(int origin);
@@ -312,6 +358,8 @@ void sim_doubt_promises(int origin, uint64_t seq);
 void sim_network_step(void);
 int64_t sim_network_next_ms(void);
 void sim_network_break(int a, int b);
+void sim_network_cut(int from, int to);
+void sim_network_mend(void);
 void sim_network_lose_listener(int index); /* its connections end */
 void sim_network_node_down(int index);
 void sim_network_free(void);
@@ -331,6 +379,14 @@ struct sim_packet *sim_packet_take(void); /* the earliest; there must be one */
 /* sim_liar.c: false: it keeps the packet to itself. */
 bool sim_liar_sends(int from, int to, int connection, int stream, struct sim_packet *packet);
 void sim_liar_forget(void); /* a new run */
+/* sim_relay.c */
+#define SIM_RELAY_DELAY_MS 40000
+void sim_relay_keep(const struct sim_packet *packet); /* it has arrived at the liar */
+void sim_relay_step(void);
+void sim_relay_forget(void);
+/* sim_freshness.c */
+void sim_check_freshness(int index);
+void sim_watch_freshness(int64_t for_ms);
 /* sim_check.c */
 void sim_check_node(int index);
 void sim_check_start(int index);

@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "daemon/core/census.h"
-#include "daemon/core/freshness.h"
 #include "daemon/sync/serve.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -370,33 +369,6 @@ void sim_check_rows(int index)
 
 /* --- a node, after each of its turns ------------------------------------------------------ */
 
-/* HQ says "current" only of what it holds up to 90 s ago, and of whom was there since. */
-static void check_current(const struct sim_node *sim, const struct node_feed *held)
-{
-    const struct node *node = sim->node;
-    const int origin = sim_node_of(held->replica.feed.origin);
-    const struct sim_history *history = &world.history[origin];
-
-    if (!node->self->is_hq || held->replica.own || world.tainted[origin] ||
-        freshness_state(&held->replica, &node->feeds->hq_beats, true, world.now_ms) !=
-            STATE_CURRENT)
-        return;
-    if (!world.nodes[world.plan.nodes].clone &&
-        world.now_ms - world.nodes[origin].ran_ms > BEAT_FRESH_MS + 1000)
-        sim_fail("HQ calls %s current, which has not run for %lld s", held->replica.feed.origin,
-                 (long long)(world.now_ms - world.nodes[origin].ran_ms) / 1000);
-    for (size_t i = history->count; i > 0; i--) {
-        const struct sim_signed *head = &history->list[i - 1];
-
-        if (head->mark.seq <= held->replica.feed.tier[0].seq)
-            return;
-        if (world.now_ms - head->at_ms > BEAT_FRESH_MS + 1000)
-            sim_fail("HQ calls %s current, and lacks %llu, %lld s old",
-                     held->replica.feed.origin, (unsigned long long)head->mark.seq,
-                     (long long)(world.now_ms - head->at_ms) / 1000);
-    }
-}
-
 void sim_check_node(int index)
 {
     struct sim_node *sim = &world.nodes[index];
@@ -407,10 +379,9 @@ void sim_check_node(int index)
     if (index < world.plan.nodes && world.restored[index] && world.restored[0])
         world.tainted[index] |= world.tainted[0];
     sim_check_rules(index);
-    for (size_t i = 0; i < node->feeds->replica.feed_count && !sim_failed(); i++) {
+    for (size_t i = 0; i < node->feeds->replica.feed_count && !sim_failed(); i++)
         check_feed_in_memory(sim, node->feeds->list[i]);
-        check_current(sim, node->feeds->list[i]);
-    }
+    sim_check_freshness(index);
     if (!sim_failed())
         check_stored(sim);
     sim_transfers_check(index);
@@ -520,7 +491,7 @@ static void check_chunk(const struct sim_node *sim, int to, struct slice message
 /* A want that failed comes again only after a pause, unless it was lost with its connection. */
 static void check_want(struct sim_node *sim, int to, struct slice message)
 {
-    const int64_t broke_at_ms = world.broke_at_ms[sim - world.nodes][to];
+    const int64_t broke_at_ms = sim_pair((int)(sim - world.nodes), to)->broke_at_ms;
     struct wire_want want;
     struct sim_want *last;
     struct feed_term term;

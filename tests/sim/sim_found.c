@@ -140,7 +140,8 @@ static void lay_out(int index)
     (void)snprintf(dir, sizeof dir, "%s/%s", world.root, sim->code);
     memcpy(sim->dir, dir, sizeof dir);
     if (index == 0 || (world.plan.listening >> (index % 64) & 1))
-        (void)snprintf(sim->address, sizeof sim->address, "10.0.0.%d:7440", index + 1);
+        (void)snprintf(sim->address, sizeof sim->address, "10.%d.0.%d:7440", (index + 1) / 256,
+                       (index + 1) % 256);
     sim->store_size = SIM_STORE_SIZE;
     sim->inbox_end = &sim->inbox;
 }

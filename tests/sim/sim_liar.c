@@ -3,11 +3,12 @@
  * one, and what it sends passes through here.
  *
  * It forges heads and beats of others and proofs of fork, signs two heads for one seq, replays,
- * withholds, claims what it does not have, hands on wrong lists, and asks for tier hq. */
+ * withholds, trickles, claims what it does not have, hands on wrong lists, and asks for tier hq. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/sync/compress.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
@@ -355,6 +356,11 @@ bool sim_liar_sends(int from, int to, int connection, int stream, struct sim_pac
         tells(&lie, FAULT_WITHHOLD, 50)) {
         world.hits[FAULT_WITHHOLD]++;
         return false;
+    }
+    if (sim_has(FAULT_TRICKLE) &&
+        (type == WIRE_CHANGES || compress_is_frame(packet->message.data))) {
+        world.hits[FAULT_TRICKLE]++;
+        packet->trickled = true;
     }
     if (type == WIRE_EVENT)
         tell_event(&lie, packet);

@@ -11,6 +11,7 @@
 #include "tests/sim/sim_days.h"
 
 #define CLIENT_LINK (1ull << 60)
+#define IMPORT_BATCH 1000
 #define PATIENCE_MS 30000 /* of a client for an answer */
 
 /* --- requests ----------------------------------------------------------------------------- */
@@ -51,6 +52,14 @@ bool sim_is_busy(size_t op)
     return false;
 }
 
+static void draw_id(uint64_t *dice, uint8_t out_id[ID_SIZE])
+{
+    for (size_t i = 0; i < ID_SIZE; i++)
+        out_id[i] = (uint8_t)sim_dice(dice);
+    out_id[6] = (uint8_t)(0x40 | (out_id[6] & 0x0f));
+    out_id[8] = (uint8_t)(0x80 | (out_id[8] & 0x3f));
+}
+
 static struct sim_op *op_of(int origin, uint64_t *dice)
 {
     struct sim_op *op;
@@ -68,10 +77,7 @@ static struct sim_op *op_of(int origin, uint64_t *dice)
     op = &world.ops[world.op_count++];
     memset(op, 0, sizeof *op);
     op->origin = origin;
-    for (size_t i = 0; i < ID_SIZE; i++)
-        op->id[i] = (uint8_t)sim_dice(dice);
-    op->id[6] = (uint8_t)(0x40 | (op->id[6] & 0x0f));
-    op->id[8] = (uint8_t)(0x80 | (op->id[8] & 0x3f));
+    draw_id(dice, op->id);
     op->values[0] = 0;
     op->value_count = 1;
     return op;
@@ -148,6 +154,54 @@ void sim_write(int index, uint32_t draw)
     mp_write_key_text(&writer, "op", remove ? "remove" : "put");
     sim_trace("write %s %s %u", world.nodes[index].code, id, request->value);
     sim_deliver_control(index, request->link, mp_writer_bytes(&writer));
+}
+
+/* Add affiliates with random ids and names, which compress badly.  They are not among the ops:
+ * the digests show whether they have arrived. */
+static void write_import(struct mp_writer *writer, uint32_t members, uint64_t *dice)
+{
+    mp_write_array(writer, 4);
+    mp_write_uint(writer, CONTROL_VERSION);
+    mp_write_uint(writer, 7);
+    mp_write_text(writer, "members.apply");
+    mp_write_map(writer, 1);
+    mp_write_text(writer, "ops");
+    mp_write_array(writer, members);
+    for (uint32_t i = 0; i < members; i++) {
+        uint8_t id[ID_SIZE];
+        char text[UUID_TEXT_SIZE];
+
+        mp_write_map(writer, 3);
+        mp_write_text(writer, "fields");
+        mp_write_map(writer, 2);
+        mp_write_key_text(writer, "kind", "affiliate");
+        (void)snprintf(text, sizeof text, "x%llx", (unsigned long long)sim_dice(dice));
+        mp_write_key_text(writer, "name", text);
+        draw_id(dice, id);
+        uuid_format(id, text);
+        mp_write_key_text(writer, "id", text);
+        mp_write_key_text(writer, "op", "put");
+    }
+}
+
+void sim_import(int index, uint32_t members)
+{
+    static uint8_t bytes[IMPORT_BATCH * 128];
+    uint64_t dice = sim_mix(world.plan.seed, world.next_link);
+
+    while (members > 0 && world.nodes[index].node != NULL) {
+        const uint32_t count = members < IMPORT_BATCH ? members : IMPORT_BATCH;
+        struct sim_request *request = sim_open_request(index);
+        struct mp_writer writer;
+
+        if (request == NULL)
+            return;
+        request->asked = ASKED_OTHER;
+        mp_writer_init(&writer, bytes, sizeof bytes);
+        write_import(&writer, count, &dice);
+        sim_deliver_control(index, request->link, mp_writer_bytes(&writer));
+        members -= count;
+    }
 }
 
 /* --- replies ------------------------------------------------------------------------------ */

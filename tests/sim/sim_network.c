@@ -6,10 +6,17 @@
 
 #include "proto/wire.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_lines.h"
 
 #define RETRY_CONNECT_MS 200
 #define RETRY_DENIED_MS 1000
-#define SILENCE_MS 15000 /* as the transport's heartbeat notices a cut */
+/* Without FAULT_SILENT, a router resets a connection that has been cut for this long. */
+#define RESET_AFTER_MS 15000
+#define KEEP_ALIVE_MS 600000 /* TCP notices a cut after this time */
+#define RETRY_SPARE_MS_MAX 300000
+
+/* The messages that a stream holds before it drops more: DEALER, ROUTER and XPUB. */
+static const uint32_t queue_limits[SIM_STREAMS] = { 256, 128, 128 };
 
 struct transport {
     int owner;
@@ -22,7 +29,7 @@ struct transport {
 
 uint64_t sim_link_random(int from, int to, uint64_t below)
 {
-    return below == 0 ? 0 : sim_dice(&world.link_dice[from][to]) % below;
+    return below == 0 ? 0 : sim_dice(&sim_pair(from, to)->dice) % below;
 }
 
 bool sim_link_chance(int from, int to, unsigned percent)
@@ -38,21 +45,60 @@ static bool meets(enum sim_fault fault, int from, int to)
     return true;
 }
 
-/* --- what the network does to a packet ---------------------------------------------------- */
+/* --- finding connections ------------------------------------------------------------------ */
 
-static void land(const struct sim_packet *packet)
+/* A handle contains the index of its connection. */
+static transport_link new_link(const struct sim_connection *connection)
 {
-    struct sim_connection *connection;
-
-    if (packet->connection < 0)
-        return;
-    connection = &world.connections[packet->connection];
-    if (connection->life == packet->connection_life && connection->flying[packet->stream] > 0)
-        connection->flying[packet->stream]--;
+    return ++world.next_link * SIM_CONNECTIONS_MAX + (uint64_t)(connection - world.connections);
 }
+
+static struct sim_connection *connection_of(transport_link link)
+{
+    struct sim_connection *connection = &world.connections[link % SIM_CONNECTIONS_MAX];
+
+    return connection->used && (connection->dial_link == link || connection->serve_link == link)
+               ? connection
+               : NULL;
+}
+
+/* Return the index of the listener's next open connection after `index`, or -1. */
+static int next_incoming(int listener, int index)
+{
+    const uint64_t *set = world.nodes[listener].incoming;
+
+    for (index++; index < world.connection_count; index = (index / 64 + 1) * 64)
+        if (set[index / 64] >> index % 64 != 0)
+            return index + __builtin_ctzll(set[index / 64] >> index % 64);
+    return -1;
+}
+
+static void set_up(struct sim_connection *connection, bool up)
+{
+    const ptrdiff_t index = connection - world.connections;
+
+    if (connection->up != up)
+        world.nodes[connection->listener].incoming[index / 64] ^= 1ull << index % 64;
+    connection->up = up;
+    connection->life++;
+    connection->cut_since_ms = 0;
+    for (int stream = 0; stream < SIM_STREAMS; stream++)
+        sim_stream_clear(&connection->streams[stream]);
+    world.connections_due_ms = world.now_ms;
+}
+
+static void close_connection(struct sim_connection *connection)
+{
+    set_up(connection, false);
+    connection->used = false;
+}
+
+/* --- what the network does to a packet ---------------------------------------------------- */
 
 static int64_t draw_delay(int from, int to)
 {
+    if (sim_lies(from) && sim_has(FAULT_RELAY) && world.founded_ms != 0)
+        return (int64_t)sim_link_random(from, to, SIM_RELAY_DELAY_MS / 2);
     if (meets(FAULT_DELAY, from, to))
         return (int64_t)sim_link_random(from, to, 2000);
     return 1 + (int64_t)sim_link_random(from, to, 4);
@@ -99,31 +145,24 @@ static void garble(int from, int to, struct sim_packet *packet)
         packet->message.data.size = sim_link_random(from, to, size);
 }
 
-/* One stream of a connection keeps its order, unless publications are to overtake. */
-static void send_on(int index, int stream, int from, struct sim_packet *packet)
+/* Return false if the stream's queue is full. */
+static bool send_on(int index, int stream, int from, struct sim_packet *packet)
 {
     struct sim_connection *connection = &world.connections[index];
+    const uint32_t flying = connection->streams[stream].flying;
 
-    if (sim_has(FAULT_DROP) && connection->flying[stream] >= world.plan.hwm) {
+    if (flying >= (sim_has(FAULT_DROP) ? world.plan.hwm : queue_limits[stream])) {
         world.hits[FAULT_DROP]++;
         sim_packet_free(packet);
-        return;
+        return false;
     }
-    connection->flying[stream]++;
     packet->connection = index;
     packet->stream = stream;
     packet->connection_life = connection->life;
-    packet->at_ms = world.now_ms + draw_delay(from, packet->to);
-    if (packet->at_ms < connection->last_at_ms[stream]) {
-        if (stream == 2 && sim_has(FAULT_REORDER))
-            world.hits[FAULT_REORDER]++;
-        else
-            packet->at_ms = connection->last_at_ms[stream];
-    }
-    if (packet->at_ms > connection->last_at_ms[stream])
-        connection->last_at_ms[stream] = packet->at_ms;
+    packet->delay_ms = draw_delay(from, packet->to);
     world.messages++;
-    sim_packet_queue(packet);
+    sim_line_send(packet);
+    return true;
 }
 
 static struct sim_packet *packet_on(int index, int stream, int from, struct slice bytes)
@@ -142,20 +181,20 @@ static struct sim_packet *packet_on(int index, int stream, int from, struct slic
 
 void sim_send_raw(int index, int stream, int from, struct slice bytes)
 {
-    send_on(index, stream, from, packet_on(index, stream, from, bytes));
+    (void)send_on(index, stream, from, packet_on(index, stream, from, bytes));
 }
 
-static void send_copy(int index, int stream, int from, struct slice bytes)
+static bool send_copy(int index, int stream, int from, struct slice bytes)
 {
     struct sim_packet *packet = packet_on(index, stream, from, bytes);
     const int to = packet->to;
 
     if (sim_lies(from) && !world.healing && !sim_liar_sends(from, to, index, stream, packet)) {
         sim_packet_free(packet);
-        return;
+        return true;
     }
     garble(from, to, packet);
-    send_on(index, stream, from, packet);
+    return send_on(index, stream, from, packet);
 }
 
 /* What the simulator does when a node calls it is not the node's. */
@@ -239,23 +278,23 @@ static void answer_control(transport_link link, struct slice data)
 enum status transport_send(struct transport *transport, transport_link link, struct slice data)
 {
     CLEANUP(enter_node) __attribute__((unused)) const bool inside = leave_node();
-    for (int i = 0; i < world.connection_count; i++) {
-        const struct sim_connection *connection = &world.connections[i];
-        const bool dialled = connection->dial_link == link;
+    const struct sim_connection *connection = connection_of(link);
+    bool dialled;
+    int to;
 
-        if (!connection->used || !connection->up ||
-            (!dialled && connection->serve_link != link))
-            continue;
-        sim_check_served(transport->owner,
-                         dialled ? connection->listener : connection->dialler);
-        sim_check_flushed(transport->owner, data);
-        sim_check_sent(transport->owner, dialled ? connection->listener : connection->dialler,
-                       data);
-        send_copy(i, dialled ? 0 : 1, transport->owner, data);
+    if (connection == NULL || !connection->up) {
+        answer_control(link, data);
         return OK;
     }
-    answer_control(link, data);
-    return OK;
+    dialled = connection->dial_link == link;
+    to = dialled ? connection->listener : connection->dialler;
+    sim_check_served(transport->owner, to);
+    sim_check_flushed(transport->owner, data);
+    sim_check_sent(transport->owner, to, data);
+    return send_copy((int)(connection - world.connections), dialled ? 0 : 1, transport->owner,
+                     data)
+               ? OK
+               : AGAIN;
 }
 
 static int place_of_topic(const char *topic)
@@ -270,47 +309,39 @@ enum status transport_publish(struct transport *transport, const char *topic, st
 
     sim_check_flushed(transport->owner, data);
     sim_check_sent(transport->owner, -1, data);
-    for (int i = 0; i < world.connection_count; i++) {
+    for (int i = -1; (i = next_incoming(transport->owner, i)) >= 0;) {
         const struct sim_connection *connection = &world.connections[i];
         const int to = connection->dialler;
 
-        if (!connection->used || !connection->up || connection->listener != transport->owner)
-            continue;
         sim_check_served(transport->owner, to);
         if (connection->deaf_to[place] || meets(FAULT_LOSS, transport->owner, to))
             continue;
         if (meets(FAULT_DUPLICATE, transport->owner, to))
-            send_copy(i, 2, transport->owner, data);
-        send_copy(i, 2, transport->owner, data);
+            (void)send_copy(i, 2, transport->owner, data);
+        (void)send_copy(i, 2, transport->owner, data);
     }
     return OK;
 }
 
 bool transport_has_subscriber(struct transport *transport, const char *topic)
 {
-    for (int i = 0; i < world.connection_count; i++) {
-        const struct sim_connection *connection = &world.connections[i];
-
-        if (connection->used && connection->up && connection->listener == transport->owner &&
-            !connection->deaf_to[place_of_topic(topic)])
+    for (int i = -1; (i = next_incoming(transport->owner, i)) >= 0;)
+        if (!world.connections[i].deaf_to[place_of_topic(topic)])
             return true;
-    }
     return false;
 }
 
 void transport_subscribe(struct transport *transport, transport_link link,
                          const struct transport_topics *topics)
 {
-    (void)transport;
-    for (int i = 0; i < world.connection_count; i++) {
-        struct sim_connection *connection = &world.connections[i];
+    struct sim_connection *connection = connection_of(link);
 
-        if (!connection->used || connection->dial_link != link)
-            continue;
-        memset(connection->deaf_to, topics->count != 0, sizeof connection->deaf_to);
-        for (size_t k = 0; k < topics->count; k++)
-            connection->deaf_to[place_of_topic(topics->list[k])] = false;
-    }
+    (void)transport;
+    if (connection == NULL || connection->dial_link != link)
+        return;
+    memset(connection->deaf_to, topics->count != 0, sizeof connection->deaf_to);
+    for (size_t k = 0; k < topics->count; k++)
+        connection->deaf_to[place_of_topic(topics->list[k])] = false;
 }
 
 enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SIZE],
@@ -331,7 +362,9 @@ enum status transport_dial(struct transport *transport, const uint8_t key[KEY_SI
                                            .life = connection->life + 1,
                                            .dialler = transport->owner,
                                            .listener = -1,
-                                           .dial_link = ++world.next_link };
+                                           .silence_ms = TRANSPORT_SILENCE_MS,
+                                           .dial_link = new_link(connection) };
+    world.connections_due_ms = world.now_ms;
     (void)snprintf(connection->host_port, sizeof connection->host_port, "%s:%u", host,
                    (unsigned)port);
     connection->retry_at_ms = world.now_ms + 1 + (int64_t)(world.next_link % 20);
@@ -366,20 +399,27 @@ static void tell_dialler(const struct sim_connection *connection, enum transport
 /* What was on its way is lost, and may be asked for again at once. */
 static void note_end(const struct sim_connection *connection)
 {
-    world.broke_at_ms[connection->dialler][connection->listener] = world.now_ms;
-    world.broke_at_ms[connection->listener][connection->dialler] = world.now_ms;
+    sim_pair(connection->dialler, connection->listener)->broke_at_ms = world.now_ms;
+    sim_pair(connection->listener, connection->dialler)->broke_at_ms = world.now_ms;
+}
+
+/* The pause of a spare link doubles with each attempt. */
+static void plan_retry(struct sim_connection *connection, int64_t pause_ms)
+{
+    for (int i = 0;
+         connection->spare && i < connection->failures && pause_ms < RETRY_SPARE_MS_MAX; i++)
+        pause_ms = 2 * pause_ms < RETRY_SPARE_MS_MAX ? 2 * pause_ms : RETRY_SPARE_MS_MAX;
+    connection->retry_at_ms = world.now_ms + pause_ms;
 }
 
 static void break_connection(struct sim_connection *connection)
 {
     if (!connection->up)
         return;
-    connection->up = false;
-    connection->life++;
-    connection->silent_since_ms = 0;
-    connection->retry_at_ms = world.now_ms + RETRY_CONNECT_MS;
+    set_up(connection, false);
+    /* The handshakes of TCP and CURVE take four round trips. */
+    plan_retry(connection, RETRY_CONNECT_MS + 8 * sim_line_latency_ms(connection));
     note_end(connection);
-    memset(connection->flying, 0, sizeof connection->flying);
     tell_dialler(connection, TRANSPORT_DOWN);
 }
 
@@ -400,48 +440,67 @@ enum status transport_cut_all(struct transport *transport)
 void transport_hang_up(struct transport *transport, transport_link link)
 {
     CLEANUP(enter_node) __attribute__((unused)) const bool inside = leave_node();
+    struct sim_connection *connection = connection_of(link);
 
     (void)transport;
-    for (int i = 0; i < world.connection_count; i++) {
-        struct sim_connection *connection = &world.connections[i];
-
-        if (connection->used && connection->dial_link == link) {
-            if (connection->up)
-                note_end(connection);
-            connection->used = false;
-        } else if (connection->used && connection->serve_link == link) {
-            break_connection(connection);
-        }
+    if (connection == NULL)
+        return;
+    if (connection->serve_link == link) {
+        break_connection(connection);
+        return;
     }
+    if (connection->up)
+        note_end(connection);
+    close_connection(connection);
 }
 
 void transport_expect(struct transport *transport, transport_link link, int64_t silence_ms,
                       bool spare)
 {
+    struct sim_connection *connection = connection_of(link);
+
     (void)transport;
-    (void)link;
-    (void)silence_ms;
-    (void)spare;
+    if (connection == NULL || connection->dial_link != link ||
+        (connection->silence_ms == silence_ms && connection->spare == spare))
+        return;
+    if (connection->silence_ms != silence_ms)
+        connection->heard_ms = world.now_ms;
+    if (connection->spare && !spare &&
+        connection->retry_at_ms > world.now_ms + RETRY_CONNECT_MS)
+        connection->retry_at_ms = world.now_ms + RETRY_CONNECT_MS;
+    connection->silence_ms = silence_ms;
+    connection->spare = spare;
+    world.connections_due_ms = world.now_ms;
 }
 
 bool transport_traffic(struct transport *transport, transport_link link, bool published,
                        struct transport_traffic *out)
 {
+    const struct sim_connection *connection = connection_of(link);
+    const bool dialled = connection != NULL && connection->dial_link == link;
+    const struct sim_stream *outgoing;
+
     (void)transport;
-    (void)link;
-    (void)published;
-    (void)out;
-    return false;
+    if (connection == NULL || !connection->up || (published && !dialled))
+        return false;
+    *out = (struct transport_traffic){
+        .received = connection->streams[published ? 2 : dialled].received,
+        .round_trip_ms = 2 * sim_line_latency_ms(connection) + 5,
+    };
+    if (published)
+        return true;
+    outgoing = &connection->streams[!dialled];
+    out->acknowledged = outgoing->received;
+    out->unsent = outgoing->sent - outgoing->received;
+    return true;
 }
 
 bool transport_is_gone(struct transport *transport, transport_link link)
 {
+    const struct sim_connection *connection = connection_of(link);
+
     (void)transport;
-    for (int i = 0; i < world.connection_count; i++)
-        if (world.connections[i].used && world.connections[i].up &&
-            world.connections[i].serve_link == link)
-            return false;
-    return true;
+    return connection == NULL || !connection->up || connection->serve_link != link;
 }
 
 /* Without the pause: here bytes turn over on their way, and their sender is not to blame. */
@@ -475,6 +534,20 @@ void sim_network_break(int a, int b)
     }
 }
 
+void sim_network_cut(int from, int to)
+{
+    sim_pair(from, to)->cut = true;
+    world.connections_due_ms = world.now_ms;
+}
+
+void sim_network_mend(void)
+{
+    for (int from = 0; from <= world.plan.nodes; from++)
+        for (int to = 0; to <= world.plan.nodes; to++)
+            sim_pair(from, to)->cut = false;
+    world.connections_due_ms = world.now_ms;
+}
+
 void sim_network_lose_listener(int index)
 {
     for (int i = 0; i < world.connection_count; i++)
@@ -497,7 +570,7 @@ static int listener_at(const char *host_port)
 
 static bool cut_between(int a, int b)
 {
-    return world.cut[a][b] || world.cut[b][a];
+    return sim_pair(a, b)->cut || sim_pair(b, a)->cut;
 }
 
 static void try_connect(struct sim_connection *connection)
@@ -506,14 +579,15 @@ static void try_connect(struct sim_connection *connection)
     const struct transport *dialler = world.nodes[connection->dialler].transport;
     const struct transport *server;
 
-    connection->retry_at_ms = world.now_ms + RETRY_CONNECT_MS;
+    connection->failures++;
+    plan_retry(connection, RETRY_CONNECT_MS);
     if (listener < 0 || dialler == NULL || world.nodes[listener].node == NULL ||
         cut_between(connection->dialler, listener))
         return;
     server = world.nodes[listener].transport;
     if (!server->admit(server->context, PORT_ROUTER, dialler->key) ||
         !server->admit(server->context, PORT_XPUB, dialler->key)) {
-        connection->retry_at_ms = world.now_ms + RETRY_DENIED_MS;
+        plan_retry(connection, RETRY_DENIED_MS);
         if (!connection->denied)
             tell_dialler(connection, TRANSPORT_DENIED);
         connection->denied = true;
@@ -521,60 +595,100 @@ static void try_connect(struct sim_connection *connection)
     }
     connection->denied = false;
     connection->listener = listener;
-    connection->up = true;
-    connection->life++;
-    connection->serve_link = ++world.next_link;
-    connection->silent_since_ms = 0;
+    set_up(connection, true);
+    connection->failures = 0;
+    connection->serve_link = new_link(connection);
+    connection->up_since_ms = connection->heard_ms = world.now_ms;
+    sim_line_count_handshake(connection);
     tell_dialler(connection, TRANSPORT_UP);
+}
+
+/* Return when the connection is next tried or given up, unless something happens before. */
+static int64_t due_ms(const struct sim_connection *connection)
+{
+    int64_t due = INT64_MAX;
+
+    if (!connection->up)
+        return connection->retry_at_ms;
+    if (connection->cut_since_ms != 0)
+        due = connection->cut_since_ms +
+              (world.plan.faults >> FAULT_SILENT & 1 ? KEEP_ALIVE_MS : RESET_AFTER_MS);
+    if (connection->silence_ms != 0 && connection->heard_ms + connection->silence_ms < due)
+        due = connection->heard_ms + connection->silence_ms;
+    return due;
 }
 
 static void step_connection(struct sim_connection *connection)
 {
+    if (connection->up && !cut_between(connection->dialler, connection->listener))
+        connection->cut_since_ms = 0;
+    else if (connection->up && connection->cut_since_ms == 0)
+        connection->cut_since_ms = world.now_ms;
+    if (world.now_ms < due_ms(connection))
+        return;
     if (!connection->up) {
-        if (world.now_ms >= connection->retry_at_ms)
-            try_connect(connection);
+        try_connect(connection);
         return;
     }
-    if (!cut_between(connection->dialler, connection->listener)) {
-        connection->silent_since_ms = 0;
-        return;
-    }
-    if (connection->silent_since_ms == 0)
-        connection->silent_since_ms = world.now_ms;
-    else if (world.now_ms - connection->silent_since_ms >= SILENCE_MS)
-        break_connection(connection);
+    sim_trace("%s gives up its connection to %s", world.nodes[connection->dialler].code,
+              world.nodes[connection->listener].code);
+    world.hits[FAULT_SILENT] += connection->cut_since_ms != 0 && sim_has(FAULT_SILENT);
+    break_connection(connection);
 }
 
-static bool arrives(const struct sim_packet *packet)
+static void flap(int index)
 {
-    const struct sim_connection *connection;
-    int from;
+    struct sim_line *line = &world.nodes[index].line;
 
-    if (world.nodes[packet->to].node == NULL)
-        return false;
-    if (packet->connection < 0)
-        return true;
-    connection = &world.connections[packet->connection];
-    if (!connection->used || !connection->up || connection->life != packet->connection_life)
-        return false;
-    from = packet->to == connection->dialler ? connection->listener : connection->dialler;
-    return !world.cut[from][packet->to];
+    if (line->flap_at_ms == 0 || world.now_ms < line->flap_at_ms)
+        return;
+    line->flap_at_ms = world.now_ms + line->flap_every_ms;
+    sim_trace("the line of %s is cut", world.nodes[index].code);
+    sim_network_break(index, index);
+    sim_network_lose_listener(index);
+}
+
+static void step_connections(void)
+{
+    int64_t next = INT64_MAX;
+
+    for (int i = 0; i < world.plan.nodes; i++) {
+        const struct sim_line *line = &world.nodes[i].line;
+
+        flap(i);
+        if (line->flap_at_ms != 0 && line->flap_at_ms < next)
+            next = line->flap_at_ms;
+    }
+    for (int i = 0; i < world.connection_count; i++) {
+        struct sim_connection *connection = &world.connections[i];
+
+        if (!connection->used)
+            continue;
+        step_connection(connection);
+        if (due_ms(connection) < next)
+            next = due_ms(connection);
+    }
+    world.connections_due_ms = next;
 }
 
 void sim_network_step(void)
 {
-    for (int i = 0; i < world.connection_count; i++)
-        if (world.connections[i].used)
-            step_connection(&world.connections[i]);
+    if (world.now_ms >= world.connections_due_ms)
+        step_connections();
     while (world.queue_size > 0 && world.queue[0]->at_ms <= world.now_ms) {
         struct sim_packet *packet = sim_packet_take();
         struct sim_node *node = &world.nodes[packet->to];
 
-        land(packet);
-        if (!arrives(packet)) {
+        if (packet->departing) {
+            sim_line_continue(packet);
+            continue;
+        }
+        if ((packet->connection >= 0 && !sim_line_land(packet)) || node->node == NULL) {
             sim_packet_free(packet);
             continue;
         }
+        if (sim_lies(packet->to))
+            sim_relay_keep(packet);
         node->hello_came |= wire_type_of(packet->message.data) == WIRE_HELLO;
         packet->next = NULL;
         *node->inbox_end = packet;
@@ -586,22 +700,9 @@ void sim_network_step(void)
 
 int64_t sim_network_next_ms(void)
 {
-    int64_t next = world.queue_size > 0 ? world.queue[0]->at_ms : INT64_MAX;
+    const int64_t next = world.queue_size > 0 ? world.queue[0]->at_ms : INT64_MAX;
 
-    for (int i = 0; i < world.connection_count; i++) {
-        const struct sim_connection *connection = &world.connections[i];
-        int64_t due = INT64_MAX;
-
-        if (!connection->used)
-            continue;
-        if (!connection->up)
-            due = connection->retry_at_ms;
-        else if (connection->silent_since_ms != 0)
-            due = connection->silent_since_ms + SILENCE_MS;
-        if (due < next)
-            next = due;
-    }
-    return next;
+    return next < world.connections_due_ms ? next : world.connections_due_ms;
 }
 
 void sim_network_node_down(int index)
@@ -614,7 +715,7 @@ void sim_network_node_down(int index)
         if (!connection->used)
             continue;
         if (connection->dialler == index)
-            connection->used = false;
+            close_connection(connection);
         else if (connection->listener == index)
             break_connection(connection);
     }

@@ -326,7 +326,7 @@ void sim_restore(int index, bool first, uint32_t pause_ms)
     if ((!first && !world.has_backup[index]) || world.disk_is_gone[index])
         return;
     (void)snprintf(from, sizeof from, "%s.%s", sim->dir, first ? "first" : "copy");
-    memset(sim->seen, 0, sizeof sim->seen);
+    sim_forget_seen(index);
     /* The daemon is stopped in order, or its file goes before the older one comes: what a kill
      * and a copy into the very same file leave, only peers can tell. */
     if (running) {
@@ -374,7 +374,7 @@ void sim_roll_back(int index, uint32_t pause_ms)
     if (!world.has_backup[index] || world.disk_is_gone[index])
         return;
     (void)snprintf(from, sizeof from, "%s.copy", sim->dir);
-    memset(sim->seen, 0, sizeof sim->seen);
+    sim_forget_seen(index);
     sim_stop(index);
     sim_doubt_promises(index, sim_held_by_others(index));
     note_who_holds(index);

@@ -287,7 +287,7 @@ static void steal(int a, int b, bool early)
         const int from = dialled ? connection->listener : connection->dialler;
 
         if (!connection->used || !connection->up || (!dialled && connection->listener != b) ||
-            world.nodes[from].transport == NULL || world.cut[from][b])
+            world.nodes[from].transport == NULL || sim_pair(from, b)->cut)
             continue;
         sim_send_raw(i, dialled ? 1 : 0, from, mp_writer_bytes(&writer));
         if (!is_void) {
@@ -322,8 +322,8 @@ static void lose_disk(int index)
     sim_stop(index);
     sim_doubt_promises(index, doubtful ? 0 : sim_held_by_others(index));
     sim_remove_tree(sim->dir);
-    memset(sim->seen, 0, sizeof sim->seen);
-    memset(sim->held_of_me, 0, sizeof sim->held_of_me);
+    sim_forget_seen(index);
+    memset(sim->held_of_me, 0, (size_t)world.plan.nodes * sizeof *sim->held_of_me);
     for (int i = 0; i < world.plan.nodes; i++)
         world.nodes[i].held_of_me[index] = (struct feed_mark){ 0 };
     memset(world.choices[index], 0, sizeof world.choices[index]);

@@ -3,6 +3,7 @@
 #include "tests/sim/sim_plan.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_restores.h"
 #include "tests/sim/sim_transfers.h"
 
@@ -105,7 +106,8 @@ static uint64_t draw_faults(struct drawing *drawing, uint64_t allowed)
     uint64_t faults = 0;
 
     for (int fault = 0; fault < FAULT_COUNT; fault++)
-        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES) >> fault & 1) && chance(drawing, share))
+        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES) >> fault & 1) &&
+            chance(drawing, share))
             faults |= 1ull << fault;
     if (chance(drawing, 60))
         faults &= ~FAULTS_OF_LIAR;
@@ -521,6 +523,7 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     sim_transfers_draw(out_plan, allowed);
     sim_days_draw(out_plan, allowed);
     sim_clocks_draw(out_plan, allowed);
+    sim_lines_draw(out_plan, allowed);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,
           compare_actions);
 }

@@ -14,7 +14,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#define SIM_NODES_MAX 88
+#define SIM_NODES_MAX 513
 #define SIM_ACTIONS_MAX 2048
 
 /* X(name, how it is called in files and sums) */
@@ -68,7 +68,11 @@
     X(TRANSFER, "transfers")                                                                   \
     X(MIDNIGHT, "midnight")                                                                    \
     X(WRONG_CLOCK, "wrong-clock")                                                              \
-    X(MONTHS_OFF, "off-for-months")
+    X(MONTHS_OFF, "off-for-months")                                                            \
+    X(SILENT, "silent-cuts")                                                                   \
+    X(SLOW, "slow-line")                                                                       \
+    X(TRICKLE, "trickling")                                                                    \
+    X(RELAY, "delaying-relay")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -78,12 +82,12 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
     (1ull << FAULT_FORGE | 1ull << FAULT_FORGE_BEAT | 1ull << FAULT_REPLAY |                   \
      1ull << FAULT_WITHHOLD | 1ull << FAULT_EQUIVOCATE | 1ull << FAULT_WRONG_DELTA |           \
      1ull << FAULT_WRONG_SNAPSHOT | 1ull << FAULT_FALSE_EVIDENCE | 1ull << FAULT_FALSE_CLAIM | \
-     1ull << FAULT_PRY)
+     1ull << FAULT_PRY | 1ull << FAULT_TRICKLE | 1ull << FAULT_RELAY)
 /* They may keep a node from hearing in time what others know of it. */
 #define FAULTS_OF_PACKETS                                                                      \
     (1ull << FAULT_DELAY | 1ull << FAULT_DROP | 1ull << FAULT_TRUNCATE | 1ull << FAULT_FLIP |  \
      1ull << FAULT_PARTITION | 1ull << FAULT_ONE_WAY | 1ull << FAULT_RECONNECT |               \
-     1ull << FAULT_PAUSE)
+     1ull << FAULT_PAUSE | 1ull << FAULT_SLOW)
 /* After these an origin's own state may be behind what it signed. */
 #define FAULTS_OF_COPIES                                                                       \
     (1ull << FAULT_LOST_DISK | 1ull << FAULT_OLD_COPY | 1ull << FAULT_CLONE)
@@ -99,6 +103,10 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
 #define FAULTS_OF_PLACES                                                                       \
     (1ull << FAULT_ADDRESS | 1ull << FAULT_TRANSFER | 1ull << FAULT_MIDNIGHT |                 \
      1ull << FAULT_WRONG_CLOCK | 1ull << FAULT_MONTHS_OFF)
+
+/* Drawn by sim_lines_plan.c. */
+#define FAULTS_OF_LINES                                                                        \
+    (1ull << FAULT_SILENT | 1ull << FAULT_SLOW | 1ull << FAULT_TRICKLE | 1ull << FAULT_RELAY)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -141,7 +149,15 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
     X(BOOT, "boot", "the machine of a boots with a clock that is off by value - 2^31 s")       \
     X(STEP, "step", "the clock of a is set so that it is off by value - 2^31 s")               \
     X(MONTHS, "months", "value days pass while a is switched off (b = 1: all are)")            \
-    X(PROMISE, "promise", "node a begins an import, and HQ also creates an invitation")
+    X(PROMISE, "promise", "node a begins an import, and HQ also creates an invitation")        \
+    X(LINE, "line", "the line of a carries value kbit/s (b = 1: four times that toward a)")    \
+    X(FLAP, "flap", "all connections of a are lost every value ms")                            \
+    X(IMPORT, "import", "node a adds value members")                                           \
+    X(ARRIVE, "arrive",                                                                        \
+      "the feed of a must cross the line of b in the time that its bytes need")                \
+    X(IDLE, "idle",                                                                            \
+      "all must be nearly silent for value ms (b > 0: while b keeps restarting)")              \
+    X(WATCH, "watch", "no node may show a stale feed as current for value ms")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

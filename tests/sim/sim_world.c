@@ -10,6 +10,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_transfers.h"
 
 #define HEAL_MS 180000 /* by then all agree, without faults */
@@ -109,8 +110,22 @@ bool sim_lies(int index)
     return world.plan.liar != 0 && index == world.plan.liar;
 }
 
+struct sim_pair *sim_pair(int from, int to)
+{
+    return &world.pairs[from * (world.plan.nodes + 1) + to];
+}
+
+void sim_forget_seen(int index)
+{
+    memset(world.nodes[index].seen, 0, (size_t)world.plan.nodes * sizeof(struct sim_seen));
+}
+
 int sim_node_of(const char *code)
 {
+    const int number = code[0] == 'c' ? atoi(code + 1) : 0;
+
+    if (number > 0 && number < world.plan.nodes && strcmp(world.nodes[number].code, code) == 0)
+        return number;
     for (int i = 0; i < world.plan.nodes; i++)
         if (strcmp(world.nodes[i].code, code) == 0)
             return i;
@@ -183,6 +198,7 @@ bool sim_step(int64_t until_ms)
     if (next > world.now_ms)
         world.now_ms = next;
     sim_network_step();
+    sim_relay_step();
     for (int i = 0; i < world.node_count && !sim_failed(); i++) {
         struct sim_node *sim = &world.nodes[i];
 
@@ -214,10 +230,8 @@ static void stop_for(int index, int64_t pause_ms)
 
 static void cut(int a, int b)
 {
-    const bool back = world.cut[b][a];
-
-    world.cut[a][b] = true;
-    world.hits[back ? FAULT_PARTITION : FAULT_ONE_WAY]++;
+    world.hits[sim_pair(b, a)->cut ? FAULT_PARTITION : FAULT_ONE_WAY]++;
+    sim_network_cut(a, b);
 }
 
 static void act(const struct sim_action *action)
@@ -237,7 +251,7 @@ static void act(const struct sim_action *action)
         cut(action->a, action->b);
         break;
     case ACTION_MEND:
-        memset(world.cut, 0, sizeof world.cut);
+        sim_network_mend();
         break;
     case ACTION_BREAK:
         sim_network_break(action->a, action->b);
@@ -313,6 +327,26 @@ static void act(const struct sim_action *action)
     case ACTION_ADDRESS:
         sim_move(action->a, value);
         break;
+    case ACTION_LINE:
+        sim_line_slow_down(action->a, value, action->b == 1);
+        break;
+    case ACTION_FLAP:
+        sim->line.flap_every_ms = value;
+        sim->line.flap_at_ms = value != 0 ? world.now_ms + value : 0;
+        world.connections_due_ms = world.now_ms;
+        break;
+    case ACTION_IMPORT:
+        sim_import(action->a, value);
+        break;
+    case ACTION_ARRIVE:
+        sim_traffic_await(action->a, action->b);
+        break;
+    case ACTION_IDLE:
+        sim_traffic_idle(value, action->b);
+        break;
+    case ACTION_WATCH:
+        sim_watch_freshness(value);
+        break;
     default:
         sim_operate(action);
         break;
@@ -325,11 +359,12 @@ static void act(const struct sim_action *action)
 static void heal(void)
 {
     world.healing = true;
-    memset(world.cut, 0, sizeof world.cut);
+    sim_network_mend();
     sim_move_back();
     for (int i = 0; i < world.plan.nodes; i++) {
         struct sim_node *sim = &world.nodes[i];
 
+        sim->line = (struct sim_line){ 0 };
         sim->crash_in = 0;
         sim->starve_in = 0;
         sim->full_until_ms = 0;
@@ -375,12 +410,14 @@ static void run_load(void)
      1ull << FAULT_REORDER | 1ull << FAULT_PARTITION | 1ull << FAULT_ONE_WAY |                 \
      1ull << FAULT_RECONNECT | 1ull << FAULT_LATE_JOIN | 1ull << FAULT_RESTART |               \
      1ull << FAULT_PAUSE | 1ull << FAULT_ABSENT | 1ull << FAULT_ERASE | 1ull << FAULT_TIERS |  \
-     1ull << FAULT_ADDRESS | 1ull << FAULT_MIDNIGHT)
+     1ull << FAULT_ADDRESS | 1ull << FAULT_MIDNIGHT | 1ull << FAULT_SILENT |                   \
+     1ull << FAULT_SLOW)
 #define HARMLESS_ACTIONS                                                                       \
     (1u << ACTION_WRITE | 1u << ACTION_CUT | 1u << ACTION_MEND | 1u << ACTION_BREAK |          \
      1u << ACTION_STOP | 1u << ACTION_PAUSE | 1u << ACTION_JOIN | 1u << ACTION_ERASE |         \
      1u << ACTION_TIERS | 1u << ACTION_ADDRESS | 1u << ACTION_EVENING | 1u << ACTION_DECLARE | \
-     1u << ACTION_CLOSE)
+     1u << ACTION_CLOSE | 1ull << ACTION_LINE | 1ull << ACTION_FLAP | 1ull << ACTION_IMPORT |  \
+     1ull << ACTION_ARRIVE | 1ull << ACTION_IDLE | 1ull << ACTION_WATCH)
 
 static bool is_harmless(const struct sim_plan *plan)
 {
@@ -472,6 +509,25 @@ static void run(void)
     sim_check_final(true);
 }
 
+/* Allocate what grows with the square of the nodes.  The last node is a second daemon. */
+static void make_tables(void)
+{
+    const size_t count = (size_t)world.plan.nodes + 1;
+
+    world.pairs = calloc(count * count, sizeof *world.pairs);
+    ASSERT(world.pairs != NULL);
+    for (int i = 0; i <= world.plan.nodes; i++) {
+        struct sim_node *sim = &world.nodes[i];
+
+        sim->seen = calloc(count, sizeof *sim->seen);
+        sim->held_of_me = calloc(count, sizeof *sim->held_of_me);
+        ASSERT(sim->seen != NULL && sim->held_of_me != NULL);
+        for (int k = 0; k <= world.plan.nodes; k++)
+            sim_pair(i, k)->dice =
+                sim_mix(world.plan.seed, 10000 + 200 * (uint64_t)i + (uint64_t)k);
+    }
+}
+
 void sim_begin(const struct sim_plan *plan, bool trace)
 {
     const char *tmp = getenv("TMPDIR");
@@ -488,12 +544,10 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     randombytes_set_implementation(&entropy);
     if (sodium_init() < 0)
         sim_fail("libsodium");
-    for (int i = 0; i <= SIM_NODES_MAX; i++) {
+    for (int i = 0; i < SIM_NODES_MAX; i++)
         world.nodes[i].entropy = sim_mix(plan->seed, 100 + (uint64_t)i);
-        for (int k = 0; k <= SIM_NODES_MAX; k++)
-            world.link_dice[i][k] =
-                sim_mix(plan->seed, 10000 + 200 * (uint64_t)i + (uint64_t)k);
-    }
+    world.nodes[SIM_NODES_MAX].entropy = sim_mix(plan->seed, 188); /* the simulator's own */
+    make_tables();
     world.trace_hash = 1469598103934665603ull;
     world.now_ms = 1000;
     if (tmp == NULL)
@@ -519,7 +573,13 @@ void sim_end(void)
     for (int i = 0; i < world.node_count; i++)
         sim_stop(i);
     sim_network_free();
+    sim_relay_forget();
     for (int i = 0; i < SIM_NODES_MAX; i++)
         free(world.history[i].list);
+    for (int i = 0; i <= world.plan.nodes; i++) {
+        free(world.nodes[i].seen);
+        free(world.nodes[i].held_of_me);
+    }
+    free(world.pairs);
     sim_remove_tree(world.root);
 }
