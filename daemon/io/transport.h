@@ -109,7 +109,7 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
 struct transport_traffic {
     uint64_t received;     /* bytes from the peer */
     uint64_t acknowledged; /* bytes that the peer's machine has confirmed */
-    uint64_t unsent;       /* bytes in the kernel that it has not confirmed yet */
+    uint64_t unsent;       /* about how many bytes it has yet to confirm */
     int64_t round_trip_ms;
 };
 /* Get the bytes of a link's direct (DEALER or ROUTER) connection, including parts of messages.

@@ -3,8 +3,9 @@
  *
  * Above that limit the oldest are closed, because peers, local programs and files also need
  * descriptors. A connection is unauthenticated (a `stranger` in this file) from when one of the
- * two ports accepts it until its first message arrives. libzmq does not report such
- * connections, so they are found by scanning the descriptors.
+ * two ports accepts it until its first message arrives. libzmq gives every handshake
+ * HANDSHAKE_MS_MAX, which a slow line needs. A stranger that does not know this node's public key
+ * is closed much sooner.
  *
  * libzmq aborts the process if accepting a connection fails with an error that it does not
  * expect. That can happen when no descriptor is left for a local program, a network goes down
@@ -12,8 +13,11 @@
  * precedence over the C library's. */
 #include "daemon/io/transport/accept_limit.h"
 
+#include "daemon/io/transport/keepalive.h"
+#include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 
+#include <czmq.h>
 #include <errno.h>
 #include <netinet/in.h>
 #include <poll.h>
@@ -27,22 +31,28 @@
 
 #define LOOK_IDLE_MS 1000
 #define LOOK_BUSY_MS 100
-#define HANDSHAKE_MS 1000
+#define YOUNG_MS 1000 /* spared even in a crowd, because a handshake takes time */
+/* A stranger must show that it knows the key within HELLO_MS plus this many round trips. */
+#define HELLO_MS 5000
+#define HELLO_ROUND_TRIPS 8
+/* ZMTP's greeting and CURVE's WELCOME, which only a HELLO made for this node's key is sent. */
+#define WELCOMED_SIZE (64 + 170)
+#define ACCEPTED_AT_ONCE 256 /* read before the other sockets are served */
 #define WAIT_MS 1
 
-/* What the last scans found at one descriptor. */
+enum standing { STANDING_NONE, STANDING_UNKNOWN, STANDING_WELCOMED, STANDING_TRUSTED };
+/* The last connection that was accepted at one descriptor. It may have closed since. */
 struct stranger {
-    uint16_t port; /* the remote port; 0 if there is no such connection */
-    int64_t since_ms;
-};
-struct candidate {
     struct connection connection;
+    enum standing standing;
     int64_t since_ms;
 };
 struct accept_limit {
-    bool known[DESCRIPTORS_MAX];
+    int64_t look_at_ms;
+    size_t high;  /* descriptors from this one on have never been accepted */
+    size_t count; /* of those that are unknown or welcomed */
     struct stranger stranger[DESCRIPTORS_MAX];
-    struct candidate candidate[DESCRIPTORS_MAX];
+    struct stranger *candidate[DESCRIPTORS_MAX];
 };
 
 static int descriptors_max(void)
@@ -97,95 +107,170 @@ int transport_accept(int listener, struct sockaddr *address, socklen_t *size, in
     if (fd < 0 && errno != EAGAIN && errno != EINTR && errno != ECONNABORTED) {
         (void)poll(NULL, 0, WAIT_MS);
         errno = ENFILE; /* libzmq treats this as temporary for every kind of socket */
+    } else if (fd >= 0) {
+        const struct connection connection = connection_at(fd);
+
+        keepalive_set(&connection, KEEPALIVE_ACCEPTED);
     }
     return fd;
 }
 
-/* --- closing the oldest ------------------------------------------------------------------- */
+/* --- tracking strangers --------------------------------------------------------------------- */
 
-static bool is_accepted(const struct transport *transport, int fd)
+struct accept_limit *accept_limit_new(void)
 {
-    const uint16_t port = connection_port(fd, getsockname);
+    struct accept_limit *limit = calloc(1, sizeof *limit);
 
-    return port == htons(transport->listen_port) ||
-           port == htons((uint16_t)(transport->listen_port + 1));
+    if (limit != NULL)
+        limit->look_at_ms = INT64_MAX;
+    return limit;
 }
 
-static void note_known(struct accept_limit *accept_limit, const struct connection *connection)
+static bool is_strange(enum standing standing)
 {
-    if (connection->port != 0 && connection->fd < DESCRIPTORS_MAX &&
-        connection_port(connection->fd, getpeername) == connection->port)
-        accept_limit->known[connection->fd] = true;
+    return standing == STANDING_UNKNOWN || standing == STANDING_WELCOMED;
 }
 
-static void note_all_known(struct transport *transport)
+static void set_standing(struct accept_limit *limit, struct stranger *stranger,
+                         enum standing standing)
 {
-    struct accept_limit *accept_limit = transport->accept_limit;
+    limit->count -= is_strange(stranger->standing);
+    limit->count += is_strange(standing);
+    stranger->standing = standing;
+}
 
-    memset(accept_limit->known, 0, sizeof accept_limit->known);
-    for (size_t i = 0; i < transport->peers.high; i++)
-        if (transport->peers.peer[i].link != 0)
-            note_known(accept_limit, &transport->peers.peer[i].connection);
-    for (size_t i = 0; i < LINKS_MAX; i++)
-        if (transport->guard.subscriber[i].since != 0)
-            note_known(accept_limit, &transport->guard.subscriber[i].connection);
+/* A connection's first message may be read before its monitor's event. */
+static void note(struct accept_limit *limit, const struct connection *connection,
+                 enum standing standing)
+{
+    struct stranger *stranger;
+
+    if (connection->port == 0 || connection->fd >= DESCRIPTORS_MAX)
+        return;
+    stranger = &limit->stranger[connection->fd];
+    if (stranger->standing == STANDING_TRUSTED &&
+        connection_is_same(&stranger->connection, connection))
+        return;
+    stranger->connection = *connection;
+    stranger->since_ms = zclock_mono();
+    set_standing(limit, stranger, standing);
+    if ((size_t)connection->fd >= limit->high)
+        limit->high = (size_t)connection->fd + 1;
+}
+
+static void look_by(struct accept_limit *limit, int64_t at_ms)
+{
+    if (at_ms < limit->look_at_ms)
+        limit->look_at_ms = at_ms;
+}
+
+static size_t strangers_max(void)
+{
+    return (size_t)descriptors_max() / 2;
+}
+
+void accept_limit_watch(struct transport *transport, void *monitor)
+{
+    struct accept_limit *limit = transport->accept_limit;
+    unsigned event;
+    int fd;
+
+    for (int i = 0; i < ACCEPTED_AT_ONCE && socket_next_event(monitor, &event, &fd); i++) {
+        const struct connection connection = connection_at(fd);
+        const uint16_t port = ntohs(connection.local_port);
+
+        /* The descriptor may belong to another connection by now. */
+        if (port == transport->listen_port || port == transport->listen_port + 1)
+            note(limit, &connection, STANDING_UNKNOWN);
+    }
+    look_by(limit, zclock_mono() + (limit->count > strangers_max() ? LOOK_BUSY_MS : HELLO_MS));
+}
+
+void accept_limit_trust(struct transport *transport, const struct connection *connection)
+{
+    note(transport->accept_limit, connection, STANDING_TRUSTED);
+}
+
+/* --- closing them ------------------------------------------------------------------------- */
+
+static void end(struct transport *transport, struct stranger *stranger)
+{
+    connection_end(transport, &stranger->connection);
+    set_standing(transport->accept_limit, stranger, STANDING_NONE);
+}
+
+/* Check how far an unknown stranger has come, and close it if its time is over. It cannot go on
+ * while this node's last bytes have not reached it. */
+static void examine(struct transport *transport, struct stranger *stranger, int64_t now_ms)
+{
+    struct connection_state state;
+    const struct transport_traffic *traffic = &state.traffic;
+
+    if (!connection_state(&stranger->connection, &state))
+        set_standing(transport->accept_limit, stranger, STANDING_NONE);
+    else if (traffic->acknowledged + traffic->unsent >= WELCOMED_SIZE)
+        set_standing(transport->accept_limit, stranger, STANDING_WELCOMED);
+    else if (traffic->unsent == 0 && now_ms - stranger->since_ms >=
+                                         HELLO_MS + HELLO_ROUND_TRIPS * traffic->round_trip_ms)
+        end(transport, stranger);
 }
 
 static int older(const void *a, const void *b)
 {
-    const int64_t first = ((const struct candidate *)a)->since_ms;
-    const int64_t second = ((const struct candidate *)b)->since_ms;
+    const int64_t first = (*(struct stranger *const *)a)->since_ms;
+    const int64_t second = (*(struct stranger *const *)b)->since_ms;
 
     return (first > second) - (first < second);
 }
 
-static size_t list_strangers(const struct transport *transport, int most, int64_t now_ms)
+/* Close the oldest strangers of one standing until at most `kept` of any standing are left. */
+static void end_oldest(struct transport *transport, enum standing standing, size_t kept,
+                       int64_t now_ms)
 {
-    struct accept_limit *accept_limit = transport->accept_limit;
+    struct accept_limit *limit = transport->accept_limit;
     size_t count = 0;
 
-    for (int fd = 0; fd < most; fd++) {
-        struct stranger *stranger = &accept_limit->stranger[fd];
-        const uint16_t port = accept_limit->known[fd] || !is_accepted(transport, fd)
-                                  ? 0
-                                  : connection_port(fd, getpeername);
-
-        if (port != stranger->port)
-            *stranger = (struct stranger){ port, now_ms };
-        if (port != 0)
-            accept_limit->candidate[count++] =
-                (struct candidate){ { .fd = fd, .port = port }, stranger->since_ms };
+    if (limit->count <= kept)
+        return;
+    for (size_t fd = 0; fd < limit->high; fd++)
+        if (limit->stranger[fd].standing == standing &&
+            limit->stranger[fd].since_ms + YOUNG_MS <= now_ms)
+            limit->candidate[count++] = &limit->stranger[fd];
+    qsort(limit->candidate, count, sizeof(struct stranger *), older);
+    for (size_t i = 0; i < count && limit->count > kept; i++) {
+        if (standing == STANDING_UNKNOWN)
+            examine(transport, limit->candidate[i], now_ms);
+        if (limit->candidate[i]->standing == standing)
+            end(transport, limit->candidate[i]);
     }
-    return count;
-}
-
-/* Spare connections younger than HANDSHAKE_MS, because a handshake takes time. */
-static void end_oldest(struct transport *transport, size_t count, size_t kept, int64_t now_ms)
-{
-    struct candidate *candidate = transport->accept_limit->candidate;
-
-    qsort(candidate, count, sizeof *candidate, older);
-    for (size_t i = 0; i + kept < count; i++)
-        if (candidate[i].since_ms + HANDSHAKE_MS <= now_ms)
-            connection_end(transport, &candidate[i].connection);
 }
 
 int64_t accept_limit_timer(struct transport *transport, int64_t now_ms)
 {
-    const int most = descriptors_max();
+    struct accept_limit *limit = transport->accept_limit;
+    size_t welcomed = 0;
+    size_t kept;
 
-    if (transport->router == NULL)
+    if (limit == NULL)
         return INT64_MAX;
-    if (now_ms < transport->accept_limit_at_ms)
-        return transport->accept_limit_at_ms;
-    transport->accept_limit_at_ms = now_ms + LOOK_IDLE_MS;
-    if (lowest_free(most) < most / 2)
-        return transport->accept_limit_at_ms;
-    if (transport->accept_limit == NULL &&
-        (transport->accept_limit = calloc(1, sizeof *transport->accept_limit)) == NULL)
-        return transport->accept_limit_at_ms;
-    transport->accept_limit_at_ms = now_ms + LOOK_BUSY_MS;
-    note_all_known(transport);
-    end_oldest(transport, list_strangers(transport, most, now_ms), (size_t)most / 2, now_ms);
-    return transport->accept_limit_at_ms;
+    if (now_ms < limit->look_at_ms)
+        return limit->look_at_ms;
+    limit->look_at_ms = INT64_MAX;
+    for (size_t fd = 0; fd < limit->high; fd++) {
+        struct stranger *stranger = &limit->stranger[fd];
+
+        if (stranger->standing == STANDING_UNKNOWN && now_ms - stranger->since_ms >= HELLO_MS)
+            examine(transport, stranger, now_ms);
+        if (stranger->standing == STANDING_UNKNOWN)
+            look_by(limit, now_ms + LOOK_IDLE_MS);
+        welcomed += stranger->standing == STANDING_WELCOMED;
+    }
+    /* The key is no secret, so those who know it get preference only while they are few. */
+    kept = strangers_max();
+    if (welcomed > kept / 2)
+        end_oldest(transport, STANDING_WELCOMED, kept, now_ms);
+    end_oldest(transport, STANDING_UNKNOWN, kept, now_ms);
+    if (limit->count > kept)
+        look_by(limit, now_ms + LOOK_BUSY_MS);
+    return limit->look_at_ms;
 }

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* connection.c - Find the TCP connection of a frame, and shut down a single connection.
+/* connection.c - Find the TCP connection of a frame, read its counters, and shut it down.
  *
- * libzmq has no call to close one connection, but it reports each message's descriptor
- * (ZMQ_SRCFD). Shutting that descriptor down looks to libzmq as if the peer had disconnected.
- * The descriptor may have been reused by then, so the remote port is compared first. If the
- * ports match by chance, the other peer only has to reconnect. */
+ * libzmq reports the descriptor of each message (ZMQ_SRCFD) and of each new connection.
+ * Shutting that descriptor down looks to libzmq as if the peer had disconnected. The descriptor
+ * may have been reused by then, so both ports are compared. If they match by chance, the other
+ * peer only has to reconnect. */
 #include "daemon/io/transport/connection.h"
 
 #include "daemon/io/transport/state.h"
@@ -34,8 +34,11 @@ uint16_t connection_port(int fd, connection_end_name *name)
 
 struct connection connection_at(int fd)
 {
-    return fd < 0 ? (struct connection){ .fd = -1 }
-                  : (struct connection){ .fd = fd, .port = connection_port(fd, getpeername) };
+    if (fd < 0)
+        return (struct connection){ .fd = -1 };
+    return (struct connection){ .fd = fd,
+                                .port = connection_port(fd, getpeername),
+                                .local_port = connection_port(fd, getsockname) };
 }
 
 struct connection connection_of(zmq_msg_t *frame)
@@ -50,12 +53,33 @@ bool connection_key(zmq_msg_t *frame, uint8_t out_key[KEY_SIZE])
     return user != NULL && strlen(user) == 40 && zmq_z85_decode(out_key, user) != NULL;
 }
 
-bool connection_is_open(const struct connection *connection)
+bool connection_is_same(const struct connection *a, const struct connection *b)
 {
-    return connection_port(connection->fd, getpeername) == connection->port;
+    return a->fd == b->fd && a->port == b->port && a->local_port == b->local_port;
 }
 
-bool connection_traffic(const struct connection *connection, struct transport_traffic *out)
+bool connection_is_open(const struct connection *connection)
+{
+    return connection->port != 0 &&
+           connection_port(connection->fd, getpeername) == connection->port &&
+           connection_port(connection->fd, getsockname) == connection->local_port;
+}
+
+int connection_hold(const struct connection *connection)
+{
+    struct connection copy = *connection;
+
+    /* Check the original too, because closing a copy of a file would release its locks. */
+    if (!connection_is_open(connection) ||
+        (copy.fd = fcntl(connection->fd, F_DUPFD_CLOEXEC, 0)) < 0)
+        return -1;
+    if (connection_is_open(&copy))
+        return copy.fd;
+    close(copy.fd);
+    return -1;
+}
+
+bool connection_state(const struct connection *connection, struct connection_state *out)
 {
     struct tcp_info info = { 0 };
     socklen_t size = sizeof info;
@@ -67,10 +91,12 @@ bool connection_traffic(const struct connection *connection, struct transport_tr
         size < offsetof(struct tcp_info, tcpi_segs_out) ||
         ioctl(connection->fd, SIOCOUTQ, &unsent) != 0 || !connection_is_open(connection))
         return false;
-    *out = (struct transport_traffic){ .received = info.tcpi_bytes_received,
-                                       .acknowledged = info.tcpi_bytes_acked,
-                                       .unsent = (uint64_t)unsent,
-                                       .round_trip_ms = info.tcpi_rtt / 1000 };
+    out->traffic = (struct transport_traffic){ .received = info.tcpi_bytes_received,
+                                               .acknowledged = info.tcpi_bytes_acked,
+                                               .unsent = (uint64_t)unsent,
+                                               .round_trip_ms = info.tcpi_rtt / 1000 };
+    out->data_age_ms = info.tcpi_last_data_recv;
+    out->ack_age_ms = info.tcpi_last_ack_recv;
     return true;
 }
 
@@ -86,16 +112,16 @@ static void discard_input(int fd)
 
 void connection_end(struct transport *transport, const struct connection *connection)
 {
-    int copy;
+    const int copy = connection_hold(connection);
 
-    if (connection->port == 0 || !connection_is_open(connection))
-        return;
-    /* After the shutdown, libzmq may close the descriptor and reuse its number at any time. */
-    copy = fcntl(connection->fd, F_DUPFD_CLOEXEC, 0);
-    (void)shutdown(connection->fd, SHUT_RDWR);
     if (copy >= 0) {
+        (void)shutdown(copy, SHUT_RDWR);
         discard_input(copy);
         close(copy);
+    } else if (connection_is_open(connection)) { /* no descriptor is left for a copy */
+        (void)shutdown(connection->fd, SHUT_RDWR);
+    } else {
+        return;
     }
     transport->counters.cut_connections++;
 }

@@ -16,20 +16,21 @@
 #include <sodium.h>
 #include <string.h>
 
-#define CONNECT_TIMEOUT_MS 5000
-/* The delay doubles from the first value to the second, plus up to 25% of jitter. */
-#define LOST_PAUSE_MS 50
-#define FAILED_PAUSE_MS_MAX 5000
-#define MUTE_MS 4000  /* a handshake that fails sooner was rejected, not ignored */
 #define STRANGE_MIN 3 /* a peer's restart may break one or two handshakes */
 
-#define DEALER_HWM 256
-#define SUB_HWM 512
+/* When a receive queue is full, the peer waits. */
+#define DEALER_RCVHWM 256
+#define SUB_RCVHWM 512
 
 #define EVENTS                                                                                 \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
      ZMQ_EVENT_HANDSHAKE_FAILED_AUTH | ZMQ_EVENT_DISCONNECTED | ZMQ_EVENT_CONNECT_RETRIED |    \
      ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED)
+
+static int connect_timeout_ms(const struct dial *dial)
+{
+    return dial->patient ? DIAL_PATIENT_MS : REACH_CONNECT_MS;
+}
 
 static void *dial_socket(struct transport *transport, const struct dial *dial,
                          const uint8_t key[KEY_SIZE])
@@ -37,12 +38,11 @@ static void *dial_socket(struct transport *transport, const struct dial *dial,
     const int type = dial->type;
     const struct socket_option options[] = {
         TCP_OPTIONS,
-        { ZMQ_HEARTBEAT_IVL, type == ZMQ_SUB ? SUB_HEARTBEAT_MS : HEARTBEAT_MS },
-        { ZMQ_CONNECT_TIMEOUT, CONNECT_TIMEOUT_MS },
+        { ZMQ_CONNECT_TIMEOUT, connect_timeout_ms(dial) },
         /* With a limit, a SUB would silently drop subscriptions. SUBSCRIPTIONS_MAX bounds
          * them. */
-        { ZMQ_SNDHWM, type == ZMQ_SUB ? 0 : DEALER_HWM },
-        { ZMQ_RCVHWM, type == ZMQ_SUB ? SUB_HWM : DEALER_HWM },
+        { ZMQ_SNDHWM, type == ZMQ_SUB ? 0 : QUEUE_MESSAGES_MAX },
+        { ZMQ_RCVHWM, type == ZMQ_SUB ? SUB_RCVHWM : DEALER_RCVHWM },
     };
     void *socket = socket_open(transport, type, options, sizeof options / sizeof options[0]);
 
@@ -57,34 +57,10 @@ static void *dial_socket(struct transport *transport, const struct dial *dial,
     return socket;
 }
 
-static void *dial_monitor(struct transport *transport, void *socket)
-{
-    /* Set no queue limit, because libzmq's thread would block on a full queue. */
-    const struct socket_option options[] = { { ZMQ_LINGER, 0 }, { ZMQ_RCVHWM, 0 } };
-    char endpoint[ENDPOINT_SIZE];
-    void *monitor;
-    int code;
-
-    do { /* use a new name each time, since an interrupted call may have taken the last one */
-        (void)snprintf(endpoint, sizeof endpoint, "inproc://monitor-%llu",
-                       (unsigned long long)++transport->serial);
-        code = zmq_socket_monitor(socket, endpoint, EVENTS);
-    } while (code != 0 && zmq_errno() == EINTR);
-    if (code != 0)
-        return NULL;
-    monitor = socket_open(transport, ZMQ_PAIR, options, sizeof options / sizeof options[0]);
-    if (monitor != NULL && socket_connect(monitor, endpoint) != 0)
-        socket_close(&monitor, 0);
-    return monitor;
-}
-
 void dial_close(struct transport *transport, struct dial *dial, int linger_ms)
 {
-    /* Stop the events first. libzmq's thread would block forever on a closed monitor. */
-    if (dial->socket != NULL && dial->monitor != NULL)
-        (void)zmq_socket_monitor(dial->socket, NULL, 0);
-    socket_close(&dial->socket, linger_ms);
-    socket_close(&dial->monitor, 0);
+    socket_close_monitored(&dial->socket, &dial->monitor, linger_ms);
+    queue_forget(&dial->queue);
     reach_forget(&dial->search);
     dial->connected = false;
     dial->up = false;
@@ -103,7 +79,7 @@ enum status dial_open(struct transport *transport, struct dial *dial,
     dial->opened_ms = zclock_mono();
     dial->socket = dial_socket(transport, dial, key);
     if (dial->socket != NULL)
-        dial->monitor = dial_monitor(transport, dial->socket);
+        dial->monitor = socket_monitor(transport, dial->socket, EVENTS);
     if (dial->monitor != NULL && socket_connect(dial->socket, endpoint) == 0)
         return OK;
     error = zmq_errno();
@@ -111,42 +87,30 @@ enum status dial_open(struct transport *transport, struct dial *dial,
     return status_of_zmq(error);
 }
 
-void dial_pause(struct dial *dial, int64_t pause_ms_min, int64_t pause_ms_max)
+void dial_pause(struct dial *dial, enum backoff_cause cause)
 {
-    dial->pause_ms *= 2;
-    if (dial->pause_ms < pause_ms_min)
-        dial->pause_ms = pause_ms_min;
-    if (dial->pause_ms > pause_ms_max)
-        dial->pause_ms = pause_ms_max;
-    dial->redial_at_ms =
-        zclock_mono() + dial->pause_ms + randombytes_uniform((uint32_t)dial->pause_ms / 4 + 1);
+    const int64_t now_ms = zclock_mono();
+    const int64_t pause_ms = backoff_failed(&dial->backoff, cause, dial->need, now_ms);
+
+    /* The jitter keeps chapters that lost HQ together from returning together. */
+    dial->redial_at_ms = now_ms + pause_ms + randombytes_uniform((uint32_t)pause_ms / 4 + 1);
+}
+
+void dial_hurry(struct dial *dial, int64_t now_ms)
+{
+    dial->backoff = (struct backoff){ 0 };
+    dial->redial_at_ms = now_ms;
 }
 
 bool dial_next_event(struct dial *dial, unsigned *out_event)
 {
-    zmq_msg_t frame;
-    uint16_t event = 0;
-    int32_t value = -1;
+    int fd;
 
-    if (dial->monitor == NULL)
+    if (!socket_next_event(dial->monitor, out_event, &fd))
         return false;
-    zmq_msg_init(&frame);
-    if (socket_receive(dial->monitor, &frame) < 0) {
-        zmq_msg_close(&frame);
-        return false;
-    }
-    if (zmq_msg_size(&frame) >= sizeof event + sizeof value) {
-        memcpy(&event, zmq_msg_data(&frame), sizeof event);
-        memcpy(&value, (const char *)zmq_msg_data(&frame) + sizeof event, sizeof value);
-    }
     /* If libzmq has reused the descriptor already, a later event ends this connection. */
-    if (event == ZMQ_EVENT_CONNECTED)
-        dial->connection = connection_at(value);
-    while (zmq_msg_more(&frame) != 0)
-        if (socket_receive(dial->monitor, &frame) < 0)
-            break;
-    zmq_msg_close(&frame);
-    *out_event = event;
+    if (*out_event == ZMQ_EVENT_CONNECTED)
+        dial->connection = connection_at(fd);
     return true;
 }
 
@@ -163,22 +127,62 @@ static void set_trouble(struct dial *dial, enum trouble trouble, const char *add
     (void)snprintf(dial->trouble_at, sizeof dial->trouble_at, "%s", address);
 }
 
+int64_t dial_watch_handshake(struct dial *dial, const char *address, int64_t now_ms)
+{
+    struct connection_state state;
+
+    if (now_ms < dial->look_at_ms)
+        return dial->look_at_ms;
+    dial->look_at_ms = now_ms + DIAL_MUTE_MS;
+    if (connection_state(&dial->connection, &state)) {
+        const int64_t left_ms = DIAL_MUTE_MS +
+                                DIAL_MUTE_ROUND_TRIPS * state.traffic.round_trip_ms -
+                                state.data_age_ms;
+
+        if (left_ms > 0)
+            dial->look_at_ms = now_ms + left_ms;
+        else /* Bytes that the peer's machine has not acknowledged were lost on the way. */
+            set_trouble(dial, state.traffic.unsent == 0 ? TROUBLE_MUTE : TROUBLE_SILENT,
+                        address);
+    }
+    return dial->look_at_ms;
+}
+
+bool dial_is_silent(struct transport *transport, struct dial *dial, int64_t silence_ms,
+                    int64_t now_ms)
+{
+    struct connection_state state;
+
+    if (now_ms < dial->look_at_ms)
+        return false;
+    socket_mark_dirty(transport, dial->socket);
+    /* The peer cannot send while this node is behind with reading. The monitor reports a
+     * connection that has closed. */
+    if (dial_has_messages(dial) || !connection_state(&dial->connection, &state))
+        dial->silent_ms = now_ms;
+    else if (now_ms - state.data_age_ms > dial->silent_ms)
+        dial->silent_ms = now_ms - state.data_age_ms;
+    dial->look_at_ms = dial->silent_ms + silence_ms;
+    return now_ms >= dial->look_at_ms;
+}
+
 /* The TCP connection failed. The elapsed time reveals a timeout, and a search (reach.h) finds
  * any other cause. */
 static void not_connected(struct dial *dial, const char *address)
 {
-    if (zclock_mono() - dial->opened_ms >= CONNECT_TIMEOUT_MS)
+    if (zclock_mono() - dial->opened_ms >= connect_timeout_ms(dial)) {
         set_trouble(dial, TROUBLE_SILENT, address);
-    dial_pause(dial, DIAL_AWAY_PAUSE_MS, DIAL_AWAY_PAUSE_MS_MAX);
+        dial->patient = true;
+    }
+    dial_pause(dial, BACKOFF_AWAY);
 }
 
+/* A handshake that fails soon was rejected. One that fails later was cut or timed out. */
 static void no_handshake(struct dial *dial, const char *address)
 {
-    if (zclock_mono() - dial->connected_ms >= MUTE_MS)
-        set_trouble(dial, TROUBLE_MUTE, address);
-    else if (++dial->strange >= STRANGE_MIN)
+    if (zclock_mono() - dial->connected_ms < DIAL_MUTE_MS && ++dial->strange >= STRANGE_MIN)
         set_trouble(dial, TROUBLE_OTHER_KEY, address);
-    dial_pause(dial, LOST_PAUSE_MS, FAILED_PAUSE_MS_MAX);
+    dial_pause(dial, BACKOFF_HANDSHAKE);
 }
 
 void dial_failed(struct transport *transport, struct dial *dial, unsigned event,
@@ -192,9 +196,10 @@ void dial_failed(struct transport *transport, struct dial *dial, unsigned event,
     dial_close(transport, dial, 0);
     if (dial->refused) {
         set_trouble(dial, TROUBLE_REFUSED, address);
-        dial_pause(dial, DIAL_REFUSED_PAUSE_MS, DIAL_REFUSED_PAUSE_MS_MAX);
+        dial_pause(dial, BACKOFF_REFUSED);
     } else if (was_up) {
-        dial_pause(dial, LOST_PAUSE_MS, FAILED_PAUSE_MS_MAX);
+        backoff_worked(&dial->backoff, dial->need, zclock_mono() - dial->connected_ms);
+        dial_pause(dial, BACKOFF_HANDSHAKE);
     } else if (connected) {
         no_handshake(dial, address);
     } else {

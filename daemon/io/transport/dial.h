@@ -7,26 +7,33 @@
 #define CHAPTERD_TRANSPORT_DIAL_H
 
 #include "daemon/io/transport.h"
+#include "daemon/io/transport/backoff.h"
 #include "daemon/io/transport/connection.h"
+#include "daemon/io/transport/queue.h"
 #include "daemon/io/transport/reach.h"
 #include "daemon/io/transport/topics.h"
 
 struct dial {
     int type; /* ZMQ_DEALER or ZMQ_SUB */
     uint16_t port;
-    struct topics *topics;        /* for a SUB */
-    void *socket;                 /* NULL while waiting to reconnect */
-    void *monitor;                /* PAIR */
-    struct reach *search;         /* the running search for a reachable address */
-    bool connected;               /* there is a TCP connection */
-    bool up;                      /* the handshake succeeded */
-    bool refused;                 /* the peer rejected the last handshake */
-    bool ended;                   /* the connection closed, but messages remain to be read */
-    bool lost_address;            /* search for an address before the next attempt */
+    struct topics *topics; /* for a SUB */
+    void *socket;          /* NULL while waiting to reconnect */
+    void *monitor;         /* PAIR */
+    struct queue *queue;   /* for a DEALER */
+    struct reach *search;  /* the running search for a reachable address */
+    bool connected;        /* there is a TCP connection */
+    bool up;               /* the handshake succeeded */
+    bool refused;          /* the peer rejected the last handshake */
+    bool ended;            /* the connection closed, but messages remain to be read */
+    bool lost_address;     /* search for an address before the next attempt */
+    bool patient;          /* the line may be slow, so allow DIAL_PATIENT_MS to connect */
     struct connection connection; /* while `connected` */
     int64_t opened_ms;
     int64_t connected_ms;
-    int64_t pause_ms;
+    int64_t silent_ms;  /* silence counts from this time at the earliest */
+    int64_t look_at_ms; /* when to look at the connection for silence */
+    enum backoff_need need;
+    struct backoff backoff;
     int64_t redial_at_ms;
     unsigned strange; /* consecutive handshakes that failed without a reason */
     enum trouble trouble;
@@ -36,7 +43,16 @@ struct dial {
 enum status dial_open(struct transport *transport, struct dial *dial,
                       const uint8_t key[KEY_SIZE], const char *address) MUST_CHECK;
 void dial_close(struct transport *transport, struct dial *dial, int linger_ms);
-void dial_pause(struct dial *dial, int64_t pause_ms_min, int64_t pause_ms_max);
+/* Schedule the next attempt after a failure. */
+void dial_pause(struct dial *dial, enum backoff_cause cause);
+/* Forget earlier failures, and make the next attempt due. */
+void dial_hurry(struct dial *dial, int64_t now_ms);
+/* Note trouble if a handshake has stalled. Return when to call this again. */
+int64_t dial_watch_handshake(struct dial *dial, const char *address, int64_t now_ms);
+/* Check whether an established connection has received nothing for silence_ms. If it returns
+ * false, ask again at look_at_ms. */
+bool dial_is_silent(struct transport *transport, struct dial *dial, int64_t silence_ms,
+                    int64_t now_ms);
 /* Read one event from the monitor. Return false if there is none. */
 bool dial_next_event(struct dial *dial, unsigned *out_event);
 bool dial_has_messages(const struct dial *dial);
@@ -45,11 +61,11 @@ bool dial_has_messages(const struct dial *dial);
 void dial_failed(struct transport *transport, struct dial *dial, unsigned event,
                  const char *address);
 
-#define DIAL_REFUSED_PAUSE_MS 1000
-#define DIAL_REFUSED_PAUSE_MS_MAX 30000
-/* With these delays, a peer that restarts at once is found within 0.1 s, and an offline peer
- * costs one packet every 2 s. */
-#define DIAL_AWAY_PAUSE_MS 50
-#define DIAL_AWAY_PAUSE_MS_MAX 2000
+/* The first attempt has short timeouts, for a quick diagnosis. After a timeout, attempts are
+ * patient. */
+#define DIAL_PATIENT_MS 20000
+/* A peer is mute if it does not answer within DIAL_MUTE_MS plus this many round trips. */
+#define DIAL_MUTE_MS 4000
+#define DIAL_MUTE_ROUND_TRIPS 8
 
 #endif

@@ -5,6 +5,7 @@
  * DEALER searches for an address again (reach.h), which includes resolving the host's name. */
 #include "daemon/io/transport/dialled.h"
 
+#include "daemon/io/transport/keepalive.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 
@@ -13,10 +14,14 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* How long a link waits for its SUB. Messages that are published before the SUB is up are
- * missed. */
+/* How long a link waits for its SUB, besides twice the time of the DEALER's handshake. Messages
+ * that are published before the SUB is up are missed. */
 #define SUB_GRACE_MS 1000
-#define LOOK_AT_NAME_MS 500
+#define SUB_GRACE_MS_MAX 15000
+#define SUB_SILENCES_MAX 4 /* each doubles the silence that the SUB is allowed */
+#define TICK_MS 20         /* the precision of the kernel's times */
+#define SLOW_HANDSHAKE_MS 1000
+#define EAGER_SILENCE_MS_MAX 90000
 
 #define TROUBLE_EVENTS                                                                         \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
@@ -37,32 +42,101 @@ static void judge(struct dialled *dialled, int64_t now_ms)
     }
 }
 
-/* Reconnect the SUB at once, because the peer is back or has a new address. */
+static int64_t earlier(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms < b_ms ? a_ms : b_ms;
+}
+
+/* Reconnect the SUB at once, because the peer is back or has a new address. A port that is
+ * known to be blocked gets one attempt, and then keeps its long pauses. */
 static void sub_now(struct transport *transport, struct dialled *dialled, int64_t now_ms)
 {
     dial_close(transport, &dialled->sub, 0);
     dialled->sub.redial_at_ms = now_ms;
-    dialled->sub.pause_ms = 0;
+    dialled->sub_tried_ms = now_ms;
+    if (!dialled->one_port)
+        dial_hurry(&dialled->sub, now_ms);
+}
+
+static void await_sub(struct dialled *dialled, int64_t now_ms)
+{
+    const int64_t lag_ms = dialled->one_port ? 0 : dialled->lag_ms;
+
+    dialled->grace_at_ms = now_ms + earlier(SUB_GRACE_MS + 2 * lag_ms, SUB_GRACE_MS_MAX);
+    dialled->sub_tried_ms = now_ms;
+}
+
+static void keep_alive(const struct dialled *dialled, const struct dial *dial)
+{
+    const bool eager = dialled->silence_ms > 0 && dialled->silence_ms <= EAGER_SILENCE_MS_MAX;
+
+    if (dial->connected)
+        keepalive_set(&dial->connection, eager ? KEEPALIVE_EAGER : KEEPALIVE_QUIET);
+}
+
+static void restart_silence(struct dial *dial, int64_t now_ms)
+{
+    dial->silent_ms = now_ms;
+    dial->look_at_ms = now_ms;
+}
+
+static void connected(struct transport *transport, struct dialled *dialled, struct dial *dial,
+                      int64_t now_ms)
+{
+    const struct dial *sub = &dialled->sub;
+
+    dial->connected = true;
+    dial->connected_ms = now_ms;
+    restart_silence(dial, now_ms);
+    keep_alive(dialled, dial);
+    if (dial == sub && !dialled->one_port)
+        dial->trouble = TROUBLE_NONE;
+    /* Let both handshakes run side by side, unless the last one has failed. */
+    if (dial != sub && dial->strange == 0 && !dial->refused && !sub->connected && !sub->refused)
+        sub_now(transport, dialled, now_ms);
+}
+
+/* The first link that comes up shows that this machine's network is back. */
+static void hurry_others(struct transport *transport, const struct dialled *first,
+                         int64_t now_ms)
+{
+    for (size_t i = 0; i < transport->dialled_count; i++)
+        if (transport->dialled[i] != first && transport->dialled[i]->dealer.up)
+            return;
+    for (size_t i = 0; i < transport->dialled_count; i++) {
+        struct dialled *other = transport->dialled[i];
+
+        if (other->dealer.need == BACKOFF_NEEDED && other->dealer.lost_address &&
+            guard_admits(transport, other->key))
+            other->dealer.redial_at_ms = now_ms;
+    }
 }
 
 static void succeeded(struct transport *transport, struct dialled *dialled, struct dial *dial,
                       int64_t now_ms)
 {
-    const struct dial *sub = &dialled->sub;
+    struct dial *sub = &dialled->sub;
 
     dial->up = true;
     dial->refused = false;
     dial->lost_address = false;
-    dial->pause_ms = 0;
     dial->strange = 0;
     dial->trouble = TROUBLE_NONE;
-    if (dial != &dialled->dealer)
+    restart_silence(dial, now_ms);
+    if (dial == sub) {
+        dialled->one_port = false;
         return;
+    }
     dialled->turn = 0;
-    dialled->grace_at_ms = now_ms + SUB_GRACE_MS;
+    dialled->lag_ms = now_ms - dial->opened_ms;
+    dial->patient = sub->patient = dialled->lag_ms >= SLOW_HANDSHAKE_MS;
+    await_sub(dialled, now_ms);
+    hurry_others(transport, dialled, now_ms);
+    if (!dialled->one_port && !sub->refused) /* it dates from when the peer was away */
+        sub->trouble = TROUBLE_NONE;
     /* A SUB that connected before the DEALER's loss may also be dead without having noticed. */
-    if ((!sub->connected && !sub->refused && sub->search == NULL) ||
-        (sub->up && sub->connected_ms < dialled->lost_ms))
+    if ((sub->socket == NULL && !sub->refused && sub->search == NULL) ||
+        (sub->connected && !sub->ended && sub->connected_ms < dialled->lost_ms))
         sub_now(transport, dialled, now_ms);
 }
 
@@ -90,7 +164,7 @@ static void failed(struct transport *transport, struct dialled *dialled, struct 
         if (dial->up)
             dialled->lost_ms = zclock_mono();
     } else if (dial->up) {
-        dialled->grace_at_ms = zclock_mono() + SUB_GRACE_MS;
+        await_sub(dialled, zclock_mono());
     }
     dial_failed(transport, dial, event, dialled->address);
     /* The address accepts connections, and there is no other to try. */
@@ -105,8 +179,7 @@ void dialled_watch(struct transport *transport, struct dialled *dialled, struct 
 
     while (dial_next_event(dial, &event)) {
         if (event == ZMQ_EVENT_CONNECTED) {
-            dial->connected = true;
-            dial->connected_ms = now_ms;
+            connected(transport, dialled, dial, now_ms);
         } else if (event == ZMQ_EVENT_HANDSHAKE_SUCCEEDED) {
             succeeded(transport, dialled, dial, now_ms);
         } else if ((event & TROUBLE_EVENTS) != 0 && !ends_later(dial, event)) {
@@ -116,6 +189,73 @@ void dialled_watch(struct transport *transport, struct dialled *dialled, struct 
     }
 }
 
+/* --- silence ------------------------------------------------------------------------------ */
+
+/* Reconnect a link whose connections are both silent, or else its SUB if only that is. A peer
+ * may have nothing to publish, so each such SUB is given more time than the last. Return the
+ * time of the next look. */
+static int64_t watch_silence(struct transport *transport, struct dialled *dialled,
+                             int64_t now_ms)
+{
+    struct dial *dealer = &dialled->dealer;
+    struct dial *sub = &dialled->sub;
+    const int64_t silence_ms = dialled->silence_ms;
+
+    if (silence_ms == 0 || !dealer->up)
+        return INT64_MAX;
+    if (dial_is_silent(transport, dealer, silence_ms, now_ms)) {
+        sub->look_at_ms = now_ms;
+        if (!sub->up || dial_is_silent(transport, sub, silence_ms, now_ms)) {
+            failed(transport, dialled, dealer, ZMQ_EVENT_DISCONNECTED);
+            if (sub->up)
+                dial_close(transport, sub, 0);
+            return now_ms;
+        }
+        dealer->look_at_ms = sub->look_at_ms;
+    }
+    if (!sub->up)
+        return dealer->look_at_ms;
+    if (dial_is_silent(transport, sub, silence_ms << dialled->sub_silences, now_ms)) {
+        dialled->sub_silences += dialled->sub_silences < SUB_SILENCES_MAX;
+        failed(transport, dialled, sub, ZMQ_EVENT_DISCONNECTED);
+    }
+    return earlier(dealer->look_at_ms, sub->look_at_ms);
+}
+
+void dialled_heard_sub(struct dialled *dialled)
+{
+    if (dialled->sub_silences != 0)
+        dialled->sub.look_at_ms = 0;
+    dialled->sub_silences = 0;
+}
+
+/* Decide whether the SUB's trouble means that the second port is blocked. A port that does not
+ * answer counts only after many round trips, and only if the first port answered meanwhile.
+ * Return when to decide again. */
+static int64_t weigh_sub_trouble(struct dialled *dialled, int64_t now_ms)
+{
+    const enum trouble trouble = dialled->sub.trouble;
+    struct connection_state state;
+    int64_t due_ms;
+
+    if (!dialled->dealer.up || dialled->one_port || trouble == TROUBLE_NONE)
+        return INT64_MAX;
+    if (now_ms < dialled->grace_at_ms)
+        return dialled->grace_at_ms;
+    if (trouble == TROUBLE_SILENT || trouble == TROUBLE_MUTE) {
+        if (!connection_state(&dialled->dealer.connection, &state))
+            return now_ms + DIAL_MUTE_MS;
+        due_ms = dialled->sub_tried_ms + DIAL_MUTE_MS +
+                 DIAL_MUTE_ROUND_TRIPS * (dialled->lag_ms + state.traffic.round_trip_ms);
+        if (now_ms < due_ms)
+            return due_ms;
+        if (now_ms - state.ack_age_ms < dialled->sub_tried_ms - TICK_MS)
+            return now_ms + DIAL_MUTE_MS;
+    }
+    dialled->one_port = true;
+    return INT64_MAX;
+}
+
 /* --- when to try again -------------------------------------------------------------------- */
 
 static void dial_at(struct transport *transport, struct dialled *dialled, struct dial *dial)
@@ -123,7 +263,7 @@ static void dial_at(struct transport *transport, struct dialled *dialled, struct
     if (dial_open(transport, dial, dialled->key, dialled->address) == OK)
         return;
     dial->trouble = TROUBLE_HERE;
-    dial_pause(dial, DIAL_REFUSED_PAUSE_MS, DIAL_REFUSED_PAUSE_MS_MAX);
+    dial_pause(dial, BACKOFF_REFUSED);
 }
 
 static void use_answer(struct transport *transport, struct dialled *dialled, struct dial *dial,
@@ -137,7 +277,9 @@ static void use_answer(struct transport *transport, struct dialled *dialled, str
         /* If the name does not resolve, the host may still be at its last address. */
         if (answer->trouble == TROUBLE_NO_NAME || answer->trouble == TROUBLE_NAME_SILENT)
             dial->lost_address = false;
-        dial_pause(dial, DIAL_AWAY_PAUSE_MS, DIAL_AWAY_PAUSE_MS_MAX);
+        if (answer->trouble == TROUBLE_SILENT || answer->trouble == TROUBLE_NAME_SILENT)
+            dial->patient = true;
+        dial_pause(dial, answer->trouble == TROUBLE_NO_ROUTE ? BACKOFF_OFFLINE : BACKOFF_AWAY);
         return;
     }
     if (strcmp(dialled->address, answer->address) != 0) {
@@ -150,12 +292,20 @@ static void use_answer(struct transport *transport, struct dialled *dialled, str
 static void search(struct transport *transport, struct dialled *dialled, struct dial *dial)
 {
     const bool by_host = dial == &dialled->dealer;
+    const char *host = by_host ? dialled->host : dialled->address;
+    const unsigned turn = by_host ? dialled->turn : 0;
 
-    dial->search = reach_ask(by_host ? dialled->host : dialled->address, dial->port,
-                             by_host ? dialled->turn : 0);
+    dial->search = dial->patient ? reach_ask_within(host, dial->port, turn, DIAL_PATIENT_MS)
+                                 : reach_ask(host, dial->port, turn);
     transport->sources_old = true;
     if (dial->search == NULL)
-        dial_pause(dial, DIAL_AWAY_PAUSE_MS, DIAL_AWAY_PAUSE_MS_MAX);
+        dial_pause(dial, BACKOFF_OFFLINE);
+}
+
+/* Dial the SUB only while the first port accepts connections. */
+static bool may_dial(const struct dialled *dialled, const struct dial *dial)
+{
+    return dial == &dialled->dealer || dialled->dealer.connected || dialled->dealer.refused;
 }
 
 static int64_t dial_timer(struct transport *transport, struct dialled *dialled,
@@ -168,11 +318,13 @@ static int64_t dial_timer(struct transport *transport, struct dialled *dialled,
         failed(transport, dialled, dial, ZMQ_EVENT_DISCONNECTED);
     if (dial->search != NULL && reach_is_answered(dial->search, &answer))
         use_answer(transport, dialled, dial, &answer, now_ms);
-    if (dial->search != NULL && reach_lacks_name(dial->search)) /* retry later */
+    if (dial->search != NULL && now_ms >= reach_name_due_ms(dial->search)) /* retry later */
         use_answer(transport, dialled, dial, &name_silent, now_ms);
     if (dial->search != NULL)
-        return now_ms + LOOK_AT_NAME_MS;
-    if (dial->socket != NULL || (dial->type == ZMQ_SUB && dialled->address[0] == '\0'))
+        return reach_name_due_ms(dial->search);
+    if (dial->connected && !dial->up && !dial->ended)
+        return dial_watch_handshake(dial, dialled->address, now_ms);
+    if (dial->socket != NULL || !may_dial(dialled, dial))
         return INT64_MAX;
     if (now_ms < dial->redial_at_ms)
         return dial->redial_at_ms;
@@ -181,7 +333,7 @@ static int64_t dial_timer(struct transport *transport, struct dialled *dialled,
     else
         dial_at(transport, dialled, dial);
     return dial->socket != NULL   ? INT64_MAX
-           : dial->search != NULL ? now_ms + LOOK_AT_NAME_MS
+           : dial->search != NULL ? reach_name_due_ms(dial->search)
                                   : dial->redial_at_ms;
 }
 
@@ -191,17 +343,14 @@ int64_t dialled_timers(struct transport *transport, int64_t now_ms)
 
     for (size_t i = 0; i < transport->dialled_count; i++) {
         struct dialled *dialled = transport->dialled[i];
-        const int64_t dealer_ms = dial_timer(transport, dialled, &dialled->dealer, now_ms);
-        const int64_t sub_ms = dial_timer(transport, dialled, &dialled->sub, now_ms);
 
+        next_ms = earlier(next_ms, watch_silence(transport, dialled, now_ms));
+        next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->dealer, now_ms));
+        next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->sub, now_ms));
+        next_ms = earlier(next_ms, weigh_sub_trouble(dialled, now_ms));
         judge(dialled, now_ms);
-        if (dealer_ms < next_ms)
-            next_ms = dealer_ms;
-        if (sub_ms < next_ms)
-            next_ms = sub_ms;
-        if (dialled->dealer.up && !dialled->sub.up && now_ms < dialled->grace_at_ms &&
-            dialled->grace_at_ms < next_ms)
-            next_ms = dialled->grace_at_ms;
+        if (dialled->dealer.up && !dialled->sub.up && now_ms < dialled->grace_at_ms)
+            next_ms = earlier(next_ms, dialled->grace_at_ms);
     }
     return next_ms;
 }
@@ -209,7 +358,7 @@ int64_t dialled_timers(struct transport *transport, int64_t now_ms)
 /* --- reports to the node ------------------------------------------------------------------ */
 
 /* Check for unreported trouble: the DEALER's while the link is down, or the SUB's while it is
- * up. Ignore trouble that ends before it is reported or within the SUB's grace period. */
+ * up. Ignore trouble that ends before it is reported, and the SUB's until it is confirmed. */
 static bool has_trouble(const struct dialled *dialled, enum transport_port port)
 {
     const struct told *told = &dialled->told[port];
@@ -217,8 +366,7 @@ static bool has_trouble(const struct dialled *dialled, enum transport_port port)
 
     if (port == PORT_ROUTER ? dialled->up : !dialled->up)
         return false;
-    if (port == PORT_XPUB && dial->trouble != TROUBLE_NONE &&
-        zclock_mono() < dialled->grace_at_ms)
+    if (port == PORT_XPUB && dial->trouble != TROUBLE_NONE && !dialled->one_port)
         return false;
     if (port == PORT_ROUTER && dial->trouble == TROUBLE_NONE)
         return false;
@@ -328,6 +476,7 @@ enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE
     dialled->dealer.type = ZMQ_DEALER;
     dialled->dealer.port = port;
     dialled->sub.type = ZMQ_SUB;
+    dialled->sub.need = BACKOFF_SECOND_PORT;
     dialled->sub.topics = &dialled->topics;
     dialled->sub.port = (uint16_t)(port + 1);
     dialled->link = link_new(&transport->serial, 0, LINK_DIALLED);
@@ -354,11 +503,24 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
                       bool spare)
 {
     struct dialled *dialled = dialled_find(transport, link);
+    const int64_t now_ms = zclock_mono();
 
     if (dialled == NULL)
         return;
+    if (!spare && dialled->dealer.need == BACKOFF_SPARE &&
+        guard_admits(transport, dialled->key)) {
+        dial_hurry(&dialled->dealer, now_ms);
+        dial_hurry(&dialled->sub, now_ms);
+    }
+    dialled->dealer.need = spare ? BACKOFF_SPARE : BACKOFF_NEEDED;
+    dialled->sub.need = spare ? BACKOFF_SPARE : BACKOFF_SECOND_PORT;
+    if (silence_ms == dialled->silence_ms)
+        return;
     dialled->silence_ms = silence_ms;
-    dialled->spare = spare;
+    restart_silence(&dialled->dealer, now_ms);
+    restart_silence(&dialled->sub, now_ms);
+    keep_alive(dialled, &dialled->dealer);
+    keep_alive(dialled, &dialled->sub);
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

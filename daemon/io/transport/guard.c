@@ -3,6 +3,7 @@
  * are banned by the node. */
 #include "daemon/io/transport/guard.h"
 
+#include "daemon/io/transport/accept_limit.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 #include "daemon/io/transport/topics.h"
@@ -12,6 +13,8 @@
 
 #define SUBSCRIPTIONS_AT_ONCE 256 /* read before the other sockets are served */
 #define FLOOD_PAUSE_MS 60000
+#define LAG_CHECK_BYTES (QUEUE_BYTES_MAX / 8)
+#define NOBODY UINT16_MAX
 
 /* --- banned keys -------------------------------------------------------------------------- */
 
@@ -51,61 +54,87 @@ static void forget(struct subscriber *subscriber)
     memset(subscriber, 0, sizeof *subscriber);
 }
 
-static struct subscriber *meet(struct transport *transport, const uint8_t key[KEY_SIZE],
-                               const struct connection *connection)
+static void end(struct transport *transport, struct subscriber *subscriber)
 {
+    connection_end(transport, &subscriber->connection);
+    forget(subscriber);
+}
+
+static bool goes_first(const struct subscriber *a, const struct subscriber *b)
+{
+    return a->replaced != b->replaced ? a->replaced : a->since < b->since;
+}
+
+/* Find a free slot. If there is none, free those of closed connections, or else that of the
+ * connection most likely to be dead. */
+static struct subscriber *free_slot(struct transport *transport)
+{
+    struct subscriber *all = transport->guard.subscriber;
     struct subscriber *free = NULL;
-    struct subscriber *oldest = &transport->guard.subscriber[0];
-    size_t place;
+    struct subscriber *first = all;
 
+    for (size_t i = 0; i < LINKS_MAX; i++)
+        if (all[i].since == 0)
+            return &all[i];
     for (size_t i = 0; i < LINKS_MAX; i++) {
-        struct subscriber *subscriber = &transport->guard.subscriber[i];
-
-        if (subscriber->since != 0 && subscriber->connection.fd == connection->fd) {
-            if (subscriber->connection.port == connection->port &&
-                memcmp(subscriber->key, key, KEY_SIZE) == 0)
-                return subscriber;
-            forget(subscriber); /* its descriptor has been reused */
-        }
-        if (subscriber->since == 0 && free == NULL)
-            free = subscriber;
-        if (subscriber->since < oldest->since)
-            oldest = subscriber;
+        if (!connection_is_open(&all[i].connection))
+            forget(free = &all[i]);
+        else if (goes_first(&all[i], first))
+            first = &all[i];
     }
-    if (free == NULL) {
-        connection_end(transport, &oldest->connection);
-        free = oldest;
-    }
-    forget(free);
-    place = (size_t)(free - transport->guard.subscriber);
-    memset(&transport->guard.interest[place], 0, sizeof transport->guard.interest[place]);
-    if (place >= transport->guard.subscribers_high)
-        transport->guard.subscribers_high = place + 1;
-    free->since = ++transport->guard.subscribers_met;
-    free->connection = *connection;
-    memcpy(free->key, key, KEY_SIZE);
+    if (free == NULL)
+        end(transport, free = first);
     return free;
 }
 
+static struct subscriber *meet(struct transport *transport, const uint8_t key[KEY_SIZE],
+                               const struct connection *connection)
+{
+    struct guard *guard = &transport->guard;
+    uint16_t *place = &guard->place_of_fd[connection->fd % DESCRIPTORS_MAX];
+    struct subscriber *subscriber = &guard->subscriber[*place];
+
+    if (subscriber->since != 0 && subscriber->connection.fd == connection->fd) {
+        if (connection_is_same(&subscriber->connection, connection) &&
+            memcmp(subscriber->key, key, KEY_SIZE) == 0)
+            return subscriber;
+        forget(subscriber); /* its descriptor has been reused */
+    }
+    subscriber = free_slot(transport);
+    *place = (uint16_t)(subscriber - guard->subscriber);
+    memset(&guard->interest[*place], 0, sizeof guard->interest[*place]);
+    if (*place >= guard->subscribers_high)
+        guard->subscribers_high = (size_t)*place + 1;
+    subscriber->since = ++guard->subscribers_met;
+    subscriber->connection = *connection;
+    memcpy(subscriber->key, key, KEY_SIZE);
+    accept_limit_trust(transport, connection);
+    return subscriber;
+}
+
 /* If a key has too many connections, close the oldest, which is the most likely to be dead. */
-static void end_surplus(struct transport *transport, const uint8_t key[KEY_SIZE])
+static void end_surplus(struct transport *transport, const struct subscriber *newest)
 {
     struct subscriber *oldest = NULL;
-    size_t count = 0;
+    size_t count = 1;
 
-    for (size_t i = 0; i < LINKS_MAX; i++) {
+    for (size_t i = 0; i < transport->guard.subscribers_high; i++) {
         struct subscriber *subscriber = &transport->guard.subscriber[i];
 
-        if (subscriber->since == 0 || memcmp(subscriber->key, key, KEY_SIZE) != 0)
+        if (subscriber->since == 0 || subscriber == newest ||
+            memcmp(subscriber->key, newest->key, KEY_SIZE) != 0)
             continue;
+        if (!connection_is_open(&subscriber->connection)) {
+            forget(subscriber);
+            continue;
+        }
         count++;
+        subscriber->replaced = true;
         if (oldest == NULL || subscriber->since < oldest->since)
             oldest = subscriber;
     }
-    if (count <= CONNECTIONS_OF_KEY_MAX)
-        return;
-    connection_end(transport, &oldest->connection);
-    forget(oldest);
+    if (count > CONNECTIONS_OF_KEY_MAX)
+        end(transport, oldest);
 }
 
 /* Each byte of a topic costs XPUB about 60 bytes of memory. Treat far more subscriptions than
@@ -121,8 +150,9 @@ static void take_subscription(struct transport *transport, zmq_msg_t *frame)
     subscriber = meet(transport, key, &connection);
     interest_note(&transport->guard.interest[subscriber - transport->guard.subscriber],
                   slice_of(zmq_msg_data(frame), zmq_msg_size(frame)));
+    memset(transport->guard.wanted_by, 0, sizeof transport->guard.wanted_by);
     if (subscriber->subscriptions == 0)
-        end_surplus(transport, key);
+        end_surplus(transport, subscriber);
     if (++subscriber->subscriptions <= SUBSCRIPTIONS_MAX &&
         zmq_msg_size(frame) <= 1 + CODE_SIZE)
         return;
@@ -144,20 +174,61 @@ void guard_subscriptions(struct transport *transport)
     zmq_msg_close(&frame);
 }
 
+static bool wants(const struct guard *guard, size_t place, size_t bucket)
+{
+    return guard->subscriber[place].since != 0 &&
+           interest_covers(&guard->interest[place], bucket) &&
+           connection_is_open(&guard->subscriber[place].connection);
+}
+
+/* Search the subscribers only if the last answer no longer holds. */
 bool transport_has_subscriber(struct transport *transport, const char *topic)
 {
-    const struct guard *guard = &transport->guard;
+    struct guard *guard = &transport->guard;
+    const size_t bucket = interest_bucket(topic);
+    uint16_t *by = &guard->wanted_by[bucket];
 
-    for (size_t i = 0; i < guard->subscribers_high; i++)
-        if (guard->subscriber[i].since != 0 && interest_covers(&guard->interest[i], topic) &&
-            connection_is_open(&guard->subscriber[i].connection))
-            return true;
-    return false;
+    if (*by == NOBODY)
+        return false;
+    if (*by != 0 && wants(guard, (size_t)*by - 1, bucket))
+        return true;
+    *by = NOBODY;
+    for (size_t i = 0; i < guard->subscribers_high && *by == NOBODY; i++)
+        if (wants(guard, i, bucket))
+            *by = (uint16_t)(i + 1);
+    return *by != NOBODY;
+}
+
+/* libzmq does not say whose queue is long. So estimate each subscriber's lag as the bytes that
+ * were published, but not taken, since it was last seen with nothing to take. */
+void guard_published(struct transport *transport, size_t size)
+{
+    struct guard *guard = &transport->guard;
+    const size_t queued = queue_bytes(guard->published);
+
+    guard->published_bytes += size;
+    if (guard->published_bytes < LAG_CHECK_BYTES)
+        return;
+    for (size_t i = 0; i < guard->subscribers_high; i++) {
+        struct subscriber *subscriber = &guard->subscriber[i];
+        struct connection_state state;
+
+        if (subscriber->since == 0 || !connection_state(&subscriber->connection, &state))
+            continue;
+        subscriber->due += guard->published_bytes;
+        if (state.traffic.unsent == 0)
+            subscriber->due = state.traffic.acknowledged;
+        if (queued > QUEUE_BYTES_MAX &&
+            subscriber->due > state.traffic.acknowledged + QUEUE_BYTES_MAX / 2)
+            end(transport, subscriber);
+    }
+    guard->published_bytes = 0;
 }
 
 void guard_forget_all(struct transport *transport)
 {
     memset(transport->guard.subscriber, 0, sizeof transport->guard.subscriber);
+    queue_forget(&transport->guard.published);
 }
 
 /* --- disconnecting a key ------------------------------------------------------------------ */
@@ -168,10 +239,8 @@ void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int
     for (size_t i = 0; i < LINKS_MAX; i++) {
         struct subscriber *subscriber = &transport->guard.subscriber[i];
 
-        if (subscriber->since == 0 || memcmp(subscriber->key, key, KEY_SIZE) != 0)
-            continue;
-        connection_end(transport, &subscriber->connection);
-        forget(subscriber);
+        if (subscriber->since != 0 && memcmp(subscriber->key, key, KEY_SIZE) == 0)
+            end(transport, subscriber);
     }
     peers_end_key(transport, key);
     dialled_pause(transport, key, pause_ms);

@@ -9,6 +9,7 @@
 
 #include "daemon/io/transport/connection.h"
 #include "daemon/io/transport/interest.h"
+#include "daemon/io/transport/queue.h"
 
 #define PAUSES_MAX 64
 
@@ -17,6 +18,8 @@ struct subscriber {
     struct connection connection;
     uint8_t key[KEY_SIZE];
     unsigned subscriptions;
+    bool replaced; /* its key has connected again */
+    uint64_t due;  /* the bytes that it would have acknowledged without any lag */
 };
 struct pause {
     uint8_t key[KEY_SIZE];
@@ -28,6 +31,11 @@ struct guard {
     struct interest interest[LINKS_MAX];
     size_t subscribers_high; /* slots from this index on have never been used */
     uint64_t subscribers_met;
+    uint16_t place_of_fd[DESCRIPTORS_MAX]; /* a hint, which must be checked */
+    /* By bucket of topics: index + 1 of a subscriber that wanted it, NOBODY, or 0 if unknown. */
+    uint16_t wanted_by[INTEREST_BUCKETS];
+    struct queue *published;
+    uint64_t published_bytes; /* since the last check for laggards */
     struct pause pause[PAUSES_MAX];
     size_t pause_next;
     uint8_t flood_key[KEY_SIZE];
@@ -37,6 +45,9 @@ struct guard {
 bool guard_admits(struct transport *transport, const uint8_t key[KEY_SIZE]);
 /* Read the subscriptions that XPUB has received, and disconnect any key that sent too many. */
 void guard_subscriptions(struct transport *transport);
+/* Note a published message. If the queues hold more than QUEUE_BYTES_MAX, disconnect the
+ * subscribers that lag. They reconnect, and fetch what they have missed. */
+void guard_published(struct transport *transport, size_t size);
 void guard_forget_all(struct transport *transport);
 
 #endif

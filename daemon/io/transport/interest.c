@@ -26,9 +26,14 @@ void interest_note(struct interest *interest, struct slice frame)
         --*count;
 }
 
-bool interest_covers(const struct interest *interest, const char *topic)
+size_t interest_bucket(const char *topic)
 {
     const struct slice text = slice_of_text(topic);
 
-    return interest->prefixes != 0 || interest->topics[bucket_of(text.data, text.size)] != 0;
+    return bucket_of(text.data, text.size);
+}
+
+bool interest_covers(const struct interest *interest, size_t bucket)
+{
+    return interest->prefixes != 0 || interest->topics[bucket] != 0;
 }

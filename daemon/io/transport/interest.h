@@ -18,6 +18,7 @@ struct interest {
 
 /* Count a frame from XPUB. It consists of 1 (subscribe) or 0 (unsubscribe), then the topic. */
 void interest_note(struct interest *interest, struct slice frame);
-bool interest_covers(const struct interest *interest, const char *topic);
+size_t interest_bucket(const char *topic);
+bool interest_covers(const struct interest *interest, size_t bucket);
 
 #endif

@@ -15,26 +15,11 @@
 #define ZMQ_ZAP_ENFORCE_DOMAIN 93
 #endif
 
-/* A queued message can have EVENT_SIZE_MAX bytes, so these queue limits are memory budgets.
- * ROUTER's limit allows for bursts of small messages, since a fetch request has at most
- * WANT_CREDIT_MAX chunks in flight.
- *
- * XPUB drops messages for a slow subscriber, which catches up by fetching. libzmq notices that
- * messages have left only after each half of the limit, so a burst may find just half of the
- * queue free. That half must hold one heartbeat per chapter, because all chapters answer HQ's
- * heartbeat at once. */
-#define ROUTER_HWM 128
 #define ROUTER_RCVHWM 16 /* when the queue is full, the peer waits */
-#define XPUB_HWM 256
 /* libzmq accepts subscriptions until this queue is empty, before any can be counted. The limit
- * therefore fits a burst of one per chapter and little more. */
+ * is therefore small. No subscription is lost, because the subscriber waits. */
 #define XPUB_RCVHWM 96
 #define XPUB_SIZE_MAX 512 /* XPUB receives only handshakes and subscriptions */
-/* A subscriber detects a dead connection with its own keep-alive, which no data can delay.
- * XPUB's keep-alive only cleans up leftovers. It can be stuck behind data, so its timeout is
- * longer than the subscriber's interval. */
-#define XPUB_HEARTBEAT_MS 60000
-#define XPUB_PATIENCE_MS (SUB_HEARTBEAT_MS + 15000)
 #define REBIND_WAIT_MS 2000
 #define REBIND_POLL_MS 5
 
@@ -55,12 +40,17 @@ static enum status guard(const struct transport *transport, void *socket, const 
     return OK;
 }
 
-static enum status bind_port(void *socket, const char *host, uint16_t port)
+static enum status bind_port(struct transport *transport, void *socket,
+                             enum transport_port port)
 {
     char endpoint[ENDPOINT_SIZE];
 
-    socket_endpoint(endpoint, host, port);
-    return socket_bind(socket, endpoint) == 0 ? OK : status_of_zmq(errno);
+    socket_endpoint(endpoint, transport->listen_host,
+                    (uint16_t)(transport->listen_port + (port == PORT_XPUB)));
+    transport->accepted[port] = socket_monitor(transport, socket, ZMQ_EVENT_ACCEPTED);
+    if (transport->accepted[port] == NULL || socket_bind(socket, endpoint) != 0)
+        return status_of_zmq(errno);
+    return OK;
 }
 
 static enum status open_router(struct transport *transport)
@@ -68,7 +58,7 @@ static enum status open_router(struct transport *transport)
     const struct socket_option options[] = {
         TCP_OPTIONS,
         { ZMQ_BACKLOG, BACKLOG },
-        { ZMQ_SNDHWM, ROUTER_HWM },
+        { ZMQ_SNDHWM, QUEUE_MESSAGES_MAX },
         { ZMQ_RCVHWM, ROUTER_RCVHWM },
         { ZMQ_ROUTER_MANDATORY, 1 },
         { ZMQ_ROUTER_HANDOVER, 0 },
@@ -82,17 +72,15 @@ static enum status open_router(struct transport *transport)
         return status_of_zmq(errno);
     if ((status = guard(transport, transport->router, ZAP_DOMAIN_ROUTER)) != OK)
         return status;
-    return bind_port(transport->router, transport->listen_host, transport->listen_port);
+    return bind_port(transport, transport->router, PORT_ROUTER);
 }
 
 static enum status open_xpub(struct transport *transport)
 {
     const struct socket_option options[] = {
         TCP_OPTIONS,
-        { ZMQ_HEARTBEAT_IVL, XPUB_HEARTBEAT_MS },
-        { ZMQ_HEARTBEAT_TIMEOUT, XPUB_PATIENCE_MS },
         { ZMQ_BACKLOG, BACKLOG },
-        { ZMQ_SNDHWM, XPUB_HWM },
+        { ZMQ_SNDHWM, QUEUE_MESSAGES_MAX }, /* a subscriber fetches what was dropped */
         { ZMQ_RCVHWM, XPUB_RCVHWM },
         { ZMQ_XPUB_VERBOSER, 1 }, /* report each connection's subscriptions, even duplicates */
         { ZMQ_XPUB_NODROP, 0 },   /* one slow subscriber must not block the others */
@@ -105,8 +93,7 @@ static enum status open_xpub(struct transport *transport)
         return status_of_zmq(errno);
     if ((status = guard(transport, transport->xpub, ZAP_DOMAIN_XPUB)) != OK)
         return status;
-    return bind_port(transport->xpub, transport->listen_host,
-                     (uint16_t)(transport->listen_port + 1));
+    return bind_port(transport, transport->xpub, PORT_XPUB);
 }
 
 enum status listen_open(struct transport *transport)
@@ -121,8 +108,8 @@ enum status listen_open(struct transport *transport)
 
 void listen_close(struct transport *transport, int linger_ms)
 {
-    socket_close(&transport->router, linger_ms);
-    socket_close(&transport->xpub, linger_ms);
+    socket_close_monitored(&transport->router, &transport->accepted[PORT_ROUTER], linger_ms);
+    socket_close_monitored(&transport->xpub, &transport->accepted[PORT_XPUB], linger_ms);
     peers_forget_all(&transport->peers);
     guard_forget_all(transport);
     transport->sources_old = true;

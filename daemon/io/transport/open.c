@@ -7,6 +7,7 @@
  * exists, czmq leaves the daemon's signal handlers alone. */
 #include "daemon/io/transport.h"
 
+#include "daemon/io/transport/accept_limit.h"
 #include "daemon/io/transport/control.h"
 #include "daemon/io/transport/listen.h"
 #include "daemon/io/transport/socket.h"
@@ -45,7 +46,8 @@ static enum status set_up(struct transport *transport, const struct transport_co
         if (strlen(config->listen_host) >= ADDRESS_SIZE || config->listen_port == 0 ||
             config->listen_port == UINT16_MAX)
             return INVALID;
-        if ((transport->listen_host = strdup(config->listen_host)) == NULL)
+        if ((transport->listen_host = strdup(config->listen_host)) == NULL ||
+            (transport->accept_limit = accept_limit_new()) == NULL)
             return NO_MEMORY;
         transport->listen_port = config->listen_port;
         if ((status = listen_open(transport)) != OK)
@@ -91,6 +93,7 @@ void transport_close(struct transport **transport_pointer)
         dialled_close(transport, transport->dialled[0], LINGER_MS);
     listen_close(transport, LINGER_MS);
     control_close(transport);
+    peers_forget_all(&transport->clients);
     socket_close(&transport->zap, 0);
     zmq_msg_close(&transport->held);
     if (transport->context != NULL)

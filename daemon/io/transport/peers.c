@@ -57,6 +57,7 @@ struct peer *peers_meet(struct peers *peers, struct slice routing_id,
             continue;
         if (memcmp(peer->key, key, KEY_SIZE) == 0) {
             peer->used = ++peers->used;
+            peer->replaced = false;
             return peer;
         }
         peers_forget(peers, peer);
@@ -65,6 +66,7 @@ struct peer *peers_meet(struct peers *peers, struct slice routing_id,
     *out_new = true;
     peer = take_slot(peers);
     peer->connection = (struct connection){ .fd = -1 };
+    peer->replaced = false;
     peer->link = link_new(serial, (size_t)(peer - peers->peer), peers->kind);
     peer->used = ++peers->used;
     peer->routing_id_size = (uint8_t)routing_id.size;
@@ -93,30 +95,57 @@ void peers_forget(struct peers *peers, struct peer *peer)
         at = &peers->peer[*at - 1].next;
     }
     *at = peer->next;
+    queue_forget(&peer->queue);
     peer->link = 0;
     peer->next = peers->free_top;
     peers->free_top = place;
+}
+
+static void end(struct transport *transport, struct peer *peer)
+{
+    connection_end(transport, &peer->connection);
+    peers_forget(&transport->peers, peer);
+}
+
+/* Make room before the table is full, so that no peer's only connection has to go. */
+static void end_leftovers(struct transport *transport)
+{
+    struct peers *peers = &transport->peers;
+    struct peer *oldest = NULL;
+
+    for (size_t i = 0; i < LINKS_MAX; i++)
+        if (peers->peer[i].connection.port != 0 &&
+            !connection_is_open(&peers->peer[i].connection))
+            peers_forget(peers, &peers->peer[i]);
+    for (size_t i = 0; i < LINKS_MAX && peers->free_top == 0; i++)
+        if (peers->peer[i].replaced && (oldest == NULL || peers->peer[i].used < oldest->used))
+            oldest = &peers->peer[i];
+    if (oldest != NULL)
+        end(transport, oldest);
 }
 
 void peers_end_surplus(struct transport *transport, const struct peer *newest)
 {
     struct peers *peers = &transport->peers;
     struct peer *oldest = NULL;
-    size_t count = 0;
+    size_t count = 1;
 
     for (size_t i = 0; i < peers->high; i++) {
         struct peer *peer = &peers->peer[i];
 
-        if (peer->link == 0 || memcmp(peer->key, newest->key, KEY_SIZE) != 0)
+        if (peer->link == 0 || peer == newest || memcmp(peer->key, newest->key, KEY_SIZE) != 0)
             continue;
         count++;
+        peer->replaced = true;
+        if (!connection_is_open(&peer->connection))
+            peer->used = 0;
         if (oldest == NULL || peer->used < oldest->used)
             oldest = peer;
     }
-    if (count <= CONNECTIONS_OF_KEY_MAX)
-        return;
-    connection_end(transport, &oldest->connection);
-    peers_forget(peers, oldest);
+    if (count > CONNECTIONS_OF_KEY_MAX)
+        end(transport, oldest);
+    if (peers->free_top == 0 && peers->high == LINKS_MAX)
+        end_leftovers(transport);
 }
 
 void peers_end_key(struct transport *transport, const uint8_t key[KEY_SIZE])
@@ -126,10 +155,8 @@ void peers_end_key(struct transport *transport, const uint8_t key[KEY_SIZE])
     for (size_t i = 0; i < peers->high; i++) {
         struct peer *peer = &peers->peer[i];
 
-        if (peer->link == 0 || memcmp(peer->key, key, KEY_SIZE) != 0)
-            continue;
-        connection_end(transport, &peer->connection);
-        peers_forget(peers, peer);
+        if (peer->link != 0 && memcmp(peer->key, key, KEY_SIZE) == 0)
+            end(transport, peer);
     }
 }
 

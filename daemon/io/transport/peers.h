@@ -10,6 +10,7 @@
 
 #include "daemon/io/transport/connection.h"
 #include "daemon/io/transport/link.h"
+#include "daemon/io/transport/queue.h"
 
 #define ROUTING_ID_SIZE_MAX 255
 #define PEER_BUCKETS 1024
@@ -17,8 +18,10 @@
 struct peer {
     transport_link link; /* 0 if the slot is free */
     struct connection connection;
+    struct queue *queue;
     uint64_t used; /* peers.used at its last use; the lowest is evicted first */
     uint16_t next; /* index + 1 of the next entry in the bucket */
+    bool replaced; /* its key has connected again since its last message */
     uint8_t routing_id_size;
     uint8_t routing_id[ROUTING_ID_SIZE_MAX];
     uint8_t key[KEY_SIZE];
@@ -39,7 +42,7 @@ struct peer *peers_find(struct peers *peers, transport_link link); /* NULL if it
 void peers_forget(struct peers *peers, struct peer *peer);
 void peers_forget_all(struct peers *peers);
 /* Close the least recently used connection of the newest peer's key, if that key has more than
- * CONNECTIONS_OF_KEY_MAX. */
+ * CONNECTIONS_OF_KEY_MAX. One that has closed goes first. If the table is full, also free the slots of dead connections. */
 void peers_end_surplus(struct transport *transport, const struct peer *newest);
 /* Close all connections of a key. */
 void peers_end_key(struct transport *transport, const uint8_t key[KEY_SIZE]);

@@ -25,7 +25,8 @@ struct reach {
     uint16_t port;
     unsigned turn;
     int fd;
-    int64_t asked_ms;
+    int connect_ms; /* the timeout for each address */
+    int64_t name_due_ms;
     atomic_int holders; /* reference count: the thread and the caller */
     atomic_bool named;  /* the name lookup has finished */
     atomic_bool answered;
@@ -92,6 +93,7 @@ struct attempts {
     size_t begun;
     int64_t next_ms;  /* when the next attempt begins */
     int64_t until_ms; /* when the latest attempt times out */
+    int connect_ms;
     struct reach_answer *answer;
 };
 
@@ -169,7 +171,7 @@ static bool begin_due(struct attempts *attempts, int64_t now_ms, int64_t spacing
             return true;
         if (attempts->item[attempts->begun - 1].fd >= 0) {
             attempts->next_ms = now_ms + spacing_ms;
-            attempts->until_ms = now_ms + REACH_CONNECT_MS;
+            attempts->until_ms = now_ms + attempts->connect_ms;
         }
     }
     return false;
@@ -220,7 +222,7 @@ static void find(struct reach *reach)
 {
     const struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV };
     const struct addrinfo *order[ADDRESSES_MAX];
-    struct attempts attempts = { .answer = &reach->answer };
+    struct attempts attempts = { .connect_ms = reach->connect_ms, .answer = &reach->answer };
     struct addrinfo *list = NULL;
     char service[8];
     int error;
@@ -237,7 +239,8 @@ static void find(struct reach *reach)
         attempts.address[i] = order[(i + reach->turn) % attempts.count];
     /* If another program answered at an earlier address, give the next address its full
      * timeout. */
-    end_all(&attempts, try_all(&attempts, reach->turn == 0 ? NEXT_AFTER_MS : REACH_CONNECT_MS));
+    end_all(&attempts,
+            try_all(&attempts, reach->turn == 0 ? NEXT_AFTER_MS : reach->connect_ms));
     freeaddrinfo(list);
 }
 
@@ -283,7 +286,8 @@ static bool start(struct reach *reach)
     return started;
 }
 
-struct reach *reach_ask(const char *host, uint16_t port, unsigned turn)
+static struct reach *ask(const char *host, uint16_t port, unsigned turn, int name_ms,
+                         int connect_ms)
 {
     struct reach *reach;
 
@@ -296,7 +300,8 @@ struct reach *reach_ask(const char *host, uint16_t port, unsigned turn)
     memcpy(reach->host, host, strlen(host) + 1);
     reach->port = port;
     reach->turn = turn;
-    reach->asked_ms = zclock_mono();
+    reach->connect_ms = connect_ms;
+    reach->name_due_ms = zclock_mono() + name_ms;
     atomic_init(&reach->holders, 2);
     reach->fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (reach->fd >= 0 && start(reach))
@@ -306,6 +311,16 @@ struct reach *reach_ask(const char *host, uint16_t port, unsigned turn)
     free(reach);
     atomic_fetch_sub(&threads, 1);
     return NULL;
+}
+
+struct reach *reach_ask(const char *host, uint16_t port, unsigned turn)
+{
+    return ask(host, port, turn, REACH_NAME_MS, REACH_CONNECT_MS);
+}
+
+struct reach *reach_ask_within(const char *host, uint16_t port, unsigned turn, int timeout_ms)
+{
+    return ask(host, port, turn, timeout_ms, timeout_ms);
 }
 
 int reach_fd(const struct reach *reach)
@@ -321,9 +336,9 @@ bool reach_is_answered(const struct reach *reach, struct reach_answer *out)
     return true;
 }
 
-bool reach_lacks_name(const struct reach *reach)
+int64_t reach_name_due_ms(const struct reach *reach)
 {
-    return !atomic_load(&reach->named) && zclock_mono() - reach->asked_ms > REACH_NAME_MS;
+    return atomic_load(&reach->named) ? INT64_MAX : reach->name_due_ms;
 }
 
 bool reach_wait(const struct reach *reach, int64_t timeout_ms, struct reach_answer *out)

@@ -34,11 +34,13 @@ struct reach;
  * ms after the previous one, or as soon as one fails. Return NULL if too many searches are
  * running, in which case the caller should retry later. */
 struct reach *reach_ask(const char *host, uint16_t port, unsigned turn);
+/* Do the same, but allow timeout_ms for the name and for each address. */
+struct reach *reach_ask_within(const char *host, uint16_t port, unsigned turn, int timeout_ms);
 /* Return a descriptor that becomes readable when the answer is ready. The search owns it. */
 int reach_fd(const struct reach *reach);
 bool reach_is_answered(const struct reach *reach, struct reach_answer *out);
-/* Check whether the name lookup is still running after REACH_NAME_MS. */
-bool reach_lacks_name(const struct reach *reach);
+/* Return when the name lookup counts as failed, or INT64_MAX if it has finished. */
+int64_t reach_name_due_ms(const struct reach *reach);
 /* Block until the answer is ready. This is for programs without an event loop. Return false
  * after timeout_ms. *out then says whether the name server or the host failed to answer. */
 bool reach_wait(const struct reach *reach, int64_t timeout_ms, struct reach_answer *out);

@@ -2,6 +2,7 @@
 /* receive.c - Receive messages from the sockets, round robin. */
 #include "daemon/io/transport.h"
 
+#include "daemon/io/transport/accept_limit.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
 
@@ -78,6 +79,7 @@ static enum taken take_routed(struct transport *transport, void *socket, struct 
         out->link = peer->link;
         if (is_new && !local) {
             peer->connection = connection_of(&transport->held);
+            accept_limit_trust(transport, &peer->connection);
             peers_end_surplus(transport, peer);
         }
         out->kind = local ? TRANSPORT_CONTROL : TRANSPORT_PEER;
@@ -96,9 +98,11 @@ static enum taken take_dialled(struct transport *transport, const struct source 
 
     if (receive_frame(socket, &transport->held) != TAKEN)
         return TAKEN_NOTHING;
-    if (source->kind == SOURCE_SUB) /* the first frame is the topic */
+    if (source->kind == SOURCE_SUB) { /* the first frame is the topic */
         well_formed = zmq_msg_more(&transport->held) != 0 &&
                       receive_frame(socket, &transport->held) == TAKEN;
+        dialled_heard_sub(source->dialled);
+    }
     out->kind = source->kind == SOURCE_SUB ? TRANSPORT_PUBLISHED : TRANSPORT_PEER;
     out->link = source->dialled->link;
     out->dialled = true;

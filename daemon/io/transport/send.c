@@ -9,11 +9,25 @@
 #include <errno.h>
 #include <string.h>
 
-static int send_routed(void *socket, const struct peer *peer, struct slice data)
+/* Send a message of one frame, or two if there is a prefix. Return 0 or an errno. */
+static int send_queued(void *socket, struct queue **queue, struct slice prefix,
+                       struct slice data)
 {
-    if (socket_send(socket, slice_of(peer->routing_id, peer->routing_id_size), true) < 0)
-        return zmq_errno();
-    return socket_send(socket, data, false) < 0 ? zmq_errno() : 0;
+    zmq_msg_t frame;
+    int error = 0;
+
+    if (!queue_frame(queue, data, &frame))
+        return EAGAIN;
+    if ((prefix.size > 0 && socket_send(socket, prefix, true) < 0) ||
+        socket_send_last(socket, &frame) < 0)
+        error = zmq_errno();
+    zmq_msg_close(&frame);
+    return error;
+}
+
+static bool is_full(const struct queue *queue, struct slice data)
+{
+    return queue_bytes(queue) + data.size > QUEUE_BYTES_MAX;
 }
 
 /* Return 0 or an errno. EHOSTUNREACH means that the link is closed. */
@@ -32,12 +46,17 @@ static int send_to(struct transport *transport, transport_link link, struct slic
         if (dialled == NULL || !dialled->dealer.up)
             return EHOSTUNREACH;
         socket_mark_dirty(transport, dialled->dealer.socket);
-        return socket_send(dialled->dealer.socket, data, false) < 0 ? zmq_errno() : 0;
+        if (is_full(dialled->dealer.queue, data))
+            return EAGAIN;
+        return send_queued(dialled->dealer.socket, &dialled->dealer.queue, SLICE_NONE, data);
     }
     if ((peer = peers_find(peers, link)) == NULL)
         return EHOSTUNREACH;
+    if (!local && is_full(peer->queue, data))
+        return EAGAIN;
     socket_mark_dirty(transport, router);
-    error = send_routed(router, peer, data);
+    error = send_queued(router, &peer->queue, slice_of(peer->routing_id, peer->routing_id_size),
+                        data);
     if (error == EHOSTUNREACH)
         peers_forget(peers, peer);
     return error;
@@ -63,6 +82,8 @@ enum status transport_send(struct transport *transport, transport_link link, str
 
 enum status transport_publish(struct transport *transport, const char *topic, struct slice data)
 {
+    int error;
+
     if (transport->xpub == NULL)
         return OK;
     if (data.size > MESSAGE_SIZE_MAX || strlen(topic) >= CODE_SIZE) {
@@ -71,11 +92,13 @@ enum status transport_publish(struct transport *transport, const char *topic, st
     }
     socket_mark_dirty(transport, transport->xpub);
     /* Include the topic's NUL, so that a subscription to "f" does not match "fr". */
-    if (socket_send(transport->xpub, slice_of(topic, strlen(topic) + 1), true) < 0 ||
-        socket_send(transport->xpub, data, false) < 0) {
+    error = send_queued(transport->xpub, &transport->guard.published,
+                        slice_of(topic, strlen(topic) + 1), data);
+    if (error != 0) {
         transport->counters.dropped_messages++;
-        return zmq_errno() == EAGAIN ? AGAIN : status_of_zmq(zmq_errno());
+        return error == EAGAIN ? AGAIN : status_of_zmq(error);
     }
+    guard_published(transport, data.size);
     transport->counters.sent_messages++;
     transport->counters.sent_bytes += data.size;
     return OK;
@@ -115,13 +138,23 @@ bool transport_traffic(struct transport *transport, transport_link link, bool pu
                        struct transport_traffic *out)
 {
     const struct peer *peer = peers_find(&transport->peers, link);
-    const struct dialled *dialled;
-    const struct dial *dial;
+    const struct dialled *dialled = dialled_find(transport, link);
+    const struct connection *connection = NULL;
+    const struct queue *queue = NULL;
+    struct connection_state state;
 
-    if (peer != NULL)
-        return !published && connection_traffic(&peer->connection, out);
-    if ((dialled = dialled_find(transport, link)) == NULL)
+    if (dialled != NULL) {
+        const struct dial *dial = published ? &dialled->sub : &dialled->dealer;
+
+        connection = dial->up ? &dial->connection : NULL;
+        queue = dial->queue;
+    } else if (peer != NULL && !published) {
+        connection = &peer->connection;
+        queue = peer->queue;
+    }
+    if (connection == NULL || !connection_state(connection, &state))
         return false;
-    dial = published ? &dialled->sub : &dialled->dealer;
-    return dial->up && connection_traffic(&dial->connection, out);
+    *out = state.traffic;
+    out->unsent += queue_bytes(queue);
+    return true;
 }

@@ -17,7 +17,7 @@
  *
  * libzmq stops reading a connection while its receive queue is full.  If the connection ends
  * during that pause, libzmq 4.3.4 and 4.3.5 abort the process ("Assertion failed:
- * !_io_error") as soon as they next send or answer a keep-alive.  So an error is hidden
+ * !_io_error") as soon as they next answer a peer's ping.  So an error is hidden
  * until libzmq reads again, at which point it closes the connection in the normal way.  A
  * connection that has ended is always readable, so an error without EPOLLIN means that its
  * input is paused. */
@@ -63,6 +63,62 @@ void socket_close(void **socket, int linger_ms)
     errno = error;
 }
 
+void *socket_monitor(struct transport *transport, void *socket, int events)
+{
+    /* Set no queue limit, because libzmq's thread would block on a full queue. */
+    const struct socket_option options[] = { { ZMQ_LINGER, 0 }, { ZMQ_RCVHWM, 0 } };
+    char endpoint[ENDPOINT_SIZE];
+    void *monitor;
+    int code;
+
+    do { /* use a new name each time, since an interrupted call may have taken the last one */
+        (void)snprintf(endpoint, sizeof endpoint, "inproc://monitor-%llu",
+                       (unsigned long long)++transport->serial);
+        code = zmq_socket_monitor(socket, endpoint, events);
+    } while (code != 0 && zmq_errno() == EINTR);
+    if (code != 0)
+        return NULL;
+    monitor = socket_open(transport, ZMQ_PAIR, options, sizeof options / sizeof options[0]);
+    if (monitor != NULL && socket_connect(monitor, endpoint) != 0)
+        socket_close(&monitor, 0);
+    return monitor;
+}
+
+bool socket_next_event(void *monitor, unsigned *out_event, int *out_value)
+{
+    zmq_msg_t frame;
+    uint16_t event = 0;
+    int32_t value = -1;
+
+    if (monitor == NULL)
+        return false;
+    zmq_msg_init(&frame);
+    if (socket_receive(monitor, &frame) < 0) {
+        zmq_msg_close(&frame);
+        return false;
+    }
+    if (zmq_msg_size(&frame) >= sizeof event + sizeof value) {
+        memcpy(&event, zmq_msg_data(&frame), sizeof event);
+        memcpy(&value, (const char *)zmq_msg_data(&frame) + sizeof event, sizeof value);
+    }
+    while (zmq_msg_more(&frame) != 0)
+        if (socket_receive(monitor, &frame) < 0)
+            break;
+    zmq_msg_close(&frame);
+    *out_event = event;
+    *out_value = value;
+    return true;
+}
+
+void socket_close_monitored(void **socket, void **monitor, int linger_ms)
+{
+    /* Stop the events first. libzmq's thread would block forever on a closed monitor. */
+    if (*socket != NULL && *monitor != NULL)
+        (void)zmq_socket_monitor(*socket, NULL, 0);
+    socket_close(socket, linger_ms);
+    socket_close(monitor, 0);
+}
+
 void socket_mark_dirty(struct transport *transport, const void *socket)
 {
     for (size_t i = 0; i < transport->sources.count; i++)
@@ -82,6 +138,14 @@ int socket_send(void *socket, struct slice frame, bool more)
     int sent;
 
     REPEATED(sent, zmq_send(socket, frame.data, frame.size, flags));
+    return sent;
+}
+
+int socket_send_last(void *socket, zmq_msg_t *frame)
+{
+    int sent;
+
+    REPEATED(sent, zmq_msg_send(frame, socket, ZMQ_DONTWAIT));
     return sent;
 }
 

@@ -20,8 +20,8 @@
 #include <limits.h>
 #include <stdlib.h>
 
-#define ASK_ALL_MS 5000 /* query every socket this often, in case a wake-up was missed */
-#define FIXED_SOURCES 4
+#define ASK_ALL_MS 5000 /* a poll queries every socket this often, in case one was missed */
+#define FIXED_SOURCES 6
 #define SOURCES_PER_DIALLED 4 /* for DEALER and SUB: a socket and a monitor, or a search */
 
 static void add_descriptor(struct sources *sources, int fd, struct source source)
@@ -89,6 +89,9 @@ enum status sources_list(struct transport *transport)
     add_source(transport, transport->router, (struct source){ .kind = SOURCE_ROUTER });
     add_source(transport, transport->xpub, (struct source){ .kind = SOURCE_XPUB });
     add_source(transport, transport->control, (struct source){ .kind = SOURCE_CONTROL });
+    for (int port = PORT_ROUTER; port <= PORT_XPUB; port++)
+        add_source(transport, transport->accepted[port],
+                   (struct source){ .kind = SOURCE_ACCEPTED });
     for (size_t i = 0; i < transport->dialled_count; i++) {
         struct dialled *dialled = transport->dialled[i];
 
@@ -141,6 +144,8 @@ static void serve_inner(struct transport *transport)
             zap_answer(transport);
         else if (source->kind == SOURCE_XPUB)
             guard_subscriptions(transport);
+        else if (source->kind == SOURCE_ACCEPTED)
+            accept_limit_watch(transport, source->socket);
         else if (source->kind == SOURCE_MONITOR)
             dialled_watch(transport, source->dialled, source->dial);
         /* dialled_timers() handles a finished search. */

@@ -18,6 +18,7 @@ enum source_kind {
     SOURCE_INNER, /* this kind and the following ones are handled inside the transport */
     SOURCE_ZAP = SOURCE_INNER,
     SOURCE_XPUB,
+    SOURCE_ACCEPTED,
     SOURCE_MONITOR,
     SOURCE_SEARCH
 };

@@ -3,9 +3,9 @@
  *
  * These are the files' layers, lowest first:
  *
- *   1. link, status, socket
- *   2. connection, peers, dialled, guard
- *   3. zap, listen, control, accept_limit
+ *   1. link, status, socket, backoff, queue
+ *   2. connection, keepalive, accept_limit
+ *   3. peers, dialled, guard, zap, listen, control
  *   4. sources
  *   5. open, receive, send */
 #ifndef CHAPTERD_TRANSPORT_STATE_H
@@ -28,14 +28,14 @@ struct transport {
     void *zap;
     void *router;
     void *xpub;
+    void *accepted[2]; /* the monitors of both, indexed by enum transport_port */
     void *control;
     char *control_path; /* set once the socket is bound */
     uint64_t serial;    /* for link handles and monitor names */
     struct peers peers;
     struct peers clients;
     struct guard guard;
-    struct accept_limit *accept_limit; /* allocated on first use */
-    int64_t accept_limit_at_ms;
+    struct accept_limit *accept_limit; /* NULL if the node does not listen */
     struct dialled *dialled[LINKS_MAX];
     size_t dialled_count;
     struct sources sources;
