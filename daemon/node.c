@@ -46,6 +46,7 @@
 #include "daemon/sync/link_log.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
+#include "daemon/sync/push.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/staging.h"
@@ -269,7 +270,7 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
-    X(follow_up) X(made_backup)                                                                \
+    X(follow_up) X(made_backup) X(push)                                                        \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry)
 /* clang-format on */
 
@@ -540,6 +541,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, files_next_ms(node));
     due = earliest(due, purge_next_ms(node));
     due = earliest(due, serve_next_ms(node));
+    due = earliest(due, push_next_ms(node));
     due = earliest(due, reach_probe_next_ms(node));
     if (!node->self->boot_counted)
         due = now;
@@ -632,6 +634,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
          * signed head that covers everything written so far, so signing comes first. */
         if (turn_check(node, batch_seal(node)) == OK) {
             node->turn->more |= server_turn_signed(node);
+            push_turn(node);
             node->turn->more |= serve_turn(node);
             node->turn->more |= search_index_turn(node);
         }

@@ -5,6 +5,7 @@
  * discards the batch. */
 #include "daemon/own/batch.h"
 #include "daemon/records/apply.h"
+#include "daemon/sync/push.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -153,11 +154,11 @@ static enum status send_events(struct node *node, uint64_t since, struct slice e
     status = write_event(node, writer, TIERS_FEDERATION, since, (size_t)count, envelope);
     if (status != OK)
         return status;
-    links_publish(node, node->self->code, mp_writer_bytes(writer));
+    push_publish(node, node->feeds->own, node->self->code, mp_writer_bytes(writer));
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].dialled && node->links->list[i].up &&
             !links_is_to_hq(node, &node->links->list[i]))
-            turn_send(node, node->links->list[i].handle, mp_writer_bytes(writer));
+            push_send(node, &node->links->list[i], node->feeds->own, mp_writer_bytes(writer));
     for (size_t i = 0; i < node->links->count; i++) {
         if (!node->links->list[i].dialled || !node->links->list[i].up ||
             !links_is_to_hq(node, &node->links->list[i]))
@@ -166,7 +167,7 @@ static enum status send_events(struct node *node, uint64_t since, struct slice e
         status = write_event(node, writer, TIERS_BOTH, since, (size_t)count, envelope);
         if (status != OK)
             return status;
-        turn_send(node, node->links->list[i].handle, mp_writer_bytes(writer));
+        push_send(node, &node->links->list[i], node->feeds->own, mp_writer_bytes(writer));
     }
     return OK;
 }

@@ -7,6 +7,7 @@
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hints.h"
 #include "daemon/sync/peer_limits.h"
+#include "daemon/sync/push.h"
 #include "daemon/trust/quota.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -105,8 +106,10 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
                                               .seq = head->seq });
 }
 
-void events_publish(struct node *node, const char *topic, const struct wire_event *event)
+void events_publish(struct node *node, uint32_t peer, uint32_t index,
+                    const struct wire_event *event)
 {
+    const char *topic = broadcast_tree_note_event(node, peer, index);
     struct wire_list list = event->changes;
     struct mp_writer *writer;
     struct change change;
@@ -117,7 +120,7 @@ void events_publish(struct node *node, const char *topic, const struct wire_even
     wire_write_event_begin(writer, TIERS_FEDERATION, event->since, event->head, list.count);
     while (wire_next_change(&list, event->tiers, &change))
         change_write(writer, &change, TIERS_FEDERATION);
-    links_publish(node, topic, mp_writer_bytes(writer));
+    push_publish(node, index, topic, mp_writer_bytes(writer));
 }
 
 /* R13.4: Return the tiers that the event would advance, or 0 if it would advance none. */
@@ -149,9 +152,27 @@ static unsigned event_tiers(struct node *node, uint32_t index, const struct wire
     return tiers;
 }
 
+static void note_claim(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
+                       const struct head *head)
+{
+    struct replica_peer *holder = node->feeds->peers[peer];
+
+    /* A peer that delivers an event holds it. Do not plan a fetch yet, because the event itself
+     * may be applied in a moment. */
+    FOR_TIERS (tier, tiers)
+        if (feed_compare(head->epoch, head->seq, holder->claim[index][tier].epoch,
+                         holder->claim[index][tier].seq) > 0)
+            holder->claim[index][tier] = (struct replica_claim){ head->epoch, head->seq };
+}
+
+static bool is_hint(const struct wire_event *event, const struct head *head)
+{
+    return event->since == head->seq;
+}
+
 /* R13.2: The same event can arrive from every peer. Its head is enough to tell that it was
  * already applied in every tier that this node follows, so the rest is not parsed. */
-static bool event_known(const struct node *node, struct slice message)
+static bool event_known(struct node *node, uint32_t peer, struct slice message)
 {
     const struct node_feed *feed;
     struct wire_event event;
@@ -169,7 +190,12 @@ static bool event_known(const struct node *node, struct slice message)
             feed_compare(head.epoch, head.seq, mark->epoch, mark->seq) > 0)
             return false;
     }
-    return feed_remembers(&feed->replica.feed, &head);
+    if (!feed_remembers(&feed->replica.feed, &head))
+        return false;
+    /* A hint, unlike a forwarded event, is sent only once the head is on the peer's disk. */
+    if (feed->replica.own && is_hint(&event, &head))
+        note_claim(node, peer, index, TIERS_FEDERATION, &head);
+    return true;
 }
 
 /* R13.1, R13.3: Check the format, the origin and the signature, cheapest first. */
@@ -194,19 +220,6 @@ static bool event_proven(struct node *node, uint32_t peer, const struct wire_eve
         return false;
     }
     return true;
-}
-
-static void note_claim(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
-                       const struct head *head)
-{
-    struct replica_peer *holder = node->feeds->peers[peer];
-
-    /* A peer that delivers an event holds it. Do not plan a fetch yet, because the event itself
-     * may be applied in a moment. */
-    FOR_TIERS (tier, tiers)
-        if (feed_compare(head->epoch, head->seq, holder->claim[index][tier].epoch,
-                         holder->claim[index][tier].seq) > 0)
-            holder->claim[index][tier] = (struct replica_claim){ head->epoch, head->seq };
 }
 
 static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsigned tiers,
@@ -239,14 +252,19 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
         return;
     node->turn->counters.events_applied++;
     if (applied & TIERS_FEDERATION) {
-        const char *topic = broadcast_tree_note_event(node, peer, index);
-
-        if (event->tiers == TIERS_FEDERATION || BUG(HQ_TIER_PUBLISHED))
-            links_publish(node, topic, message); /* forward it unchanged */
+        if (event->tiers == TIERS_FEDERATION ||
+            BUG(HQ_TIER_PUBLISHED)) /* forward it as it is */
+            push_publish(node, index, broadcast_tree_note_event(node, peer, index), message);
         else
-            events_publish(node, topic, event);
+            events_publish(node, peer, index, event);
     }
     events_unpark(node, index);
+}
+
+/* R11.3: No event follows a hint between a chapter and HQ, so it is a gap like any other. */
+static bool replaces_event(const struct node *node, uint32_t peer)
+{
+    return node->self->is_hq || strcmp(node->feeds->peers[peer]->code, "hq") == 0;
 }
 
 /* Follow the steps of PROTOCOL.md, section 13, in order. */
@@ -260,7 +278,7 @@ static void take(struct node *node, uint32_t peer, struct slice message)
     unsigned tiers;
     unsigned gaps = 0;
 
-    if (event_known(node, message)) {
+    if (event_known(node, peer, message)) {
         node->turn->counters.events_known++;
         return;
     }
@@ -285,7 +303,8 @@ static void take(struct node *node, uint32_t peer, struct slice message)
     if (!feed->replica.fetchable || !quota_allows(node, feed, &head))
         return;
     note_claim(node, peer, index, event.tiers, &head);
-    if (event.since == head.seq && event.changes.count == 0) {
+    if (is_hint(&event, &head) && event.changes.count == 0 &&
+        (gaps == 0 || !replaces_event(node, peer))) {
         if (gaps & TIERS_FEDERATION)
             hints_note(node, peer, index, &head);
         return;
@@ -316,6 +335,7 @@ void events_unpark(struct node *node, uint32_t index)
     struct node_feed *feed = node->feeds->list[index];
     struct parked_event *list = feed->parked;
 
+    push_announce(node, index);
     if (list == NULL || feed->unparking)
         return;
     feed->unparking = true;

@@ -22,9 +22,12 @@ enum status events_apply(struct node *node, uint32_t index, unsigned apply_tiers
                          const struct head *head, struct slice envelope,
                          const struct wire_list *changes, unsigned list_tiers,
                          unsigned *out_applied, unsigned *out_paused) MUST_CHECK;
-/* Publish only the federation tier of an event. */
-void events_publish(struct node *node, const char *topic, const struct wire_event *event);
-/* Apply the parked events that now follow on from the feed's state. */
+/* Publish only the federation tier of an event that came from this peer and has advanced the
+ * feed. */
+void events_publish(struct node *node, uint32_t peer, uint32_t index,
+                    const struct wire_event *event);
+/* Call this when the feed may have advanced. Announce its head if no event has carried it, and
+ * apply the parked events that now follow on from it. */
 void events_unpark(struct node *node, uint32_t index);
 
 #endif

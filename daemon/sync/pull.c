@@ -9,7 +9,6 @@
  *      transaction, after the unchanged local rows have been copied into it. */
 #include "daemon/sync/pull.h"
 #include "daemon/sync/answer.h"
-#include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/events.h"
 #include "daemon/sync/staging.h"
 #include "daemon/trust/roster.h"
@@ -122,7 +121,7 @@ static void after_advance(struct node *node, uint32_t peer, uint32_t index, unsi
                           const struct wire_changes *answer)
 {
     if ((applied & TIERS_FEDERATION) && answer->index == 0)
-        events_publish(node, broadcast_tree_note_event(node, peer, index),
+        events_publish(node, peer, index,
                        &(struct wire_event){ .tiers = answer->tiers,
                                              .since = answer->since,
                                              .head = answer->head,

@@ -25,6 +25,15 @@ struct link_trouble {
 /* What a dialled link subscribes to (R11.2). */
 enum link_topics { TOPICS_ALL, TOPICS_OF_OTHERS, TOPICS_WITHOUT_PARENT };
 
+/* What sync/push.c knows about the events that it has sent over a link. */
+struct link_push {
+    uint64_t backlog;       /* bytes that may still be on their way */
+    uint64_t turn;          /* the last turn that queued an event */
+    uint64_t turn_bytes;    /* what that turn queued */
+    int64_t hints_at_ms;    /* when the next hints are due; 0: the link gets events */
+    bool owed[ORIGINS_MAX]; /* by feed: an event was left out since the last hint */
+};
+
 struct link {
     transport_link handle;
     bool dialled;
@@ -49,6 +58,7 @@ struct link {
     bool hints;    /* both ends send hints */
     enum link_topics topics;
     struct link_trouble trouble[2]; /* for a dialled link; indexed by enum transport_port */
+    struct link_push push;
 };
 
 /* Why the last link to a peer ended. */

@@ -41,6 +41,7 @@ struct offers;
 struct own_batch;
 struct broadcast_tree;
 struct persons;
+struct push;
 struct recovery;
 struct removals;
 struct server;
@@ -78,6 +79,7 @@ struct node {
     struct vector *vector;
     struct broadcast_tree *broadcast_tree;
     struct hints *hints;
+    struct push *push;
     struct delivery *delivery;
     struct link_log *link_log;
     struct walks *walks;
