@@ -149,7 +149,9 @@ void push_publish(struct node *node, uint32_t index, const char *topic, struct s
     uint8_t hint[HINT_SIZE_MAX];
 
     node->push->announced[index] = (struct replica_claim){ mark->epoch, mark->seq };
-    if (node->self->listen[0] == '\0' || !links_have_subscriber(node, topic))
+    /* HQ signs its first head before it opens the transport. */
+    if (node->self->listen[0] == '\0' || node->turn->transport == NULL ||
+        !links_have_subscriber(node, topic))
         return;
     if (event.size == 0 || event.size > PUSH_SIZE_MAX)
         event = write_hint(node, index, NULL, hint);
