@@ -76,7 +76,7 @@ enum status events_apply(struct node *node, uint32_t index, unsigned apply_tiers
 }
 
 static void park(struct node *node, uint32_t index, uint32_t peer, struct slice message,
-                 const struct head *head, unsigned tiers)
+                 const struct head *head, unsigned tiers, bool at_once)
 {
     struct node_feed *feed = node->feeds->list[index];
     struct parked_event **end = &feed->parked;
@@ -103,7 +103,8 @@ static void park(struct node *node, uint32_t index, uint32_t peer, struct slice 
                                               .feed = index,
                                               .tiers = tiers,
                                               .epoch = head->epoch,
-                                              .seq = head->seq });
+                                              .seq = head->seq,
+                                              .first = at_once });
 }
 
 void events_publish(struct node *node, uint32_t peer, uint32_t index,
@@ -261,7 +262,7 @@ static void apply_event(struct node *node, uint32_t peer, uint32_t index, unsign
     events_unpark(node, index);
 }
 
-/* R11.3: No event follows a hint between a chapter and HQ, so it is a gap like any other. */
+/* R11.3: No event follows a hint between a chapter and HQ, so there is nothing to wait for. */
 static bool replaces_event(const struct node *node, uint32_t peer)
 {
     return node->self->is_hq || strcmp(node->feeds->peers[peer]->code, "hq") == 0;
@@ -310,7 +311,8 @@ static void take(struct node *node, uint32_t peer, struct slice message)
         return;
     }
     if (feed->building || (tiers == 0 && gaps != 0)) {
-        park(node, index, peer, message, &head, feed->building ? TIERS_FEDERATION : gaps);
+        park(node, index, peer, message, &head, feed->building ? TIERS_FEDERATION : gaps,
+             is_hint(&event, &head));
         return;
     }
     if (gaps != 0)
