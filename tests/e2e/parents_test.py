@@ -12,8 +12,9 @@ sys.path.append(os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "
 from wire import received_bytes  # noqa: E402
 
 NAME = "n" * 200
-PUTS = [{"op": "put", "fields": {"kind": "organization", "name": NAME}}] * 1000
-COPY = len(PUTS) * (len(NAME) + 80)  # bytes of their events, about
+PUTS = [{"op": "put", "fields": {"kind": "organization", "name": NAME}}] * 10
+EVENTS = 20  # each is small enough to be sent unasked
+COPY = EVENTS * (len(PUTS) * (len(NAME) + 80) + 400)  # bytes of those events, about
 VECTOR_S = 1  # after a change: without hints nothing is mended sooner
 
 
@@ -29,7 +30,8 @@ def seq_at(node, origin):
 def copies(f, origin, reader):
     """How often a bulk of changes comes to the reader, and to its origin."""
     before = received(reader), received(origin)
-    origin.apply(PUTS)
+    for _ in range(EVENTS):
+        origin.ask("members.apply", ops=PUTS)
     wait_until(lambda: all(seq_at(node, origin) == seq_at(origin, origin) for node in f.running()),
                MENDED, "all have them", 0.1)
     time.sleep(1)  # for the beat, and for copies that are late
