@@ -17,7 +17,11 @@
 #include <unistd.h>
 
 #define LOOK_MS 15000        /* to resolve a name and try its addresses */
+#define CONNECT_MS 10000     /* for each address; TCP tries four times meanwhile */
 #define PHASE_MS 15000       /* to connect, and again to get HQ's answer */
+#define PHASE_ROUND_TRIPS 20 /* added to each phase */
+#define ROUND_TRIP_MS_MAX 2000
+#define TALK_MS_MAX 180000   /* for both phases, on a line that keeps failing */
 #define ASK_AGAIN_MS 1000    /* HQ may ignore requests that come too fast (R16.5) */
 #define NOT_NOW_PAUSE_MS 700 /* HQ enrolls one chapter per turn */
 #define APPROVAL_PAUSE_S 3   /* between requests while HQ's operator decides */
@@ -33,7 +37,7 @@ static enum trouble look(const char *text, bool second, char out_at[NUMERIC_SIZE
     uint16_t port;
 
     if (address_parse(text, host, sizeof host, &port) == OK &&
-        (reach = reach_ask(host, (uint16_t)(port + second), 0)) != NULL) {
+        (reach = reach_ask_within(host, (uint16_t)(port + second), 0, CONNECT_MS)) != NULL) {
         (void)reach_wait(reach, LOOK_MS, &answer);
         reach_forget(&reach);
     }
@@ -82,7 +86,9 @@ struct talk {
     bool up;
     bool asked; /* the connection to HQ was up at least once */
     int64_t ask_at_ms;
-    int64_t deadline_ms;
+    int64_t phase_ms;
+    int64_t deadline_ms; /* of the current phase */
+    int64_t end_ms;
     struct enrol_report *report;
 };
 
@@ -99,8 +105,9 @@ static bool on_message(struct talk *talk, const struct transport_message *messag
 
     switch (message->kind) {
     case TRANSPORT_UP:
-        if (!talk->asked)
-            talk->deadline_ms = now + PHASE_MS;
+        if (!talk->asked || talk->report->outcome != OUTCOME_ANSWERED)
+            talk->deadline_ms = now + talk->phase_ms;
+        talk->report->trouble = TROUBLE_NONE;
         talk->up = talk->asked = true;
         talk->ask_at_ms = now;
         return false;
@@ -126,6 +133,24 @@ static bool on_message(struct talk *talk, const struct transport_message *messag
     }
 }
 
+/* Check whether the last request has yet to reach HQ's machine. */
+static bool is_sending(const struct talk *talk)
+{
+    struct transport_traffic traffic;
+
+    return transport_traffic(talk->transport, talk->link, false, &traffic) &&
+           traffic.unsent > 0;
+}
+
+/* Check whether the delay is the line's and not HQ's. The address has just accepted a
+ * connection, so silence means that packets are being lost. */
+static bool is_line_slow(const struct talk *talk)
+{
+    const enum trouble trouble = talk->report->trouble;
+
+    return talk->up ? is_sending(talk) : trouble == TROUBLE_NONE || trouble == TROUBLE_SILENT;
+}
+
 static enum status talk_until_over(struct talk *talk)
 {
     for (;;) {
@@ -139,12 +164,15 @@ static enum status talk_until_over(struct talk *talk)
                 return OK;
         if (status != AGAIN)
             return status;
+        if (now >= talk->deadline_ms && is_line_slow(talk))
+            talk->deadline_ms = now + talk->phase_ms;
         if (talk->up && now >= talk->ask_at_ms) {
-            (void)transport_send(talk->transport, talk->link, talk->message);
+            if (!is_sending(talk))
+                (void)transport_send(talk->transport, talk->link, talk->message);
             /* A random delay keeps chapters that join together from colliding repeatedly. */
             talk->ask_at_ms = now + ASK_AGAIN_MS + randombytes_uniform(2 * ASK_AGAIN_MS);
         }
-        if (now >= talk->deadline_ms)
+        if (now >= talk->deadline_ms || now >= talk->end_ms)
             return OK;
         due = talk->up && talk->ask_at_ms < talk->deadline_ms ? talk->ask_at_ms
                                                               : talk->deadline_ms;
@@ -162,7 +190,7 @@ static void close_transport(struct transport **transport)
 
 static enum status ask_at(const struct token *token, size_t index,
                           const struct identity *identity, struct slice message,
-                          struct enrol_report *report)
+                          int64_t round_trip_ms, struct enrol_report *report)
 {
     CLEANUP(close_transport) struct transport *transport = NULL;
     struct transport_config config = { .admit = admit_nobody };
@@ -180,11 +208,21 @@ static enum status ask_at(const struct token *token, size_t index,
         (status = transport_dial(transport, token->hq_curve_key, host, port, &talk.link)) != OK)
         return status;
     talk.transport = transport;
-    talk.deadline_ms = clock_monotonic_ms() + PHASE_MS;
+    talk.phase_ms =
+        PHASE_MS + PHASE_ROUND_TRIPS *
+                       (round_trip_ms < ROUND_TRIP_MS_MAX ? round_trip_ms : ROUND_TRIP_MS_MAX);
+    talk.deadline_ms = clock_monotonic_ms() + talk.phase_ms;
+    talk.end_ms = clock_monotonic_ms() + TALK_MS_MAX;
     report->outcome = OUTCOME_NOT_HQ;
     status = talk_until_over(&talk);
-    if (talk.asked && report->outcome == OUTCOME_NOT_HQ)
+    if (report->outcome != OUTCOME_NOT_HQ)
+        return status;
+    if (talk.asked) {
         report->outcome = OUTCOME_SILENT;
+    } else if (is_line_slow(&talk)) {
+        report->outcome = OUTCOME_UNREACHABLE;
+        report->trouble = TROUBLE_SILENT;
+    }
     return status;
 }
 
@@ -207,11 +245,13 @@ static void ask(const struct token *token, const struct identity *identity,
     ASSERT(writer.status == OK); /* every part has a size limit */
     for (size_t i = 0; i < token->address_count && best.outcome != OUTCOME_ANSWERED; i++) {
         struct enrol_report report = { .address = i };
+        const int64_t began_ms = clock_monotonic_ms();
 
         if (probe(token->address[i], &report)) {
             if (!silently)
                 command_note("Contacting HQ at %s...", token->address[i]);
-            report.status = ask_at(token, i, identity, mp_writer_bytes(&writer), &report);
+            report.status = ask_at(token, i, identity, mp_writer_bytes(&writer),
+                                   clock_monotonic_ms() - began_ms, &report);
             if (report.status != OK)
                 report.outcome = OUTCOME_FAILED;
         }
