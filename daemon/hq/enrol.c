@@ -97,6 +97,17 @@ static enum status objection(enum status status, const char *error, const char *
     return status;
 }
 
+_Static_assert(ORIGINS_MAX == 512, "NO_PLACE_TEXT names the limit");
+#define NO_PLACE_TEXT                                                                          \
+    "the federation has reached its limit of 512 chapters, so no other can join. HQ counts "   \
+    "as one, and so does each suspended or revoked chapter."
+
+/* A chapter that is in the roster keeps its place when it gets new keys or a new address. */
+static bool has_no_place(const struct node *node, const char *code)
+{
+    return node->roster->count >= ORIGINS_MAX && roster_find(node, code) == NULL;
+}
+
 static enum status check_invitation(const struct node *node, const char *code, const char *name,
                                     const char *country, uint64_t ttl_s, bool rekey,
                                     const char **out_error)
@@ -142,9 +153,8 @@ static enum status check_invitation(const struct node *node, const char *code, c
                 ? "that chapter is permanently revoked; choose another code"
                 : "that chapter is suspended; resume it first with chapterctl chapters resume",
             out_error);
-    if (node->roster->count >= ORIGINS_MAX && !rekey)
-        return objection(
-            TOO_LARGE, "this federation has reached the maximum number of chapters", out_error);
+    if (has_no_place(node, code))
+        return objection(TOO_LARGE, NO_PLACE_TEXT, out_error);
     if (node->self->advertise[0] == '\0')
         return objection(REFUSED,
                          "HQ has no address that chapters can connect to; set listen and "
@@ -290,21 +300,22 @@ static bool within_rate(struct node *node, struct slice message)
 }
 
 /* R16.12 */
-static enum wire_enrol_why why_not_now(const struct node *node)
+static enum wire_enrol_why why_not_now(const struct node *node, const char *code)
 {
-    return store_is_full(node)                  ? ENROL_WHY_STORE_FULL
-           : node->roster->count >= ORIGINS_MAX ? ENROL_WHY_NO_PLACE
-                                                : ENROL_WHY_UNSAID;
+    return has_no_place(node, code) ? ENROL_WHY_NO_PLACE
+           : store_is_full(node)    ? ENROL_WHY_STORE_FULL
+                                    : ENROL_WHY_UNSAID;
 }
 
-static void reply(struct node *node, transport_link link, enum wire_enrol_result result)
+static void reply(struct node *node, transport_link link, const char *code,
+                  enum wire_enrol_result result)
 {
     const struct feed_mark *roster = feeds_mark(node, feeds_find(node, "hq"), TIER_FEDERATION);
     struct wire_enrolled enrolled = { result, roster->epoch, roster->seq };
     struct mp_writer *writer = turn_writer(node);
 
     if (result == ENROL_NOT_NOW)
-        enrolled = (struct wire_enrolled){ result, 0, why_not_now(node) };
+        enrolled = (struct wire_enrolled){ result, 0, why_not_now(node, code) };
     wire_write_enrolled(writer, &enrolled);
     turn_send(node, link, mp_writer_bytes(writer));
 }
@@ -553,10 +564,12 @@ static enum wire_enrol_result judge(struct node *node, const struct wire_enrol *
         return ENROL_UNKNOWN;
     if (key_is_taken(node, enrol))
         return ENROL_MALFORMED;
+    if (has_no_place(node, enrol->code))
+        return ENROL_NOT_NOW;
     if (invitation.approve)
         return let_wait(node, enrol, hash, &invitation);
     if (store_is_full(node) || signing_ready(node, &error, &remedy) != OK ||
-        (node->roster->count >= ORIGINS_MAX && present == NULL) || turn_is_taken(node))
+        turn_is_taken(node))
         return ENROL_NOT_NOW;
     return take_in(node, enrol, hash, &invitation);
 }
@@ -574,7 +587,9 @@ enum status enrol_approve(struct node *node, const uint8_t hash[HASH_SIZE],
         return objection(EXISTS, "that chapter is already in the roster", out_error);
     if (key_is_taken(node, &enrol))
         return objection(EXISTS, "another chapter already uses one of these keys", out_error);
-    if (node->roster->count >= ORIGINS_MAX || turn_is_taken(node))
+    if (has_no_place(node, enrol.code))
+        return objection(TOO_LARGE, NO_PLACE_TEXT, out_error);
+    if (turn_is_taken(node))
         return objection(AGAIN, "another chapter is being enrolled right now", out_error);
     if (take_in(node, &enrol, hash, invitation) != ENROL_OK)
         return objection(node->turn->failed ? node->turn->error : REFUSED,
@@ -608,13 +623,16 @@ void enrol_on_message(struct node *node, transport_link link, const uint8_t key[
     }
     if (!read_message(key, message, &enrol)) {
         node->turn->counters.messages_malformed++;
-        reply(node, link, ENROL_MALFORMED);
+        reply(node, link, "", ENROL_MALFORMED);
         return;
     }
     result = judge(node, &enrol);
     sodium_memzero(enrol.secret, sizeof enrol.secret);
     if (result != ENROL_OK && result != ENROL_USED && result != ENROL_WAITING)
         log_event(result == ENROL_NOT_NOW ? LOG_NOTICE : LOG_WARNING,
-                  "event=enrol_refused chapter=%s reason=%s", enrol.code, reason_name(result));
-    reply(node, link, result);
+                  "event=enrol_refused chapter=%s reason=%s", enrol.code,
+                  result == ENROL_NOT_NOW && has_no_place(node, enrol.code)
+                      ? "roster_full"
+                      : reason_name(result));
+    reply(node, link, enrol.code, result);
 }

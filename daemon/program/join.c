@@ -164,7 +164,8 @@ static void explain_full(const struct join *join, const struct wire_enrolled *an
     if (answer->roster_seq == ENROL_WHY_NO_PLACE) {
         command_error("HQ is full: its roster has reached the limit of %d chapters",
                       ORIGINS_MAX);
-        command_remedy("run chapterctl chapters list at HQ to see them. Revoked chapters count "
+        command_remedy("run chapterctl chapters list at HQ to see them. HQ itself and "
+                       "suspended or revoked chapters count "
                        "toward the limit, so this chapter has to join another federation.");
         return;
     }
