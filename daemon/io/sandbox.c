@@ -15,6 +15,7 @@
 #include <linux/landlock.h>
 #include <stdint.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -45,6 +46,11 @@
 static const char *const system_places[] = {
     "/bin", "/boot", "/dev", "/etc", "/lib",  "/lib32", "/lib64",
     "/nix", "/proc", "/run", "/sys", "/sbin", "/usr",   "/var/run",
+};
+
+/* These may be links that lead elsewhere, as resolv.conf does on WSL. */
+static const char *const resolver_files[] = {
+    "/etc/gai.conf", "/etc/host.conf", "/etc/hosts", "/etc/nsswitch.conf", "/etc/resolv.conf",
 };
 
 struct ruleset {
@@ -111,6 +117,17 @@ static void allow_all_but_systems(const struct ruleset *ruleset)
     (void)closedir(root);
 }
 
+/* Landlock judges where a link leads. Allow the target's whole directory, because a network
+ * manager replaces the file with a new one, but never the root directory. */
+static void allow_target(const struct ruleset *ruleset, const char *link)
+{
+    char target[PATH_MAX];
+
+    if (realpath(link, target) != NULL)
+        allow(ruleset, strrchr(target, '/') == target ? target : dirname(target),
+              LANDLOCK_ACCESS_FS_READ_FILE);
+}
+
 static bool limit_files(const struct sandbox_places *places)
 {
     CLEANUP(close_ruleset) struct ruleset ruleset = { -1, 0 };
@@ -120,6 +137,8 @@ static bool limit_files(const struct sandbox_places *places)
         return false;
     for (size_t i = 0; i < sizeof system_places / sizeof system_places[0]; i++)
         allow(&ruleset, system_places[i], READS);
+    for (size_t i = 0; i < sizeof resolver_files / sizeof resolver_files[0]; i++)
+        allow_target(&ruleset, resolver_files[i]);
     allow(&ruleset, "/dev/null", ON_FILES);
     allow(&ruleset, places->dir, READS | CHANGES);
     if (places->backup_dir[0] != '\0')
