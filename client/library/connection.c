@@ -17,6 +17,7 @@
 #define TIMEOUT_MS_DEFAULT 10000
 #define RETRY_MS 250 /* the pause after the daemon answered AGAIN */
 #define TICK_MS 250
+#define TICK_MS_MAX 1000 /* a longer tick means that this process was kept from running */
 
 /* The library's codes must equal the protocol's status codes. */
 #define CODE_IS_STATUS(name, text)                                                             \
@@ -391,19 +392,23 @@ static enum chapterd_code fail_silent(struct chapterd_client *client)
                            "allow more time, or check the daemon's log");
 }
 
-/* Wait for the reply to the oldest request. */
+/* Wait for the reply to the oldest request.  Time in which this process could not run does not
+ * count, because the request may not even have left it. */
 static enum chapterd_code await_first(struct chapterd_client *client)
 {
-    const int64_t deadline = now_ms() + client->timeout_ms + client->extra_ms;
+    int64_t left = (int64_t)client->timeout_ms + client->extra_ms;
+    int64_t ticked_ms = now_ms();
     enum chapterd_code code = CHAPTERD_OK;
 
     while (code == CHAPTERD_OK && !client->window[client->first].done) {
         zmq_pollitem_t items[] = { { client->dealer, 0, ZMQ_POLLIN, 0 },
                                    { client->monitor, 0, ZMQ_POLLIN, 0 } };
-        const int64_t left = deadline - now_ms();
         const int ready =
             left > 0 ? zmq_poll(items, 2, left > TICK_MS ? TICK_MS : (long)left) : 0;
+        const int64_t tick_ms = now_ms() - ticked_ms;
 
+        ticked_ms += tick_ms;
+        left -= tick_ms > TICK_MS_MAX ? TICK_MS : tick_ms;
         if (ready > 0 && items[0].revents != 0) {
             code = take_message(client);
         } else if (ready > 0) {

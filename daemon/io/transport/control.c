@@ -37,7 +37,9 @@ enum status control_open(struct transport *transport, const char *path)
          * after each half of it. */
         { ZMQ_SNDHWM, 2 * CONTROL_REQUESTS_MAX + 1 },
         { ZMQ_RCVHWM, CONTROL_REQUESTS_MAX },
-        { ZMQ_HANDSHAKE_IVL, 5000 },
+        /* No limit, because an overloaded machine can hold up either side for any time. The
+         * kernel reports a local client that has gone. */
+        { ZMQ_HANDSHAKE_IVL, 0 },
         { ZMQ_ROUTER_MANDATORY, 1 },
         { ZMQ_ROUTER_HANDOVER, 0 },
     };

@@ -19,12 +19,18 @@ static uint16_t *bucket_of(struct peers *peers, const uint8_t *routing_id, size_
     return &peers->bucket[(hash ^ (hash >> 16)) % PEER_BUCKETS];
 }
 
+static bool is_evicted_before(const struct peer *a, const struct peer *b)
+{
+    return (a->unanswered == 0) != (b->unanswered == 0) ? a->unanswered == 0
+                                                        : a->used < b->used;
+}
+
 static struct peer *longest_unused(struct peers *peers)
 {
     struct peer *oldest = &peers->peer[0];
 
     for (size_t i = 1; i < LINKS_MAX; i++)
-        if (peers->peer[i].used < oldest->used)
+        if (is_evicted_before(&peers->peer[i], oldest))
             oldest = &peers->peer[i];
     return oldest;
 }
@@ -67,6 +73,7 @@ struct peer *peers_meet(struct peers *peers, struct slice routing_id,
     peer = take_slot(peers);
     peer->connection = (struct connection){ .fd = -1 };
     peer->replaced = false;
+    peer->unanswered = 0;
     peer->link = link_new(serial, (size_t)(peer - peers->peer), peers->kind);
     peer->used = ++peers->used;
     peer->routing_id_size = (uint8_t)routing_id.size;

@@ -19,9 +19,10 @@ struct peer {
     transport_link link; /* 0 if the slot is free */
     struct connection connection;
     struct queue *queue;
-    uint64_t used; /* peers.used at its last use; the lowest is evicted first */
-    uint16_t next; /* index + 1 of the next entry in the bucket */
-    bool replaced; /* its key has connected again since its last message */
+    uint64_t used;       /* peers.used at its last use; the lowest is evicted first */
+    uint16_t next;       /* index + 1 of the next entry in the bucket */
+    bool replaced;       /* its key has connected again since its last message */
+    uint32_t unanswered; /* requests of a local client; such a client is evicted last */
     uint8_t routing_id_size;
     uint8_t routing_id[ROUTING_ID_SIZE_MAX];
     uint8_t key[KEY_SIZE];

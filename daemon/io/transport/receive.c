@@ -77,6 +77,7 @@ static enum taken take_routed(struct transport *transport, void *socket, struct 
         struct peer *peer = peers_meet(peers, id, out->key, &transport->serial, &is_new);
 
         out->link = peer->link;
+        peer->unanswered += local;
         if (is_new && !local) {
             peer->connection = connection_of(&transport->held);
             accept_limit_trust(transport, &peer->connection);

@@ -54,6 +54,8 @@ static int send_to(struct transport *transport, transport_link link, struct slic
         return EHOSTUNREACH;
     if (!local && is_full(peer->queue, data))
         return EAGAIN;
+    if (peer->unanswered != 0)
+        peer->unanswered--;
     socket_mark_dirty(transport, router);
     error = send_queued(router, &peer->queue, slice_of(peer->routing_id, peer->routing_id_size),
                         data);
