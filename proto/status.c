@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define STATUS_TEXT(name, text) text,
 #define STATUS_NAME(name, text) #name,
@@ -22,7 +23,8 @@ const char *status_name(enum status status)
 
 _Noreturn void status_assert_failed(const char *condition, const char *file, int line)
 {
-    fprintf(stderr, "bug: %s does not hold at %s:%d; please report it\n", condition, file,
-            line);
+    /* Bypass `stderr`, which a server replaces with a queue that abort() would discard. */
+    dprintf(STDERR_FILENO, "bug: %s does not hold at %s:%d; please report it\n", condition,
+            file, line);
     abort();
 }

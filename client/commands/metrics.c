@@ -11,6 +11,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/http/http.h"
+#include "client/output/log_stream.h"
 #include "client/output/metrics.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -142,6 +143,7 @@ static enum exit_code serve(const struct options *options, const char *address)
         report_warning(options,
                        "this kernel has no Landlock, so the server's file access cannot be "
                        "restricted. Run it as a user who cannot read the daemon's files.");
+    log_stream_begin(options->form == OUTPUT_JSON);
     interrupt_catch();
     report_notice(options, "serving http://%s" PATH, address);
     while (!interrupted())

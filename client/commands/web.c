@@ -11,6 +11,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/output/json.h"
+#include "client/output/log_stream.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
@@ -114,6 +115,7 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
         report_warning(options,
                        "this kernel has no Landlock, so the server's file access cannot be "
                        "restricted. Run it as a user who cannot read the daemon's files.");
+    log_stream_begin(options->form == OUTPUT_JSON);
     interrupt_catch();
     (void)snprintf(place, sizeof place, "%s%s", origin == NULL ? "http://" : "",
                    origin == NULL ? address : web->guard.origin);

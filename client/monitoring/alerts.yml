@@ -17,6 +17,20 @@ groups:
         annotations:
           summary: "Prometheus is receiving no chapterd metrics"
           remedy: "systemctl status chapterd-metrics"
+      # absent() is silent as long as any other node is scraped.
+      - alert: ChapterdUnreachable
+        expr: up == 0 and on (job, instance) max_over_time(chapterd_up[30d])
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot reach {{ $labels.instance }}, so its machine may be off"
+          remedy: "check the machine and its network, then: systemctl status chapterd-metrics"
+      - alert: ChapterdLogDropped
+        expr: increase(chapterd_log_lines_dropped_total[1h]) > 0
+        labels: {severity: info}
+        annotations:
+          summary: "chapterd on {{ $labels.instance }} cannot write its log"
+          remedy: "chapterctl status"
       - alert: ChapterdCannotWork
         expr: chapterd_alarms{level="critical"} > 0
         for: 1m

@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #include "chapterd/version.h"
+#include "client/output/log_stream.h"
 #include "client/pg/commands.h"
 #include "client/pg/sql.h"
 #include "proto/words.h"
@@ -144,6 +145,8 @@ int main(int argc, char **argv)
     }
     if (call.command == RUN || call.repair)
         chapterd_set_timeout(pg.client, NODE_TIMEOUT_MS);
+    if (call.command == RUN)
+        log_stream_begin(pg.options.form == OUTPUT_JSON);
     code = perform(&pg, &call);
     sql_disconnect(&pg);
     chapterd_close(pg.client);

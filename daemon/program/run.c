@@ -21,6 +21,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/log_queue.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -209,16 +210,16 @@ static int turn_until_stopped(struct run *run, struct node *node)
     return COMMAND_OK;
 }
 
-/* Call this before any thread starts, because the sandbox applies only to later threads. */
+/* The sandbox applies only to later threads, so the first one, the log's, starts here. */
 static void enter_sandbox(struct run *run)
 {
     const struct sandbox_places places = { run->dir, run->source.file,
                                            run->settings.backup_dir_text };
 
-    if (!run->settings.sandbox)
-        return;
-    sandbox_enter(&places, &run->sandbox);
-    if (!run->sandbox.files || !run->sandbox.system_calls)
+    if (run->settings.sandbox)
+        sandbox_enter(&places, &run->sandbox);
+    log_never_wait();
+    if (run->settings.sandbox && (!run->sandbox.files || !run->sandbox.system_calls))
         log_event(LOG_NOTICE,
                   "event=sandbox_incomplete has=\"%s\" remedy=\"for the full sandbox, use "
                   "Linux 5.19 or newer with the Landlock security module enabled, and a "
@@ -234,6 +235,7 @@ static void end_broken(const char *what)
     explain_open(the_run.dir, "", STORE_DAMAGED, &explanation);
     log_event(LOG_ERROR, "event=store_damaged error=\"%s: %s\" remedy=\"%s\"", explanation.what,
               what, explanation.remedy);
+    log_queue_flush();
     _exit(COMMAND_FAILED);
 }
 

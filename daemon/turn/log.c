@@ -4,6 +4,7 @@
  * Values can come from untrusted peers, so both formats pass them through words_escape(). */
 #include "daemon/turn/log.h"
 #include "daemon/io/clock.h"
+#include "proto/log_queue.h"
 #include "proto/words.h"
 
 #include <pthread.h>
@@ -11,14 +12,11 @@
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
-#include <unistd.h>
 
 #define TEXT_SIZE 2048 /* an event as its caller formatted it */
-/* An event after escaping. A write of this size to a pipe is atomic. */
-#define LINE_SIZE 4096
 #define KEY_CHARACTERS "abcdefghijklmnopqrstuvwxyz0123456789_"
 
-static enum log_form log_form = LOG_AS_TEXT;
+static _Atomic enum log_form log_form = LOG_AS_TEXT;
 
 static enum log_level log_level = LOG_NOTICE;
 
@@ -81,7 +79,7 @@ static const char *level_name(enum log_level level)
 
 struct line {
     size_t size;
-    char bytes[LINE_SIZE];
+    char bytes[LOG_LINE_SIZE];
 };
 
 static void add(struct line *line, const char *bytes, size_t size)
@@ -150,7 +148,7 @@ static bool is_number(const struct pair *pair)
 static void add_pair(struct line *line, const struct pair *pair)
 {
     const bool json = log_form == LOG_AS_JSON;
-    char value[LINE_SIZE];
+    char value[LOG_LINE_SIZE];
     const size_t size = words_escape(value, sizeof value, pair->value, "\"\\");
     const bool bare = json ? is_number(pair) : size != 0 && strpbrk(value, " \"=\\") == NULL;
     const size_t needed = pair->key.size + size + 6;
@@ -185,12 +183,22 @@ static void add_start(struct line *line, enum log_level level)
         add_text(line, "\"");
 }
 
+static void format_line(struct line *line, enum log_level level, const char *text)
+{
+    struct pair pair;
+
+    add_start(line, level);
+    while (next_pair(&text, &pair))
+        add_pair(line, &pair);
+    if (log_form == LOG_AS_JSON)
+        line->bytes[line->size++] = '}';
+    line->bytes[line->size++] = '\n';
+}
+
 void log_event(enum log_level level, const char *format, ...)
 {
     struct line line = { .size = 0 };
     char text[TEXT_SIZE];
-    const char *at = text;
-    struct pair pair;
     va_list arguments;
     int length;
 
@@ -201,14 +209,27 @@ void log_event(enum log_level level, const char *format, ...)
     va_end(arguments);
     if (length < 0)
         return;
-    add_start(&line, level);
-    while (next_pair(&at, &pair))
-        add_pair(&line, &pair);
-    if (log_form == LOG_AS_JSON)
-        line.bytes[line.size++] = '}';
-    line.bytes[line.size++] = '\n';
+    format_line(&line, level, text);
     keep(line.bytes, line.size);
-    /* There is nowhere to report a failure to write the log. */
-    if (write(STDERR_FILENO, line.bytes, line.size) < 0)
-        return;
+    log_queue_put(line.bytes, line.size);
+}
+
+static size_t format_gap(uint64_t count, char out[LOG_LINE_SIZE])
+{
+    struct line line = { .size = 0 };
+    char text[TEXT_SIZE];
+
+    (void)snprintf(text, sizeof text,
+                   "event=log_dropped lines=%llu remedy=\"check the program or disk that "
+                   "receives this log. chapterctl report FILE saves the latest lines, also the "
+                   "dropped ones.\"",
+                   (unsigned long long)count);
+    format_line(&line, LOG_WARNING, text);
+    memcpy(out, line.bytes, line.size);
+    return line.size;
+}
+
+void log_never_wait(void)
+{
+    log_queue_start(format_gap);
 }

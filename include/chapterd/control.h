@@ -143,6 +143,7 @@
     X(messages_too_many, "messages dropped because a peer exceeded a rate limit")              \
     X(messages_unknown, "messages of a type that this version does not know")                  \
     X(rows_recounted, "rows checked by verify")                                                \
+    X(log_lines_dropped, "log lines dropped because the log could not be written")             \
     X(hellos, "hello messages received")                                                       \
     X(reissued, "records written again after a recovery")                                      \
     X(signatures_checked, "signatures checked")

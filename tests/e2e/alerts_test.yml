@@ -26,3 +26,20 @@ tests:
             exp_annotations:
               summary: "fr is missing changes from lu"
               remedy: "chapterctl explain lu"
+  # One of two machines is switched off.  Another job's target is not ours to report.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="chapterd",instance="hq"}', values: "1x60"}
+      - {series: 'chapterd_up{job="chapterd",instance="hq"}', values: "1x60"}
+      - {series: 'up{job="chapterd",instance="fr"}', values: "1x9 0x50"}
+      - {series: 'chapterd_up{job="chapterd",instance="fr"}', values: "1x9 stale"}
+      - {series: 'up{job="printer",instance="fr"}', values: "0x60"}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: ChapterdUnreachable}
+      - eval_time: 55m
+        alertname: ChapterdUnreachable
+        exp_alerts:
+          - exp_labels: {severity: critical, job: chapterd, instance: fr}
+            exp_annotations:
+              summary: "Prometheus cannot reach fr, so its machine may be off"
+              remedy: "check the machine and its network, then: systemctl status chapterd-metrics"

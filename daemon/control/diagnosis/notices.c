@@ -8,6 +8,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
+#include "proto/log_queue.h"
 #include "proto/words.h"
 
 #include <stdio.h>
@@ -125,6 +126,20 @@ static void about_grace(const struct node *node, struct listing *notices)
     add(notices, text, "renew the members who have paid");
 }
 
+static void about_log(struct listing *notices)
+{
+    const uint64_t count = log_queue_dropped();
+    char text[TEXT_SIZE];
+
+    if (count == 0)
+        return;
+    (void)snprintf(text, sizeof text,
+                   "%llu log %s dropped since the daemon started, because the program or disk "
+                   "that receives the log took no more. No member data is affected.",
+                   (unsigned long long)count, words_plural(count, "line was", "lines were"));
+    add(notices, text, "chapterctl report FILE   (saves the latest lines, also dropped ones)");
+}
+
 enum status notices_write(struct node *node, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing notices = { 0 };
@@ -144,6 +159,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     about_lapses(node->lapse, &notices);
     about_grace(node, &notices);
     losses_add_notices(node, &notices);
+    about_log(&notices);
     status = about_terms(node, &notices);
     listing_write(writer, "notices", &notices);
     return status;

@@ -17,6 +17,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/log_queue.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -112,6 +113,7 @@ static void write_counters(struct mp_writer *writer, const struct node *node)
     struct transport_counters traffic = { 0 };
 
     transport_counters(node->turn->transport, &traffic);
+    node->turn->counters.log_lines_dropped = log_queue_dropped();
 #define COUNTER_ROW(name, text) { #name, node->turn->counters.name },
 #define TRAFFIC_ROW(name, text) { #name, traffic.name },
     struct counter rows[] = {

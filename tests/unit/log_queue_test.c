@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* log_queue_test.c - every line of a log is either written whole or counted, whatever happens
+ * to standard error.  The cases build on each other, because a process has only one queue. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "proto/log_queue.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+static int kept_stderr;
+
+static size_t gap_line(uint64_t count, char out[LOG_LINE_SIZE])
+{
+    return (size_t)snprintf(out, LOG_LINE_SIZE, "gap %llu\n", (unsigned long long)count);
+}
+
+static void put(const char *line)
+{
+    log_queue_put(line, strlen(line));
+}
+
+static void expect(FILE *file, const char *expected)
+{
+    char line[64];
+
+    assert_non_null(fgets(line, sizeof line, file));
+    assert_string_equal(line, expected);
+}
+
+static void test_a_file_that_fills_up(void **state)
+{
+    FILE *file = tmpfile();
+    struct rlimit before;
+
+    (void)state;
+    assert_non_null(file);
+    assert_true(dup2(fileno(file), STDERR_FILENO) >= 0);
+    assert_true(signal(SIGXFSZ, SIG_IGN) != SIG_ERR && getrlimit(RLIMIT_FSIZE, &before) == 0);
+    log_queue_start(gap_line);
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &(struct rlimit){ 6, before.rlim_max }), 0);
+    put("one\n");
+    put("two\n");
+    put("three\n");
+    assert_int_equal(setrlimit(RLIMIT_FSIZE, &before), 0);
+    put("four\n");
+    assert_int_equal(log_queue_dropped(), 2);
+    assert_int_equal(fseek(file, 0, SEEK_SET), 0);
+    expect(file, "one\n");
+    expect(file, "tw\n");
+    expect(file, "gap 2\n");
+    expect(file, "four\n");
+    assert_int_equal(fclose(file), 0);
+}
+
+static void test_a_full_pipe_that_does_not_block(void **state)
+{
+    const uint64_t before = log_queue_dropped();
+    unsigned filled = 0;
+    unsigned lines = 0;
+    char line[64];
+    int ends[2];
+    FILE *reader;
+
+    (void)state;
+    assert_true(pipe(ends) == 0 && dup2(ends[1], STDERR_FILENO) >= 0);
+    assert_int_equal(fcntl(ends[1], F_SETFL, O_NONBLOCK), 0);
+    while (write(ends[1], "filler\n", 7) == 7)
+        filled++;
+    log_queue_start(gap_line);
+    while (log_queue_dropped() < before + 3) {
+        (void)snprintf(line, sizeof line, "line %020u\n", lines++);
+        put(line);
+    }
+    assert_non_null(reader = fdopen(ends[0], "r"));
+    for (unsigned i = 0; i < filled; i++)
+        expect(reader, "filler\n");
+    for (unsigned i = 0; i < lines - 3; i++) {
+        (void)snprintf(line, sizeof line, "line %020u\n", i);
+        expect(reader, line);
+    }
+    expect(reader, "gap 3\n");
+    put("again\n");
+    expect(reader, "again\n");
+    assert_int_equal(fclose(reader), 0);
+    put("nobody reads this\n");
+    while (log_queue_dropped() != before + 4)
+        log_queue_flush();
+    close(ends[1]);
+}
+
+static int restore_stderr(void **state)
+{
+    (void)state;
+    return dup2(kept_stderr, STDERR_FILENO) < 0;
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_teardown(test_a_file_that_fills_up, restore_stderr),
+        cmocka_unit_test_teardown(test_a_full_pipe_that_does_not_block, restore_stderr),
+    };
+
+    kept_stderr = dup(STDERR_FILENO);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
