@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backoff_test.c - Test how often a link is dialed during an outage, and how soon it returns. */
+/* backoff_test.c - Test how often a link is dialed in an outage, and how soon it returns. */
 #include "daemon/io/transport/backoff.h"
 
 #include <setjmp.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* transport_line_test.c - Test links over a slow or silent line.
  *
- * The chapter (end 1) reaches HQ (end 0) through a relay, which passes a limited number of bytes
- * to each port at each step. */
+ * The chapter (end 1) reaches HQ (end 0) through a relay, which passes a limited number of
+ * bytes to each port at each step. */
 #include "tests/store/transport_harness.h"
 
 #include "daemon/io/transport/state.h"
@@ -157,7 +157,7 @@ static void test_a_silent_link_is_dialed_again(void **state)
 {
     (void)state;
     (void)await_both();
-    /* More often than a key may have connections: HQ never learns that the old ones are dead. */
+    /* HQ is left with more dead connections than a key may have. */
     for (int cuts = 1; cuts <= CONNECTIONS_OF_KEY_MAX + 1; cuts++) {
         cut_silently(PORT_ROUTER);
         cut_silently(PORT_XPUB);

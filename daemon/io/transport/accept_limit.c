@@ -4,8 +4,8 @@
  * Above that limit the oldest are closed, because peers, local programs and files also need
  * descriptors. A connection is unauthenticated (a `stranger` in this file) from when one of the
  * two ports accepts it until its first message arrives. libzmq gives every handshake
- * HANDSHAKE_MS_MAX, which a slow line needs. A stranger that does not know this node's public key
- * is closed much sooner.
+ * HANDSHAKE_MS_MAX, which a slow line needs. A stranger that does not know this node's public
+ * key is closed much sooner.
  *
  * libzmq aborts the process if accepting a connection fails with an error that it does not
  * expect. That can happen when no descriptor is left for a local program, a network goes down
@@ -115,7 +115,7 @@ int transport_accept(int listener, struct sockaddr *address, socklen_t *size, in
     return fd;
 }
 
-/* --- tracking strangers --------------------------------------------------------------------- */
+/* --- tracking strangers ------------------------------------------------------------------- */
 
 struct accept_limit *accept_limit_new(void)
 {

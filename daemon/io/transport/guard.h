@@ -32,7 +32,7 @@ struct guard {
     size_t subscribers_high; /* slots from this index on have never been used */
     uint64_t subscribers_met;
     uint16_t place_of_fd[DESCRIPTORS_MAX]; /* a hint, which must be checked */
-    /* By bucket of topics: index + 1 of a subscriber that wanted it, NOBODY, or 0 if unknown. */
+    /* By bucket of topics: index + 1 of a subscriber that wanted it, NOBODY, or 0. */
     uint16_t wanted_by[INTEREST_BUCKETS];
     struct queue *published;
     uint64_t published_bytes; /* since the last check for laggards */

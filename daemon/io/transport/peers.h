@@ -43,7 +43,8 @@ struct peer *peers_find(struct peers *peers, transport_link link); /* NULL if it
 void peers_forget(struct peers *peers, struct peer *peer);
 void peers_forget_all(struct peers *peers);
 /* Close the least recently used connection of the newest peer's key, if that key has more than
- * CONNECTIONS_OF_KEY_MAX. One that has closed goes first. If the table is full, also free the slots of dead connections. */
+ * CONNECTIONS_OF_KEY_MAX. One that has closed goes first. If the table is full, also free the
+ * slots of dead connections. */
 void peers_end_surplus(struct transport *transport, const struct peer *newest);
 /* Close all connections of a key. */
 void peers_end_key(struct transport *transport, const uint8_t key[KEY_SIZE]);

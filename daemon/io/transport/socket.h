@@ -49,7 +49,7 @@ void socket_endpoint(char out[ENDPOINT_SIZE], const char *host, uint16_t port);
 #define CURVE_OVERHEAD 33 /* command name, nonce, MAC and flags around each frame */
 /* A handshake takes four round trips. On a slow line with a full modem, each takes seconds. */
 #define HANDSHAKE_MS_MAX 60000
-/* The options of every TCP socket. keepalive.h explains why ZeroMQ's pings are not among them. */
+/* The options of every TCP socket. keepalive.h says why there are no ZeroMQ pings. */
 /* clang-format off */
 #define TCP_OPTIONS              \
     { ZMQ_IPV6, 1 },             \
