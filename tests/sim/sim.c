@@ -37,6 +37,7 @@ static int usage(void)
         "       sim --minimise S [--nodes N] [-o FILE] a failing one made small\n"
         "       sim --plan S [--nodes N]               prints what a seed draws\n"
         "       sim --case FILE... [--trace]           runs such files\n"
+        "       sim --large N [--trace]                a federation of N nodes, and its cost\n"
         "       --restores                             a restore of HQ in every seed\n"
         "       --clocks                               wrong clocks in most seeds\n"
         "       --lines                                a slow line in most seeds\n"
@@ -50,7 +51,7 @@ static int usage(void)
 struct options {
     struct sim_batch batch;
     uint64_t seed;
-    char mode; /* s seeds, 1 one, m minimise, p plan, c case, b bugs */
+    char mode; /* s seeds, 1 one, m minimise, p plan, c case, b bugs, l large */
     bool trace;
     const char *output;
     char **files;
@@ -290,6 +291,9 @@ static bool read_number_option(const char *name, const char *text, struct option
         options->batch.jobs = (int)number;
     } else if (strcmp(name, "--nodes") == 0) {
         options->batch.nodes = (int)number;
+    } else if (strcmp(name, "--large") == 0 && number >= 2) {
+        options->batch.nodes = (int)number;
+        options->mode = 'l';
     } else if (strcmp(name, "--seed") == 0) {
         options->seed = number;
         options->mode = '1';
@@ -377,6 +381,10 @@ int main(int argc, char **argv)
         for (int i = 0; i < options.file_count; i++)
             result |= run_file(options.files[i], options.trace);
         return result;
+    case 'l':
+        sim_run_large(options.batch.nodes, options.trace);
+        printf("%d nodes: %s\n", options.batch.nodes, sim_failed() ? world.failure : "ok");
+        return sim_failed() ? 1 : 0;
     case 'b':
         return try_bugs(&options);
     default:

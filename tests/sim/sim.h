@@ -27,6 +27,7 @@
  *   sim_lines_plan.c Add slow lines to a plan, or replace it by a trial of the traffic.
  *   sim_traffic.c    Check how long a transfer takes and how much idle nodes send.
  *   sim_freshness.c  Check that no stale feed is shown as current.
+ *   sim_large.c      Run a federation of several hundred nodes, and report its cost.
  *   sim_relay.c      Delay and replay what proves that a feed is current.
  *   sim_packets.c    Hold the packets that are in transit.
  *   sim_crypto.c     Cache verified signatures.
@@ -249,7 +250,8 @@ struct world {
     size_t queue_size, queue_capacity;
     int64_t connections_due_ms; /* no connection changes by itself before then */
     struct sim_pair *pairs;     /* see sim_pair() */
-    bool watched;               /* see ACTION_WATCH */
+    bool sampled; /* most turns are not checked, because the federation is large */
+    bool watched; /* see ACTION_WATCH */
     int64_t watched_ms;
     transport_link next_link;
     struct sim_op ops[SIM_OPS_MAX];
@@ -379,6 +381,8 @@ struct sim_packet *sim_packet_take(void); /* the earliest; there must be one */
 /* sim_liar.c: false: it keeps the packet to itself. */
 bool sim_liar_sends(int from, int to, int connection, int stream, struct sim_packet *packet);
 void sim_liar_forget(void); /* a new run */
+/* sim_large.c: prints each phase; world.failure says what went wrong. */
+void sim_run_large(int nodes, bool trace);
 /* sim_relay.c */
 #define SIM_RELAY_DELAY_MS 40000
 void sim_relay_keep(const struct sim_packet *packet); /* it has arrived at the liar */
@@ -389,6 +393,7 @@ void sim_check_freshness(int index);
 void sim_watch_freshness(int64_t for_ms);
 /* sim_check.c */
 void sim_check_node(int index);
+void sim_check_turn(int index); /* the same, unless world.sampled spares this turn */
 void sim_check_start(int index);
 /* Somebody who has its key signed a head for origin. */
 void sim_note_signed(int origin, const struct feed_mark *mark);

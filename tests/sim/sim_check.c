@@ -16,6 +16,8 @@
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_transfers.h"
 
+#define SAMPLE_EVERY_MS 30000
+
 /* --- what origins signed ------------------------------------------------------------------ */
 
 static bool marks_equal(const struct feed_mark *a, const struct feed_mark *b)
@@ -400,6 +402,20 @@ void sim_check_node(int index)
         node->signing->own_epoch.instance == 0 && node->signing->own_epoch.wanted == 0;
     if (!sim_failed() && sim->turns % 256 == 0)
         sim_check_rows(index);
+}
+
+/* Checking every feed after every turn would cost far more than the nodes do.  The own feed is
+ * always checked, because the other checks need each head that was signed. */
+void sim_check_turn(int index)
+{
+    struct sim_node *sim = &world.nodes[index];
+
+    if (world.sampled && world.now_ms - sim->checked_ms < SAMPLE_EVERY_MS) {
+        check_feed_in_memory(sim, feeds_own(sim->node));
+        return;
+    }
+    sim->checked_ms = world.now_ms;
+    sim_check_node(index);
 }
 
 void sim_check_start(int index)

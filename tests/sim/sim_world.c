@@ -165,7 +165,7 @@ static void take_turns(int index)
             sim->restart_at_ms = world.now_ms + 50 + (int64_t)(sim->turns * 997 % 5000);
             return;
         }
-        sim_check_node(index);
+        sim_check_turn(index);
         if (sim_failed())
             return;
     }
