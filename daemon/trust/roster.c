@@ -15,12 +15,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int compare_nodes(const void *a, const void *b)
+/* Return the position in the list at which the code is, or belongs. */
+static size_t position_of(const struct roster *roster, const char *code)
 {
-    const struct roster_node *const *left = a;
-    const struct roster_node *const *right = b;
+    size_t low = 0;
+    size_t high = roster->count;
 
-    return strcmp((*left)->entry.code, (*right)->entry.code);
+    while (low < high) {
+        const size_t middle = (low + high) / 2;
+
+        if (strcmp(roster->list[middle]->entry.code, code) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
 }
 
 /* Every roster entry gets a feed, so feeds_find() succeeds for any code in the roster. */
@@ -29,6 +38,7 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
 {
     struct roster_node **grown;
     struct roster_node *added;
+    size_t at = position_of(node->roster, entry->code);
 
     if (node->roster->count >= ORIGINS_MAX)
         return TOO_LARGE;
@@ -42,7 +52,10 @@ static enum status roster_push(struct node *node, const struct roster_entry *ent
         return NO_MEMORY;
     added->entry = *entry;
     added->present = present;
-    node->roster->list[node->roster->count++] = added;
+    while (at < node->roster->count && strcmp(grown[at]->entry.code, entry->code) == 0)
+        at++; /* of two entries for one code, the first counts */
+    memmove(grown + at + 1, grown + at, (node->roster->count++ - at) * sizeof *grown);
+    grown[at] = added;
     return OK;
 }
 
@@ -75,15 +88,21 @@ static void put_in_force(struct node *node, const struct roster_entry *entry)
 /* The keys that may connect to this node. */
 struct admitted {
     uint8_t key[ORIGINS_MAX][KEY_SIZE];
+    char code[ORIGINS_MAX][CODE_SIZE];
     size_t count;
 };
 
 static void list_admitted(const struct node *node, struct admitted *out)
 {
     out->count = 0;
-    for (size_t i = 0; i < node->roster->count; i++)
-        if (node->roster->list[i]->entry.state == CHAPTER_ENROLLED)
-            memcpy(out->key[out->count++], node->roster->list[i]->entry.curve_key, KEY_SIZE);
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const struct roster_entry *entry = &node->roster->list[i]->entry;
+
+        if (entry->state != CHAPTER_ENROLLED)
+            continue;
+        memcpy(out->code[out->count], entry->code, CODE_SIZE);
+        memcpy(out->key[out->count++], entry->curve_key, KEY_SIZE);
+    }
 }
 
 /* Keys are checked only at the handshake. A peer that is no longer enrolled stays connected
@@ -91,8 +110,11 @@ static void list_admitted(const struct node *node, struct admitted *out)
 static void cut_if_somebody_left(struct node *node, const struct admitted *before)
 {
     for (size_t i = 0; i < before->count && node->pending_work->cut_at_ms == 0; i++) {
-        const struct roster_node *found = roster_find_key(node, before->key[i]);
+        const struct roster_node *found = roster_find(node, before->code[i]);
 
+        /* Searching by key is slow, and is needed only if the key has changed. */
+        if (found == NULL || memcmp(found->entry.curve_key, before->key[i], KEY_SIZE) != 0)
+            found = roster_find_key(node, before->key[i]);
         if (found == NULL || found->entry.state != CHAPTER_ENROLLED)
             node->pending_work->cut_at_ms = turn_now(node) + CUT_AFTER_MS;
     }
@@ -186,7 +208,6 @@ enum status roster_load(struct node *node)
     }
     if ((status = add_known(node)) != OK)
         return status;
-    qsort(node->roster->list, node->roster->count, sizeof *node->roster->list, compare_nodes);
     for (size_t i = 0; i < node->roster->count; i++)
         put_in_force(node, &node->roster->list[i]->entry);
     cut_if_somebody_left(node, &before);
@@ -207,10 +228,12 @@ void roster_amend(struct node *node, const struct roster_entry *entry)
 
 const struct roster_node *roster_find(const struct node *node, const char *code)
 {
-    for (size_t i = 0; i < node->roster->count; i++)
-        if (strcmp(node->roster->list[i]->entry.code, code) == 0)
-            return node->roster->list[i];
-    return NULL;
+    const struct roster *roster = node->roster;
+    const size_t at = position_of(roster, code);
+
+    return at < roster->count && strcmp(roster->list[at]->entry.code, code) == 0
+               ? roster->list[at]
+               : NULL;
 }
 
 const struct roster_node *roster_find_key(const struct node *node,

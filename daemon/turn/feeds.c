@@ -50,12 +50,42 @@ void feeds_plan(struct node *node, struct replica_effects *out_wants)
     step(node, &(struct replica_input){ .kind = INPUT_TICK }, out_wants);
 }
 
+/* Return the position in by_code at which the origin is, or belongs. */
+static size_t position_of(const struct feeds *feeds, const char *origin)
+{
+    size_t low = 0;
+    size_t high = feeds->replica.feed_count;
+
+    while (low < high) {
+        const size_t middle = (low + high) / 2;
+
+        if (strcmp(feeds->by_code[middle].code, origin) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low;
+}
+
 uint32_t feeds_find(const struct node *node, const char *origin)
 {
-    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
-        if (strcmp(node->feeds->list[i]->replica.feed.origin, origin) == 0)
-            return (uint32_t)i;
-    return NO_PEER;
+    const struct feeds *feeds = node->feeds;
+    const size_t at = position_of(feeds, origin);
+
+    return at < feeds->replica.feed_count && strcmp(feeds->by_code[at].code, origin) == 0
+               ? feeds->by_code[at].index
+               : NO_PEER;
+}
+
+static void insert_code(struct feeds *feeds, const char origin[CODE_SIZE])
+{
+    const size_t count = feeds->replica.feed_count;
+    const size_t at = position_of(feeds, origin);
+    struct feed_code *entry = &feeds->by_code[at];
+
+    memmove(entry + 1, entry, (count - at) * sizeof *entry);
+    memcpy(entry->code, origin, CODE_SIZE);
+    entry->index = (uint32_t)count;
 }
 
 uint32_t feeds_make(struct node *node, const char *origin)
@@ -74,6 +104,7 @@ uint32_t feeds_make(struct node *node, const char *origin)
     feed->beat_peer = NO_PEER;
     feed->replica.followed[TIER_FEDERATION] = true;
     feed->replica.followed[TIER_HQ] = node->self->is_hq || feed->replica.own;
+    insert_code(node->feeds, feed->stored.origin);
     node->feeds->list[node->feeds->replica.feed_count] = feed;
     node->feeds->pointers[node->feeds->replica.feed_count] = &feed->replica;
     return (uint32_t)node->feeds->replica.feed_count++;
@@ -120,23 +151,12 @@ void feeds_advanced(struct node *node, uint32_t index)
     node->pending_work->tick_due = true;
 }
 
-static int compare_feeds(const void *a, const void *b, void *context)
-{
-    const struct node *node = *(const struct node *const *)context;
-    const uint32_t *left = a;
-    const uint32_t *right = b;
-
-    return strcmp(node->feeds->list[*left]->replica.feed.origin,
-                  node->feeds->list[*right]->replica.feed.origin);
-}
-
 size_t feeds_order(const struct node *node, uint32_t out_order[ORIGINS_MAX])
 {
     const size_t count = node->feeds->replica.feed_count;
 
     for (size_t i = 0; i < count; i++)
-        out_order[i] = (uint32_t)i;
-    qsort_r(out_order, count, sizeof *out_order, compare_feeds, &node);
+        out_order[i] = node->feeds->by_code[i].index;
     return count;
 }
 

@@ -55,6 +55,10 @@ struct feeds {
     struct node_feed *list[ORIGINS_MAX];
     struct replica_feed *pointers[ORIGINS_MAX]; /* point into `list`, for core/replica.c */
     struct replica_peer *peers[ORIGINS_MAX];
+    struct feed_code {
+        char code[CODE_SIZE];
+        uint32_t index;     /* in `list` */
+    } by_code[ORIGINS_MAX]; /* sorted */
     struct replica replica;
     uint32_t own; /* index of this node's feed */
     struct hq_beats hq_beats;
