@@ -11,6 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define HTTPS_PORT 443
+
 #define TROUBLE_WORD(name, word, meaning) word,
 static const char *const words[] = { TROUBLE_TABLE(TROUBLE_WORD) };
 #undef TROUBLE_WORD
@@ -28,6 +30,19 @@ const char *trouble_word(enum trouble trouble)
     return words[trouble];
 }
 
+bool trouble_is_of_proxy(enum trouble trouble)
+{
+    return trouble >= TROUBLE_PROXY_FILE && trouble <= TROUBLE_PROXY_CUT;
+}
+
+bool trouble_second_is_expected(enum trouble trouble, const char *address)
+{
+    const char *colon = strrchr(address, ':');
+
+    return trouble == TROUBLE_PROXY_FORBIDS ||
+           (colon != NULL && strtoul(colon + 1, NULL, 10) == HTTPS_PORT);
+}
+
 struct parts {
     const char *peer;
     char host[ADDRESS_SIZE];
@@ -36,7 +51,8 @@ struct parts {
     const char *moved; /* a sentence on what to do if the peer has a new address */
 };
 
-static void take_apart(const struct trouble_place *place, struct parts *out)
+static void take_apart(enum trouble trouble, const struct trouble_place *place,
+                       struct parts *out)
 {
     const char *colon = strrchr(place->address, ':');
     const char *host = place->address;
@@ -48,7 +64,7 @@ static void take_apart(const struct trouble_place *place, struct parts *out)
     }
     out->peer = place->peer;
     (void)snprintf(out->host, sizeof out->host, "%.*s", (int)size, host);
-    out->at = place->at[0] != '\0' ? place->at : out->host;
+    out->at = place->at[0] != '\0' && !trouble_is_of_proxy(trouble) ? place->at : out->host;
     out->port = colon != NULL ? (unsigned)strtoul(colon + 1, NULL, 10) + place->second : 0;
     if (place->joining)
         out->moved = "If HQ has a new address, ask for a new token";
@@ -162,8 +178,146 @@ static void explain_peer(enum trouble trouble, const struct parts *parts, char *
     }
 }
 
+/* --- proxies ------------------------------------------------------------------------------ */
+
+/* A node that is joining has no settings to show. */
+static void advise_on_settings(bool joining, const char *advice, char *remedy)
+{
+    if (joining)
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "%s", advice);
+    else
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "chapterctl config show   (%s.)", advice);
+}
+
+/* Explain a problem with logging in.  `proxy` is "the proxy", followed by its address. */
+static void explain_login(enum trouble trouble, bool joining, const char *proxy, char *text,
+                          char *remedy)
+{
+    const char *advice;
+
+    switch (trouble) {
+    case TROUBLE_PROXY_FILE:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "the file with the user name and password for %s cannot be read or is "
+                       "not in the format USER:PASSWORD",
+                       proxy);
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
+                       "chapterd check-config --dir DIR   (Run it as the daemon's user to see "
+                       "the cause. The daemon reads a corrected file by itself.)");
+        return;
+    case TROUBLE_PROXY_METHOD:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "%s requires a way to log in that chapterd does not support, such as "
+                       "NTLM, Kerberos or Digest",
+                       proxy);
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
+                       "man chapterd   (See PROXIES. Ask the proxy's administrator to allow "
+                       "Basic authentication or to exempt this machine, or use a local relay "
+                       "such as cntlm.)");
+        return;
+    case TROUBLE_PROXY_LOGIN:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE, "%s requires a user name and password", proxy);
+        advice = joining ? "put USER:PASSWORD in a file, and add --proxy-credentials FILE"
+                         : "Put USER:PASSWORD in a file, set proxy_credentials = FILE in "
+                           "chapterd.conf and restart the daemon";
+        break;
+    default: /* TROUBLE_PROXY_PASSWORD */
+        (void)snprintf(text, TROUBLE_TEXT_SIZE, "%s rejects the user name or password", proxy);
+        advice = joining ? "put the correct USER:PASSWORD in a file, and give it with "
+                           "--proxy-credentials FILE. Repeated failures may lock the account"
+                         : "Correct USER:PASSWORD in the file that proxy_credentials names. "
+                           "The daemon tries a changed file by itself";
+        break;
+    }
+    advise_on_settings(joining, advice, remedy);
+}
+
+/* Explain why no proxy answers at the configured address. */
+static void explain_no_proxy(enum trouble trouble, bool joining, const char *proxy, char *text,
+                             char *remedy)
+{
+    (void)snprintf(text, TROUBLE_TEXT_SIZE, "%s %s", proxy,
+                   trouble == TROUBLE_PROXY_NO_NAME
+                       ? "cannot be reached, because this machine cannot resolve its name"
+                   : trouble == TROUBLE_PROXY_DOWN
+                       ? "cannot be reached. It is down, or its address or port is wrong"
+                       : "does not answer like a proxy. Another program uses that port, or "
+                         "the proxy is of another kind (http://, socks5:// or the unsupported "
+                         "https://)");
+    advise_on_settings(joining,
+                       joining
+                           ? "ask the network's administrator for the proxy's address, and "
+                             "give it with --proxy"
+                           : "Ask the network's administrator for the proxy's address. If it "
+                             "differs, change proxy in chapterd.conf and restart the daemon",
+                       remedy);
+}
+
+/* Explain why a working proxy provides no connection to the peer. */
+static void explain_tunnel(enum trouble trouble, const struct parts *parts, const char *proxy,
+                           char *text, char *remedy)
+{
+    const char *advice = "If the daemon runs, check that its port is open and that the proxy "
+                         "can resolve its name";
+
+    switch (trouble) {
+    case TROUBLE_PROXY_FORBIDS:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE, "%s forbids connections to %s, port %u%s",
+                       proxy, parts->host, parts->port,
+                       parts->port != HTTPS_PORT ? ". Most proxies allow only port 443" : "");
+        (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
+                       "man chapterd   (See PROXIES. Ask the proxy's administrator to allow "
+                       "this machine to connect to %s, port %u%s.)",
+                       parts->host, parts->port,
+                       parts->port != HTTPS_PORT ? ", or ask HQ to listen on port 443" : "");
+        return;
+    case TROUBLE_PROXY_SILENT:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "%s does not answer the request for %s, port %u. Nothing answers there, "
+                       "or the proxy is overloaded or is not a proxy",
+                       proxy, parts->host, parts->port);
+        break;
+    case TROUBLE_PROXY_TARGET:
+        (void)snprintf(text, TROUBLE_TEXT_SIZE,
+                       "%s reports that it cannot connect to %s, port %u", proxy, parts->host,
+                       parts->port);
+        break;
+    default: /* TROUBLE_PROXY_CUT */
+        (void)snprintf(
+            text, TROUBLE_TEXT_SIZE,
+            "%s opens a tunnel to %s, port %u, but %s does not answer in it. Another "
+            "program uses that port, or the proxy passes only TLS",
+            proxy, parts->host, parts->port, parts->peer);
+        advice = "If the daemon runs at that address, ask the proxy's administrator to exempt "
+                 "the address from TLS inspection";
+        break;
+    }
+    (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "at %s: chapterctl status   (%s. %s.)",
+                   parts->peer, advice, parts->moved);
+}
+
+static void explain_proxy(enum trouble trouble, const struct trouble_place *place,
+                          const struct parts *parts, char *text, char *remedy)
+{
+    char proxy[96];
+
+    (void)snprintf(proxy, sizeof proxy, "the proxy%s%s", place->at[0] != '\0' ? " " : "",
+                   place->at);
+    if (trouble == TROUBLE_PROXY_NO_NAME || trouble == TROUBLE_PROXY_DOWN ||
+        trouble == TROUBLE_PROXY_INVALID)
+        explain_no_proxy(trouble, place->joining, proxy, text, remedy);
+    else if (trouble >= TROUBLE_PROXY_FORBIDS)
+        explain_tunnel(trouble, parts, proxy, text, remedy);
+    else
+        explain_login(trouble, place->joining, proxy, text, remedy);
+}
+
+/* --- the second port ---------------------------------------------------------------------- */
+
 static const char *brief(enum trouble trouble)
 {
+    if (trouble_is_of_proxy(trouble))
+        return "the proxy gets no answer there";
     switch (trouble) {
     case TROUBLE_CLOSED:
         return "nothing listens there";
@@ -214,11 +368,14 @@ void trouble_explain(enum trouble trouble, const struct trouble_place *place,
     struct parts parts;
 
     out_text[0] = out_remedy[0] = '\0';
-    take_apart(place, &parts);
+    take_apart(trouble, place, &parts);
     if (trouble == TROUBLE_NONE)
         return;
     if (trouble == TROUBLE_ONE_PORT)
         explain_visitor(&parts, out_text, out_remedy);
+    else if (trouble_is_of_proxy(trouble) &&
+             (!place->second || trouble <= TROUBLE_PROXY_FORBIDS))
+        explain_proxy(trouble, place, &parts, out_text, out_remedy);
     else if (place->second)
         explain_second(trouble, &parts, out_text, out_remedy);
     else if (trouble == TROUBLE_NO_NAME || trouble == TROUBLE_NAME_SILENT)

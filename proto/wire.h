@@ -51,12 +51,13 @@ struct wire_list {
  * to true.  Either side sends another if their version vectors seem to differ.  capabilities is
  * a bit set in which unknown bits are ignored.  Its upper 32 bits are the sender's software
  * version. */
-#define WIRE_ONE_PORT 1u  /* the sender cannot subscribe to the receiver */
-#define WIRE_TRIES 2u     /* the sender answers reachability probes (WIRE_TRIAL) */
-#define WIRE_DAYS 16u     /* the sender supports count dates */
-#define WIRE_VOUCHES 32u  /* HQ sends heartbeats only while no count date is due */
-#define WIRE_UNPACKS 256u /* the sender accepts compressed changes */
-#define WIRE_HINTS 512u   /* the sender sends hints and relies on them */
+#define WIRE_ONE_PORT 1u         /* the sender cannot subscribe to the receiver */
+#define WIRE_TRIES 2u            /* the sender answers reachability probes (WIRE_TRIAL) */
+#define WIRE_DAYS 16u            /* the sender supports count dates */
+#define WIRE_VOUCHES 32u         /* HQ sends heartbeats only while no count date is due */
+#define WIRE_ONE_PORT_MEANT 128u /* with WIRE_ONE_PORT: that is no fault */
+#define WIRE_UNPACKS 256u        /* the sender accepts compressed changes */
+#define WIRE_HINTS 512u          /* the sender sends hints and relies on them */
 /* The remaining bits state the sender's clock (R18.8). */
 #define WIRE_CLOCK_SHIFT 10
 #define WIRE_CLOCK_MAX (UINT32_MAX >> WIRE_CLOCK_SHIFT)

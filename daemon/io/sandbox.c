@@ -149,6 +149,8 @@ static bool limit_files(const struct sandbox_places *places)
      * one. */
     if (snprintf(config, sizeof config, "%s", places->config) < (int)sizeof config)
         allow(&ruleset, dirname(config), LANDLOCK_ACCESS_FS_READ_FILE);
+    if (places->proxy_credentials != NULL)
+        allow_target(&ruleset, places->proxy_credentials);
     return syscall(SYS_landlock_restrict_self, ruleset.fd, 0) == 0;
 }
 

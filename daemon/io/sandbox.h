@@ -15,6 +15,7 @@ struct sandbox_places {
     /* The directory in which backups may be written. If it is an empty string, they may be
      * written anywhere except in system directories such as /etc and /usr. */
     const char *backup_dir;
+    const char *proxy_credentials; /* a file that stays readable; "" or NULL if none */
 };
 struct sandbox {
     bool system_calls; /* seccomp is active */

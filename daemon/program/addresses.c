@@ -110,7 +110,9 @@ bool addresses_can_listen(const struct membership *membership)
         return true;
     command_error("--listen %s: %s", membership->listen,
                   status == ADDRESS_IN_USE ? "that port or the next one is already in use"
-                                           : "this machine cannot listen on that address");
+                  : status == DENIED
+                      ? "only root and the system service can listen on a port below 1024"
+                      : "this machine cannot listen on that address");
     command_remedy("give --listen one of this machine's addresses and a free port");
     return false;
 }

@@ -18,7 +18,8 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
     X("init", init, "--hq --dir DIR [--name NAME] [--listen HOST:PORT] [--advertise HOST]",    \
       "create a federation and its headquarters (HQ); print the fingerprint and recovery key") \
     X("join", join,                                                                            \
-      "[TOKEN|-] --dir DIR [--listen HOST:PORT [--advertise HOST] | --dial-only]",             \
+      "[TOKEN|-] --dir DIR [--listen HOST:PORT [--advertise HOST] | --dial-only] "             \
+      "[--proxy URL|none] [--proxy-credentials FILE]",                                         \
       "enroll this chapter in a federation, using the invitation token from HQ")               \
     X("restore", restore, "FILE --dir DIR", "restore a node's directory from a backup")        \
     X("recover", recover, "--dir DIR",                                                         \

@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.c - Read the configuration file, and implement `chapterd check-config`.
+/* config.c - Read and change the configuration file, and implement `chapterd check-config`.
  *
  * The syntax is checked first, because zconfig silently truncates or skips bad lines. */
 #include "daemon/program/config.h"
 
 #include "daemon/io/file.h"
 #include "daemon/program/command.h"
+#include "daemon/program/proxy_settings.h"
 
 #include <czmq.h>
 #include <errno.h>
@@ -50,14 +51,18 @@ static enum status read_file(const char *path, char **out_bytes, size_t *out_siz
     return OK;
 }
 
+static bool line_sets(const char *line, const char *name)
+{
+    return strncmp(line, name, strlen(name)) == 0 && strchr(" =", line[strlen(name)]) != NULL;
+}
+
 /* Find the line number of a setting in a file whose syntax has been checked. */
 static size_t line_of(const char *file, const char *name)
 {
-    const size_t name_size = strlen(name);
     size_t line = 1;
 
     for (const char *at = file; at != NULL; line++) {
-        if (strncmp(at, name, name_size) == 0 && strchr(" =", at[name_size]) != NULL)
+        if (line_sets(at, name))
             return line;
         at = strchr(at, '\n');
         at = at != NULL ? at + 1 : NULL;
@@ -179,6 +184,63 @@ enum status config_read(const char *path, struct settings *out_settings,
     return file != NULL ? parse(file, size, out_settings, out_wrong) : status;
 }
 
+static void print_changed(FILE *stream, const char *file, const struct config_change *changes,
+                          size_t count)
+{
+    while (*file != '\0') {
+        const size_t size = strcspn(file, "\n");
+        bool kept = true;
+
+        for (size_t i = 0; i < count; i++)
+            kept = kept && !line_sets(file, changes[i].name);
+        if (kept)
+            fprintf(stream, "%.*s\n", (int)size, file);
+        file += size + (file[size] == '\n');
+    }
+    for (size_t i = 0; i < count; i++)
+        if (changes[i].value[0] != '\0')
+            fprintf(stream, "%s = \"%s\"\n", changes[i].name, changes[i].value);
+}
+
+enum status config_change(const char *path, int fd, const struct config_change *changes,
+                          size_t count)
+{
+    CLEANUP(free_bytes) char *file = NULL;
+    CLEANUP(free_bytes) char *changed = NULL;
+    size_t size = 0;
+    enum status status = read_file(path, &file, &size);
+    FILE *stream;
+
+    if (status != OK && status != NOT_FOUND)
+        return status;
+    if (file != NULL && (size > SETTINGS_SIZE_MAX || strlen(file) != size))
+        return INVALID; /* rewriting the file would lose a part of it */
+    if ((stream = open_memstream(&changed, &size)) == NULL)
+        return NO_MEMORY;
+    print_changed(stream, file != NULL ? file : "", changes, count);
+    if (fclose(stream) != 0)
+        return NO_MEMORY;
+    if (fd < 0)
+        return file_write_safely(path, 0600, slice_of(changed, size));
+    if ((status = file_write_all(fd, slice_of(changed, size))) != OK)
+        return status;
+    return ftruncate(fd, (off_t)size) == 0 && fsync(fd) == 0 ? OK : status_of_errno(errno);
+}
+
+static bool check_credentials(const struct settings *settings, const char *dir)
+{
+    struct proxy_config proxy;
+    const char *wrong;
+
+    proxy_settings_config(settings, dir, &proxy);
+    if ((wrong = proxy_settings_check(&proxy)) == NULL)
+        return true;
+    command_error("the proxy's credentials in %s cannot be used: %s", proxy.credentials_file,
+                  wrong);
+    command_remedy(PROXY_CREDENTIALS_REMEDY);
+    return false;
+}
+
 int command_check_config(int argc, char **argv)
 {
     const char *dir_given = NULL;
@@ -221,6 +283,10 @@ int command_check_config(int argc, char **argv)
             "check that the file exists and that you have permission to read it (ls -l)");
         return COMMAND_FAILED;
     }
+    if (settings.proxy_credentials_text[0] != '\0' &&
+        ((dir = command_directory(dir_given, dir_buffer)) == NULL ||
+         !check_credentials(&settings, dir)))
+        return COMMAND_FAILED;
     settings_print(stdout, &settings);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

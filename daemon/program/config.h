@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* config.h - Parse the configuration file into settings.
+/* config.h - Parse the configuration file into settings, and change settings in it.
  *
  * reload.c calls this module when the daemon starts and whenever it rereads or checks its
  * settings.  `chapterd check-config` uses it too. */
@@ -15,5 +15,14 @@ enum status config_read(const char *path, struct settings *out_settings,
 /* Do the same as config_read() for configuration text in memory. */
 enum status config_check(struct slice text, struct settings *out_settings,
                          struct settings_wrong *out_wrong) MUST_CHECK;
+
+struct config_change {
+    const char *name;
+    const char *value; /* "" removes the setting; it contains no double quote */
+};
+/* Change settings in the file, which need not exist, and keep its other lines.  If `fd` is not
+ * -1, write through that descriptor, which a user with more rights has opened. */
+enum status config_change(const char *path, int fd, const struct config_change *changes,
+                          size_t count) MUST_CHECK;
 
 #endif

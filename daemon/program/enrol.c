@@ -7,10 +7,13 @@
 
 #include "daemon/io/clock.h"
 #include "daemon/io/identity.h"
+#include "daemon/io/proxy/handshake.h"
 #include "daemon/io/transport.h"
+#include "daemon/io/transport/proxy.h"
 #include "daemon/io/transport/reach.h"
 #include "daemon/program/command.h"
 #include "proto/token.h"
+#include "proto/trouble.h"
 
 #include <sodium.h>
 #include <string.h>
@@ -38,8 +41,14 @@ static enum trouble look(const char *text, bool second, char out_at[NUMERIC_SIZE
 
     if (address_parse(text, host, sizeof host, &port) == OK &&
         (reach = reach_ask_within(host, (uint16_t)(port + second), 0, CONNECT_MS)) != NULL) {
-        (void)reach_wait(reach, LOOK_MS, &answer);
+        const bool proxied = proxy_for(host) != NULL;
+
+        (void)reach_wait(reach, LOOK_MS + (proxied ? PROXY_ANSWER_MS : 0), &answer);
         reach_forget(&reach);
+        if (proxied) {
+            answer.trouble = proxy_trouble(answer.trouble);
+            proxy_name(answer.address, sizeof answer.address);
+        }
     }
     memcpy(out_at, answer.address, sizeof answer.address);
     return answer.trouble;
@@ -118,8 +127,11 @@ static bool on_message(struct talk *talk, const struct transport_message *messag
         talk->report->outcome = OUTCOME_DENIED;
         return true;
     case TRANSPORT_TROUBLE:
-        if (message->port == PORT_ROUTER)
-            talk->report->trouble = message->trouble;
+        if (message->port != PORT_ROUTER)
+            return false;
+        talk->report->trouble = message->trouble;
+        if (message->from != NULL)
+            (void)slice_copy_text(slice_of_text(message->from), talk->report->at, NUMERIC_SIZE);
         return false;
     case TRANSPORT_PEER:
         if (wire_read_enrolled(message->data, &answer) != OK)
@@ -221,7 +233,7 @@ static enum status ask_at(const struct token *token, size_t index,
         report->outcome = OUTCOME_SILENT;
     } else if (is_line_slow(&talk)) {
         report->outcome = OUTCOME_UNREACHABLE;
-        report->trouble = TROUBLE_SILENT;
+        report->trouble = proxy_for(host) != NULL ? TROUBLE_PROXY_DOWN : TROUBLE_SILENT;
     }
     return status;
 }
@@ -260,7 +272,9 @@ static void ask(const struct token *token, const struct identity *identity,
             best = report;
     }
     if (best.outcome == OUTCOME_ANSWERED)
-        best.trouble = look(token->address[best.address], true, best.at);
+        best.trouble = trouble_second_is_expected(TROUBLE_SILENT, token->address[best.address])
+                           ? TROUBLE_NONE /* do not wait for a port that need not answer */
+                           : look(token->address[best.address], true, best.at);
     sodium_memzero(bytes, sizeof bytes);
     *out_report = best;
 }

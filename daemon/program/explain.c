@@ -147,7 +147,7 @@ static void explain_denied(const char *dir, const char *quoted, const char *list
                "ask HQ for new keys.",
                quoted);
     } else if (privileged(listen)) {
-        say(explanation, "only root can listen on %s", listen);
+        say(explanation, "only root and the system service can listen on %s", listen);
         advise(explanation,
                "choose a port above 1023 in chapterd.conf, for example listen = *:7440");
     } else {

@@ -11,6 +11,7 @@
 #include "daemon/program/command.h"
 #include "daemon/program/enrol.h"
 #include "daemon/program/explain.h"
+#include "daemon/program/join_proxy.h"
 #include "daemon/program/membership.h"
 #include "daemon/program/pending.h"
 #include "daemon/program/service.h"
@@ -28,14 +29,15 @@
 
 struct join {
     const char *dir;
-    bool service;                 /* system service: suggested commands omit --dir */
-    const char *argument;         /* the token or "-", if given */
-    char quoted[QUOTED_SIZE];     /* `dir`, quoted for a shell */
-    char place[QUOTED_SIZE + 8];  /* --dir, for suggested commands */
-    char where[3 * ADDRESS_SIZE]; /* --listen and --advertise, for suggested commands */
+    bool service;                /* system service: suggested commands omit --dir */
+    const char *argument;        /* the token or "-", if given */
+    char quoted[QUOTED_SIZE];    /* `dir`, quoted for a shell */
+    char place[QUOTED_SIZE + 8]; /* --dir, for suggested commands */
+    char where[QUOTED_SIZE];     /* the network options, for suggested commands */
     char text[TOKEN_SIZE_MAX];
     struct token token;
     struct membership membership; /* stored once HQ has agreed */
+    struct join_proxy proxy;
     int lock;
 };
 
@@ -156,6 +158,7 @@ static void explain_unreachable(const struct join *join, const struct enrol_repo
     }
     command_remedy("%s", remedy);
     command_remedy("then run the same command again");
+    join_proxy_advise(&join->proxy, report->trouble);
 }
 
 /* Explain HQ's answer that it is full (R16.6). */
@@ -230,7 +233,7 @@ static void explain_outcome(const struct join *join, const struct identity *iden
         explain_unreachable(join, report);
         break;
     case OUTCOME_NOT_HQ:
-        if (report->trouble == TROUBLE_MUTE) {
+        if (report->trouble == TROUBLE_MUTE || trouble_is_of_proxy(report->trouble)) {
             explain_trouble(join, report, text, remedy);
             command_error("%s", text);
             command_remedy("%s", remedy);
@@ -287,6 +290,9 @@ static int joined_already(const struct join *join, const struct membership *pres
         strcmp(present->code, join->token.code) == 0) {
         command_print("%s has already joined as %s. Nothing was changed.", join->dir,
                       present->code);
+        if (join->proxy.option != NULL || join->proxy.credentials_option != NULL)
+            command_print("To change the proxy, edit %s and restart the daemon.",
+                          join->proxy.file);
         if (!join->service)
             command_print("Next: chapterd run --dir %s", join->quoted);
         pending_remove(join->dir);
@@ -370,7 +376,8 @@ static void warn_of_second_port(const struct join *join, const struct enrol_repo
     char text[TROUBLE_TEXT_SIZE];
     char remedy[TROUBLE_TEXT_SIZE];
 
-    if (report->trouble == TROUBLE_NONE)
+    if (report->trouble == TROUBLE_NONE ||
+        trouble_second_is_expected(report->trouble, join->token.address[report->address]))
         return;
     explain_trouble(join, report, text, remedy);
     command_note("%s", text);
@@ -395,6 +402,8 @@ static int ask(struct join *join)
         explain_outcome(join, &identity, &report);
         return COMMAND_FAILED;
     }
+    if (!join_proxy_save(&join->proxy))
+        return COMMAND_FAILED;
     fill_membership(join, &report.answer);
     memcpy(join->membership.hq_address, join->token.address[report.address], ADDRESS_SIZE);
     if ((status = membership_store(join->dir, &join->membership)) != OK) {
@@ -407,8 +416,9 @@ static int ask(struct join *join)
     return report_joined(join);
 }
 
-static int run(struct join *join)
+static int run(void *context)
 {
+    struct join *join = context;
     static struct membership present;
     struct enrol_report report;
     char expired[32];
@@ -451,18 +461,11 @@ static void remember_where(struct join *join, const char *listen, const char *ad
                        words_quote(quoted, sizeof quoted, advertise));
 }
 
-static int get_and_run(void *context)
-{
-    struct join *join = context;
-
-    return get_token(join) ? run(join) : COMMAND_USAGE;
-}
-
 static int put_in_service(struct join *join)
 {
     int code;
 
-    if ((code = service_work(join->dir, get_and_run, join)) != COMMAND_OK ||
+    if ((code = service_work(join->dir, run, join)) != COMMAND_OK ||
         (code = service_start(join->dir)) != COMMAND_OK ||
         (code = service_catch_up(join->dir)) != COMMAND_OK)
         return code;
@@ -474,9 +477,20 @@ static int put_in_service(struct join *join)
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
+static int prepare_and_run(struct join *join)
+{
+    if (!get_token(join))
+        return COMMAND_USAGE;
+    join->proxy.dir = join->dir;
+    if (!join_proxy_choose(&join->proxy, &join->token))
+        return COMMAND_FAILED;
+    join_proxy_repeat(&join->proxy, join->where, sizeof join->where);
+    return join->service ? put_in_service(join) : run(join);
+}
+
 int command_join(int argc, char **argv)
 {
-    static struct join join = { .lock = -1 };
+    static struct join join = { .lock = -1, .proxy.system_fd = -1 };
     const char *dir = NULL;
     const char *listen = NULL;
     const char *advertise = NULL;
@@ -486,6 +500,8 @@ int command_join(int argc, char **argv)
         { "--listen", &listen, NULL },
         { "--advertise", &advertise, NULL },
         { "--dial-only", NULL, &dial_only },
+        { "--proxy", &join.proxy.option, NULL },
+        { "--proxy-credentials", &join.proxy.credentials_option, NULL },
     };
     const struct command_line line = { options, sizeof options / sizeof options[0],
                                        &join.argument };
@@ -508,7 +524,8 @@ int command_join(int argc, char **argv)
     join.service = service_is_meant(dir);
     if (!join.service)
         (void)snprintf(join.place, sizeof join.place, " --dir %s", join.quoted);
-    code = join.service ? put_in_service(&join) : get_and_run(&join);
+    code = prepare_and_run(&join);
+    join_proxy_done(&join.proxy);
     directory_unlock(&join.lock);
     sodium_memzero(join.text, sizeof join.text);
     sodium_memzero(&join.token, sizeof join.token);

@@ -12,6 +12,7 @@
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
 #include "daemon/program/membership.h"
+#include "daemon/program/proxy_settings.h"
 #include "daemon/program/reload.h"
 #include "daemon/program/service.h"
 #include "daemon/turn/backup.h"
@@ -88,6 +89,7 @@ struct run {
     struct settings_source source;
     struct settings settings; /* currently in effect */
     struct sandbox sandbox;   /* currently in effect */
+    struct proxy_config proxy;
 };
 
 static struct run the_run;
@@ -214,7 +216,8 @@ static int turn_until_stopped(struct run *run, struct node *node)
 static void enter_sandbox(struct run *run)
 {
     const struct sandbox_places places = { run->dir, run->source.file,
-                                           run->settings.backup_dir_text };
+                                           run->settings.backup_dir_text,
+                                           run->proxy.credentials_file };
 
     if (run->settings.sandbox)
         sandbox_enter(&places, &run->sandbox);
@@ -225,6 +228,20 @@ static void enter_sandbox(struct run *run)
                   "Linux 5.19 or newer with the Landlock security module enabled, and a "
                   "chapterd built with libseccomp\"",
                   sandbox_text(&run->sandbox));
+}
+
+/* A node whose credentials are unusable still starts, because it can work offline. */
+static void use_proxy(const struct run *run)
+{
+    const char *wrong = proxy_settings_check(&run->proxy);
+
+    proxy_use(&run->proxy);
+    if (run->settings.proxy_text[0] != '\0')
+        log_event(LOG_NOTICE, "event=proxy_used proxy=%s", run->settings.proxy_text);
+    if (wrong != NULL)
+        log_event(LOG_WARNING,
+                  "event=proxy_credentials_unusable file=\"%s\" error=\"%s\" remedy=\"%s\"",
+                  run->proxy.credentials_file, wrong, PROXY_CREDENTIALS_REMEDY);
 }
 
 /* Log the damage and exit.  The next start checks the whole store and reports it again. */
@@ -326,7 +343,9 @@ int command_run(int argc, char **argv)
     command_harden(the_run.settings.core_dumps);
     command_allow_files();
     notify_open();
+    proxy_settings_config(&the_run.settings, the_run.dir, &the_run.proxy);
     enter_sandbox(&the_run);
+    use_proxy(&the_run);
     if (!catch_stop())
         return refuse_signals();
     return run_node(&the_run);

@@ -14,6 +14,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <grp.h>
+#include <linux/capability.h>
 #include <pwd.h>
 #include <signal.h>
 #include <spawn.h>
@@ -23,6 +24,7 @@
 #include <sys/prctl.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -162,10 +164,26 @@ static bool make_directory(const char *dir, const struct passwd *user)
     return false;
 }
 
+/* Give up root's capabilities, except the one that the unit grants: to listen on a port below
+ * 1024.  A container may withhold that one, too. */
+static bool keep_low_ports(void)
+{
+    struct __user_cap_header_struct header = { .version = _LINUX_CAPABILITY_VERSION_3 };
+    struct __user_cap_data_struct rights[_LINUX_CAPABILITY_U32S_3] = { 0 };
+
+    rights[0].effective = rights[0].permitted = CAP_TO_MASK(CAP_NET_BIND_SERVICE);
+    if (syscall(SYS_capset, &header, rights) == 0)
+        return true;
+    memset(rights, 0, sizeof rights);
+    return syscall(SYS_capset, &header, rights) == 0;
+}
+
 static int become(const struct passwd *user)
 {
+    const bool keeps = prctl(PR_SET_KEEPCAPS, 1L, 0L, 0L, 0L) == 0;
+
     if (initgroups(user->pw_name, user->pw_gid) == 0 && setgid(user->pw_gid) == 0 &&
-        setuid(user->pw_uid) == 0)
+        setuid(user->pw_uid) == 0 && (!keeps || keep_low_ports()))
         return COMMAND_OK;
     command_error("cannot switch to the user %s: %s", user->pw_name, strerror(errno));
     command_remedy(

@@ -3,6 +3,7 @@
  *
  * Only config.c uses zconfig, so this file can be tested on its own. */
 #include "daemon/program/settings.h"
+#include "daemon/io/proxy/bypass.h"
 #include "daemon/turn/log.h"
 #include "proto/size.h"
 #include "proto/token.h"
@@ -150,6 +151,39 @@ static const char *parse_path(struct settings *settings, const char *value)
                : "an absolute path that contains no double quote";
 }
 
+static const char *parse_proxy(struct settings *settings, const char *value)
+{
+    struct proxy_credentials none;
+
+    if (strchr(value, '@') != NULL)
+        return "the address alone, and put USER:PASSWORD in a file that proxy_credentials "
+               "names";
+    if (value[0] == '\0' || (strcmp(value, "none") != 0 &&
+                             proxy_address_parse(value, &settings->proxy, &none) == NULL))
+        return NULL;
+    return "http://HOST:PORT or socks5://HOST:PORT (https:// is not supported), or leave it "
+           "empty";
+}
+
+static const char *parse_credentials(struct settings *settings, const char *value)
+{
+    (void)settings;
+    return strpbrk(value, ":\"") == NULL ? NULL
+                                         : "the path of a file that contains USER:PASSWORD "
+                                           "(the path must contain no colon "
+                                           "or double quote)";
+}
+
+static const char *parse_bypass(struct settings *settings, const char *value)
+{
+    (void)settings;
+    return strcmp(value, "*") == 0 ||
+                   value[strspn(value, PROXY_BYPASS_CHARACTERS PROXY_BYPASS_SEPARATORS)] == '\0'
+               ? NULL
+               : "hosts, domains and networks without wildcards, such as "
+                 "example.org,10.0.0.0/8";
+}
+
 /* --- settings ----------------------------------------------------------------------------- */
 
 static enum status wrong(struct settings_error *out_error, size_t line, const char *text,
@@ -235,8 +269,13 @@ enum status settings_set(struct settings *settings, const char *name, const char
         if ((expected = apply(settings, &table[i], value)) == NULL)
             return OK;
         out_error->line = 0;
-        (void)snprintf(out_error->text, sizeof out_error->text, "%s cannot be \"%.64s\"", name,
-                       value);
+        /* Do not repeat a value that may contain a password. */
+        if (table[i].parse == parse_proxy || table[i].parse == parse_credentials)
+            (void)snprintf(out_error->text, sizeof out_error->text, "%s has an invalid value",
+                           name);
+        else
+            (void)snprintf(out_error->text, sizeof out_error->text, "%s cannot be \"%.64s\"",
+                           name, value);
         (void)snprintf(out_error->remedy, sizeof out_error->remedy, "set %s to %s", name,
                        expected);
         return INVALID;

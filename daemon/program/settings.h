@@ -10,6 +10,7 @@
 #include <stdio.h>
 
 #include "chapterd/limits.h"
+#include "daemon/io/proxy/address.h"
 #include "daemon/turn/config.h"
 #include "daemon/turn/log.h"
 #include "proto/mp.h"
@@ -42,7 +43,13 @@
     X(lapse_after_days, grace, "", NOW,                                                        \
       "Lapse members this many days after expiry, however many. Empty means ask if many.")     \
     X(backup_dir, path, "", RESTART,                                                           \
-      "Allow backups only in this directory. Empty means anywhere but system directories.")
+      "Allow backups only in this directory. Empty means anywhere but system directories.")    \
+    X(proxy, proxy, "", RESTART,                                                               \
+      "Connect through http://HOST:PORT or socks5://HOST:PORT. Empty means directly.")         \
+    X(proxy_credentials, credentials, "", RESTART,                                             \
+      "Log in to the proxy with the line USER:PASSWORD from this file.")                       \
+    X(no_proxy, bypass, "", RESTART,                                                           \
+      "Connect directly to these hosts, domains and networks, separated by commas.")
 
 /* Holds the text of every setting as written, and the parsed values of those that are not
  * text. */
@@ -54,6 +61,7 @@ struct settings {
     unsigned history_days;
     enum log_form log_format;
     enum log_level log_level;
+    struct proxy_address proxy;
     bool redo_log;
     bool core_dumps;
     bool sandbox;

@@ -8,6 +8,7 @@
 #include "daemon/sync/dial.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/peer_limits.h"
+#include "daemon/sync/ports.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
@@ -85,6 +86,12 @@ static void log_trouble(const struct node *node, const struct link *link,
     char text[TROUBLE_TEXT_SIZE];
     char remedy[TROUBLE_TEXT_SIZE];
 
+    if (ports_trouble_is_expected(link, port, links_is_to_hq(node, link))) {
+        log_event(LOG_NOTICE, "event=%s peer=%s address=%s trouble=%s",
+                  place.second ? "one_port_used" : "link_not_allowed", place.peer,
+                  link->address, trouble_word(trouble->kind));
+        return;
+    }
     trouble_explain(trouble->kind, &place, text, remedy);
     log_event(LOG_WARNING, "event=%s peer=%s address=%s trouble=%s error=\"%s\" remedy=\"%s\"",
               place.second ? "one_port_alone" : "unreachable", place.peer, link->address,
@@ -173,8 +180,7 @@ static void send_hello(struct node *node, struct link *link, bool reply)
 
     memcpy(hello.federation, node->self->federation, HASH_SIZE);
     memcpy(hello.code, node->self->code, CODE_SIZE);
-    if (link->dialled && link->trouble[PORT_XPUB].kind != TROUBLE_NONE)
-        hello.capabilities |= WIRE_ONE_PORT;
+    hello.capabilities |= ports_capabilities(link);
     if (link->vouched)
         link->doubt_known_ms = turn_now(node) + DOUBT_AHEAD_MS;
     link->vouched = day_start_vouches(node);
@@ -375,28 +381,6 @@ static void take_entries(struct node *node, const struct link *link, struct wire
     show_its_own_head(node, link, index, &entry);
 }
 
-/* R10.6 */
-static void note_ports(const struct node *node, struct link *link, bool one_port)
-{
-    const char *code = node->feeds->peers[link->peer]->code;
-    char host[ADDRESS_SIZE];
-    uint16_t port;
-
-    if (link->dialled || link->one_port == one_port)
-        return;
-    link->one_port = one_port;
-    if (!one_port) {
-        log_event(LOG_NOTICE, "event=both_ports_reached peer=%s", code);
-        return;
-    }
-    if (address_parse(node->self->listen, host, sizeof host, &port) == OK)
-        log_event(LOG_WARNING,
-                  "event=one_port_reached peer=%s port=%u missing=%u remedy=\"open port %u in "
-                  "the same way as port %u, both in this machine's firewall and in the "
-                  "router's port forwarding\"",
-                  code, port, port + 1u, port + 1u, port);
-}
-
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first)
 {
     struct wire_hello hello;
@@ -408,7 +392,7 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
     link->greeted = true;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
     link->hints = (hello.capabilities & WIRE_HINTS) != 0;
-    note_ports(node, link, (hello.capabilities & WIRE_ONE_PORT) != 0);
+    ports_on_hello(node, link, hello.capabilities);
     node->links->contacts[link->peer].software = hello.software;
     node->links->contacts[link->peer].tries = (hello.capabilities & WIRE_TRIES) != 0;
     node->links->contacts[link->peer].knows_days = (hello.capabilities & WIRE_DAYS) != 0;

@@ -7,6 +7,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/trouble.h"
 
 #include <string.h>
 
@@ -116,7 +117,10 @@ void reach_probe_turn(struct node *node)
     if (!is_over(node, link))
         return;
     probe->runs = false;
-    if (link->up) {
+    if (trouble_is_of_proxy(link->trouble[link->up ? PORT_XPUB : PORT_ROUTER].kind)) {
+        /* A failure behind a proxy says nothing about the requester's ports. */
+        answer(node, probe->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
+    } else if (link->up) {
         answer(node, probe->asker, REACHED, reached_of(link->trouble[PORT_XPUB].kind));
     } else {
         const enum trouble trouble = link->trouble[PORT_ROUTER].kind;

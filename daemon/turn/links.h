@@ -53,9 +53,10 @@ struct link {
     bool vouched;               /* HQ: its last hello here vouched for its clock */
     int64_t doubt_known_ms;     /* HQ: by then the peer knows that HQ no longer vouches */
     bool probe;                 /* dialled only to test whether a node is reachable */
-    bool one_port; /* the peer cannot subscribe, so published messages are sent here */
-    bool unpacks;  /* the peer's hello says that it accepts compressed changes */
-    bool hints;    /* both ends send hints */
+    bool one_port;       /* the peer cannot subscribe, so published messages are sent here */
+    bool one_port_meant; /* that is intended (sync/ports.h) */
+    bool unpacks;        /* the peer's hello says that it accepts compressed changes */
+    bool hints;          /* both ends send hints */
     enum link_topics topics;
     struct link_trouble trouble[2]; /* for a dialled link; indexed by enum transport_port */
     struct link_push push;

@@ -201,7 +201,18 @@
     X(MUTE, "mute", "the host accepts the connection but sends nothing")                       \
     X(OTHER_KEY, "other-key", "the program at the address does not have the node's key")       \
     X(REFUSED, "refused", "the node answers but refuses this node's key")                      \
-    X(ONE_PORT, "one-port", "the node can reach only the first port of this node")
+    X(ONE_PORT, "one-port", "the node can reach only the first port of this node")             \
+    X(PROXY_FILE, "proxy-file", "the file with the proxy's credentials cannot be used")        \
+    X(PROXY_NO_NAME, "proxy-no-name", "the proxy's host name cannot be resolved")              \
+    X(PROXY_DOWN, "proxy-down", "the proxy does not accept connections")                       \
+    X(PROXY_INVALID, "proxy-invalid", "the program there is not a proxy of that kind")         \
+    X(PROXY_METHOD, "proxy-method", "the proxy requires an unsupported way to log in")         \
+    X(PROXY_LOGIN, "proxy-login", "the proxy requires a user name and password")               \
+    X(PROXY_PASSWORD, "proxy-password", "the proxy rejects the user name or password")         \
+    X(PROXY_FORBIDS, "proxy-forbids", "the proxy forbids connections to that host or port")    \
+    X(PROXY_SILENT, "proxy-silent", "the proxy does not answer the request for a tunnel")      \
+    X(PROXY_TARGET, "proxy-target", "the proxy cannot connect to the node")                    \
+    X(PROXY_CUT, "proxy-cut", "the proxy opens a tunnel, but the node does not answer in it")
 
 #define TROUBLE_ENUM(name, word, meaning) TROUBLE_##name,
 enum trouble { TROUBLE_TABLE(TROUBLE_ENUM) TROUBLE_COUNT };

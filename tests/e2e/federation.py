@@ -39,6 +39,11 @@ SIGNS_OF_DEFECTS = ("bug: ", "Assertion", "Sanitizer", "runtime error", "event=f
                     "event=diverged", "event=copy_damaged", "event=recovering",
                     "event=turn_failed", "event=store_damaged", "event=failed", "event=token_used_twice")
 
+# No test may use this machine's proxy.  The golden tests, the demo and the benchmarks import this
+# module too.
+for variable in [name for name in os.environ if name.lower().endswith("_proxy")]:
+    del os.environ[variable]
+
 # Who runs tests in the background of a shell has them ignore Ctrl-C, and all that they start.
 signal.signal(signal.SIGINT, signal.default_int_handler)
 

@@ -10,6 +10,7 @@ import subprocess
 import tempfile
 
 from federation import BIN, SLOW, Failed, check, die_with_parent, free_port_pair, main
+from forward_proxy import ForwardProxy
 from skips import skip_all
 
 USER = 4242
@@ -20,7 +21,7 @@ case "$*" in
 "--quiet enable --now chapterd.service")
     mkdir -p /run/chapterd
     ln -sfn /var/lib/chapterd/control.sock /run/chapterd/control.sock
-    setpriv --reuid {user} --regid {user} --clear-groups \\
+    setpriv --reuid {user} --regid {user} --clear-groups --inh-caps {caps} --ambient-caps {caps} \\
         {dir}/bin/chapterd run --dir /var/lib/chapterd >>{dir}/log 2>&1 </dev/null &
     echo $! >{dir}/pid ;;
 *) exit 1 ;;
@@ -38,6 +39,16 @@ echo "$pid"
 while sleep 1; do :; done
 """
 NAMESPACES = ["unshare", "--mount", "--pid", "--fork", "--kill-child"]
+
+
+def unit_capabilities():
+    """The capabilities that the unit grants, in the notation of setpriv."""
+    unit = os.path.join(os.path.dirname(__file__), "..", "..", "daemon", "chapterd.service.in")
+    with open(unit) as file:
+        settings = dict(line.strip().split("=", 1) for line in file if "Capabilit" in line)
+    granted = set(settings["AmbientCapabilities"].split()) & set(
+        settings["CapabilityBoundingSet"].split())
+    return ",".join(["-all", *("+" + name[len("CAP_"):].lower() for name in granted)])
 
 
 class Machine:
@@ -60,7 +71,8 @@ class Machine:
         self.write("etc/group", "root:x:0:\nchapterd:x:%d:\n" % USER)
         for name in ("chapterd", "chapterctl"):  # the checkout may lie in somebody's home
             shutil.copy(os.path.join(BIN, name), self.path("bin"))
-        self.write("bin/systemctl", SYSTEMCTL.format(dir=self.dir, state=self.state, user=USER))
+        self.write("bin/systemctl", SYSTEMCTL.format(dir=self.dir, state=self.state, user=USER,
+                                                     caps=unit_capabilities()))
         os.chmod(self.path("bin/systemctl"), 0o755)
         self.first = subprocess.Popen([*NAMESPACES, "sh", "-c", FIRST.format(dir=self.dir)],
                                       stdout=subprocess.PIPE, text=True,
@@ -149,6 +161,34 @@ def test_one_command_each():
         check("has already joined" in out and "in sync after" in out, out + err)
 
 
+def test_proxy_and_credentials_reach_the_service():
+    """Only root can read the given file and change the settings in /etc."""
+    with Machine() as hq, Machine() as chapter:
+        hq.found()
+        token = hq.invite("fr")
+        listen = json.loads(hq.run("chapterctl", "--json", "config", "show")[0])["listen"]
+        port = int(listen.split(":")[1])
+        chapter.write("etc/chapterd/chapterd.conf", "# Ours\nhistory_days = 99\n")
+        chapter.write("login", "ana:secret\n")
+        os.chmod(chapter.path("login"), 0o600)
+        with ForwardProxy("http", {("127.0.0.1", port): port}, "ana:secret") as proxy:
+            out, err = chapter.run("chapterd", "join", token, "--proxy", proxy.url,
+                                   "--proxy-credentials", chapter.path("login"))
+            check("in sync after" in out and "event=proxy_used" in chapter.read("log"), out + err)
+            check(chapter.read("etc/chapterd/chapterd.conf") ==
+                  '# Ours\nhistory_days = 99\nproxy = "%s"\n' % proxy.url +
+                  'proxy_credentials = "proxy-credentials"\n', "the settings in /etc")
+            check(owners(chapter.path("lib/chapterd")) == {USER}, "files of others")
+
+
+def test_hq_listens_on_port_443():
+    """The port is in a network namespace without a connection to any other."""
+    with Machine() as hq:
+        hq.run("unshare", "--net", "chapterd", "init", "--hq", "--listen", "*:443",
+               "--advertise", "hq.example.invalid")
+        check("listen=*:443" in hq.read("log"), "the service listens")
+
+
 def test_approval_is_waited_for():
     with Machine() as hq, Machine() as chapter:
         hq.found()
@@ -221,5 +261,7 @@ if __name__ == "__main__":
     if os.geteuid() != 0 or subprocess.run([*NAMESPACES, "setpriv", "--clear-groups", "true"],
                                            capture_output=True).returncode != 0:
         skip_all("installing the service needs root, namespaces and setpriv")
-    main(test_one_command_each, test_approval_is_waited_for, test_root_leaves_no_files_of_its_own,
+    main(test_one_command_each, test_proxy_and_credentials_reach_the_service,
+         test_hq_listens_on_port_443,
+         test_approval_is_waited_for, test_root_leaves_no_files_of_its_own,
          test_settings_in_etc, test_without_the_unit_all_is_as_ever)

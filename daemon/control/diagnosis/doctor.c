@@ -191,6 +191,8 @@ static void look_links(struct diagnosis *diagnosis)
     const struct node *node = diagnosis->node;
     size_t dialled = 0;
     size_t names = 0;
+    size_t one_port = 0;
+    size_t forbidden = 0;
     struct finding shut_out = { .cause = CAUSE_NONE };
     size_t ports = cause_own_shut_out(node, &shut_out);
 
@@ -204,6 +206,8 @@ static void look_links(struct diagnosis *diagnosis)
         char remedy[TROUBLE_TEXT_SIZE];
 
         dialled += node->links->list[i].dialled;
+        one_port += trouble.expected && trouble.place.second;
+        forbidden += trouble.expected && !trouble.place.second;
         if (trouble.kind == TROUBLE_NONE || node->links->list[i].probe ||
             (trouble.kind == TROUBLE_REFUSED && shut_out.cause != CAUSE_NONE))
             continue;
@@ -215,7 +219,16 @@ static void look_links(struct diagnosis *diagnosis)
     if (names == 0)
         tell(diagnosis, "names", "", "no problem was found with host names (%zu %s checked)",
              dialled, words_plural(dialled, "address", "addresses"));
-    if (ports == 0)
+    if (one_port != 0)
+        tell(diagnosis, "ports", "",
+             "%zu %s only the first port, as is normal with port 443 or a proxy. Nothing is "
+             "lost.",
+             one_port, words_plural(one_port, "connection uses", "connections use"));
+    if (forbidden != 0)
+        tell(diagnosis, "ports", "",
+             "the proxy forbids %zu direct %s. All data arrives through HQ.", forbidden,
+             words_plural(forbidden, "connection", "connections"));
+    if (ports + one_port + forbidden == 0)
         tell(diagnosis, "ports", "", "no peer has a blocked port");
 }
 
@@ -294,6 +307,11 @@ static void look_from_outside(struct diagnosis *diagnosis)
     peer = node->feeds->peers[probe->asked]->code;
     if (outcome->port[0] != REACHED) {
         tell_unreached(diagnosis, peer, outcome->port[0]);
+    } else if (outcome->port[1] != REACHED &&
+               trouble_second_is_expected(TROUBLE_ONE_PORT, node->self->advertise)) {
+        tell(diagnosis, "outside", "",
+             "%s can reach this node at %s. Port 444 is closed, which is normal.", peer,
+             node->self->advertise);
     } else if (outcome->port[1] != REACHED) {
         const struct trouble_place place = {
             .peer = peer, .address = node->self->advertise, .at = "", .second = true

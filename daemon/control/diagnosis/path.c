@@ -4,6 +4,7 @@
  * A path is either a direct connection to the chapter's node or a connection to a peer that
  * relays the feed. */
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/sync/ports.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
@@ -71,6 +72,21 @@ void path_direct(const struct node *node, const char *code, struct direct_path *
 
 /* --- connection problems ------------------------------------------------------------------ */
 
+/* A link that the proxy forbids is not needed while HQ relays everything. */
+static bool is_expected(const struct node *node, const struct link *link)
+{
+    if (link->one_port)
+        return link->one_port_meant;
+    if (link->up)
+        return ports_trouble_is_expected(link, PORT_XPUB, false);
+    if (link->probe || !ports_trouble_is_expected(link, PORT_ROUTER, false))
+        return false;
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].up && links_is_to_hq(node, &node->links->list[i]))
+            return true;
+    return false;
+}
+
 struct path_trouble path_trouble_of(const struct node *node, const struct link *link)
 {
     struct path_trouble out = { .kind = TROUBLE_NONE };
@@ -85,6 +101,9 @@ struct path_trouble path_trouble_of(const struct node *node, const struct link *
     out.place.at = trouble->at;
     out.place.second = link->up || link->one_port;
     out.since_ms = link->since_ms;
+    out.expected = out.kind != TROUBLE_NONE && is_expected(node, link);
+    if (out.expected)
+        out.kind = TROUBLE_NONE;
     return out;
 }
 

@@ -38,6 +38,7 @@ void path_write(struct mp_writer *writer, const struct node *node, uint32_t feed
 /* A connection problem, with the details for its message.  TROUBLE_NONE means no problem. */
 struct path_trouble {
     enum trouble kind;
+    bool expected; /* a port is unreachable on purpose, so `kind` is TROUBLE_NONE */
     struct trouble_place place;
     int64_t since_ms;
 };

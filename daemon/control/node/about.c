@@ -135,6 +135,9 @@ enum status control_config(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "listen", node->self->listen);
     write_setting(writer, node, "log_format");
     write_setting(writer, node, "log_level");
+    write_setting(writer, node, "no_proxy");
+    write_setting(writer, node, "proxy");
+    write_setting(writer, node, "proxy_credentials");
     write_setting(writer, node, "redo_log");
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
     write_setting(writer, node, "sandbox");

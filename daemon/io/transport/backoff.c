@@ -18,6 +18,7 @@ static const struct {
     [BACKOFF_AWAY] = { 50, 2000, 60000 },
     [BACKOFF_HANDSHAKE] = { 50, 5000, 2 * 60000 },
     [BACKOFF_REFUSED] = { 1000, 30000, 5 * 60000 },
+    [BACKOFF_FORBIDDEN] = { 60000, 10 * 60000, 60 * 60000 },
 };
 
 static int64_t clamp(int64_t value, int64_t low, int64_t high)
@@ -28,13 +29,15 @@ static int64_t clamp(int64_t value, int64_t low, int64_t high)
 int64_t backoff_failed(struct backoff *backoff, enum backoff_cause cause,
                        enum backoff_need need, int64_t now_ms)
 {
-    const int64_t late_ms_max =
-        need == BACKOFF_SECOND_PORT ? SECOND_PORT_PAUSE_MS_MAX : pauses[cause].late_ms_max;
+    const bool by_need = cause != BACKOFF_FORBIDDEN; /* that cause has the longest pauses */
+    const int64_t late_ms_max = by_need && need == BACKOFF_SECOND_PORT
+                                    ? SECOND_PORT_PAUSE_MS_MAX
+                                    : pauses[cause].late_ms_max;
     int64_t limit_ms = SPARE_PAUSE_MS_MAX;
 
     if (backoff->pause_ms == 0)
         backoff->since_ms = now_ms;
-    if (need != BACKOFF_SPARE)
+    if (!by_need || need != BACKOFF_SPARE)
         limit_ms = clamp((now_ms - backoff->since_ms) / OUTAGE_SHARE,
                          pauses[cause].early_ms_max, late_ms_max);
     backoff->pause_ms = clamp(2 * backoff->pause_ms, pauses[cause].first_ms, limit_ms);

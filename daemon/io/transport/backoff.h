@@ -15,7 +15,8 @@ enum backoff_cause {
     BACKOFF_OFFLINE,   /* this machine has no route */
     BACKOFF_AWAY,      /* no TCP connection */
     BACKOFF_HANDSHAKE, /* a failed handshake or a lost connection */
-    BACKOFF_REFUSED    /* the peer rejected this node's key */
+    BACKOFF_REFUSED,   /* the peer rejected this node's key */
+    BACKOFF_FORBIDDEN  /* a proxy's rules forbid the connection, probably for good */
 };
 enum backoff_need {
     BACKOFF_NEEDED,

@@ -62,6 +62,7 @@ void dial_close(struct transport *transport, struct dial *dial, int linger_ms)
     socket_close_monitored(&dial->socket, &dial->monitor, linger_ms);
     queue_forget(&dial->queue);
     reach_forget(&dial->search);
+    tunnel_withdraw(&dial->tunnel);
     dial->connected = false;
     dial->up = false;
     dial->ended = false;

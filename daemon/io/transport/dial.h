@@ -12,6 +12,7 @@
 #include "daemon/io/transport/queue.h"
 #include "daemon/io/transport/reach.h"
 #include "daemon/io/transport/topics.h"
+#include "daemon/io/transport/tunnel.h"
 
 struct dial {
     int type; /* ZMQ_DEALER or ZMQ_SUB */
@@ -28,6 +29,7 @@ struct dial {
     bool lost_address;     /* search for an address before the next attempt */
     bool patient;          /* the line may be slow, so allow DIAL_PATIENT_MS to connect */
     struct connection connection; /* while `connected` */
+    struct tunnel tunnel;         /* the connection through a proxy that `socket` is to use */
     int64_t opened_ms;
     int64_t connected_ms;
     int64_t silent_ms;  /* silence counts from this time at the earliest */

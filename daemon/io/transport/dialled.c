@@ -6,8 +6,10 @@
 #include "daemon/io/transport/dialled.h"
 
 #include "daemon/io/transport/keepalive.h"
+#include "daemon/io/transport/proxy.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
+#include "proto/trouble.h"
 
 #include <ctype.h>
 #include <czmq.h>
@@ -258,9 +260,10 @@ static int64_t weigh_sub_trouble(struct dialled *dialled, int64_t now_ms)
 
 /* --- when to try again -------------------------------------------------------------------- */
 
-static void dial_at(struct transport *transport, struct dialled *dialled, struct dial *dial)
+static void dial_at(struct transport *transport, struct dialled *dialled, struct dial *dial,
+                    const char *address)
 {
-    if (dial_open(transport, dial, dialled->key, dialled->address) == OK)
+    if (dial_open(transport, dial, dialled->key, address) == OK)
         return;
     dial->trouble = TROUBLE_HERE;
     dial_pause(dial, BACKOFF_REFUSED);
@@ -269,6 +272,10 @@ static void dial_at(struct transport *transport, struct dialled *dialled, struct
 static void use_answer(struct transport *transport, struct dialled *dialled, struct dial *dial,
                        const struct reach_answer *answer, int64_t now_ms)
 {
+    char placeholder[NUMERIC_SIZE];
+
+    if (dialled->proxied && answer->trouble == TROUBLE_NONE)
+        tunnel_offer(&dial->tunnel, reach_take_tunnel(dial->search), placeholder);
     reach_forget(&dial->search);
     transport->sources_old = true;
     if (answer->trouble != TROUBLE_NONE) {
@@ -279,19 +286,21 @@ static void use_answer(struct transport *transport, struct dialled *dialled, str
             dial->lost_address = false;
         if (answer->trouble == TROUBLE_SILENT || answer->trouble == TROUBLE_NAME_SILENT)
             dial->patient = true;
-        dial_pause(dial, answer->trouble == TROUBLE_NO_ROUTE ? BACKOFF_OFFLINE : BACKOFF_AWAY);
+        dial_pause(dial, trouble_is_of_proxy(answer->trouble)  ? proxy_backoff(answer->trouble)
+                         : answer->trouble == TROUBLE_NO_ROUTE ? BACKOFF_OFFLINE
+                                                               : BACKOFF_AWAY);
         return;
     }
-    if (strcmp(dialled->address, answer->address) != 0) {
+    if (!dialled->proxied && strcmp(dialled->address, answer->address) != 0) {
         memcpy(dialled->address, answer->address, sizeof dialled->address);
         sub_now(transport, dialled, now_ms);
     }
-    dial_at(transport, dialled, dial);
+    dial_at(transport, dialled, dial, dialled->proxied ? placeholder : dialled->address);
 }
 
 static void search(struct transport *transport, struct dialled *dialled, struct dial *dial)
 {
-    const bool by_host = dial == &dialled->dealer;
+    const bool by_host = dial == &dialled->dealer || dialled->proxied;
     const char *host = by_host ? dialled->host : dialled->address;
     const unsigned turn = by_host ? dialled->turn : 0;
 
@@ -331,7 +340,7 @@ static int64_t dial_timer(struct transport *transport, struct dialled *dialled,
     if (dial->lost_address || dialled->address[0] == '\0')
         search(transport, dialled, dial);
     else
-        dial_at(transport, dialled, dial);
+        dial_at(transport, dialled, dial, dialled->address);
     return dial->socket != NULL   ? INT64_MAX
            : dial->search != NULL ? reach_name_due_ms(dial->search)
                                   : dial->redial_at_ms;
@@ -421,8 +430,10 @@ static void tell_trouble(struct dialled *dialled, struct transport_message *out)
     memcpy(told->at, dial->trouble_at, sizeof told->at);
     out->kind = TRANSPORT_TROUBLE;
     out->port = port;
-    out->trouble = told->trouble;
-    out->from = told->at[0] != '\0' ? told->at : NULL;
+    out->trouble = dialled->proxied ? proxy_trouble(told->trouble) : told->trouble;
+    out->from = trouble_is_of_proxy(out->trouble) ? dialled->proxy
+                : told->at[0] != '\0'             ? told->at
+                                                  : NULL;
 }
 
 bool dialled_tell(struct transport *transport, struct transport_message *out)
@@ -470,7 +481,10 @@ enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE
         return NO_MEMORY;
     memcpy(dialled->key, key, KEY_SIZE);
     memcpy(dialled->host, host, strlen(host) + 1);
-    if (reach_is_numeric(host))
+    dialled->proxied = proxy_for(host) != NULL;
+    if (dialled->proxied)
+        proxy_name(dialled->proxy, sizeof dialled->proxy);
+    else if (reach_is_numeric(host))
         memcpy(dialled->address, host, strlen(host) + 1);
     dialled->silence_ms = TRANSPORT_SILENCE_MS;
     dialled->dealer.type = ZMQ_DEALER;

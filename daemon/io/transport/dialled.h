@@ -20,7 +20,9 @@ struct dialled {
     char host[ADDRESS_SIZE];
     /* the host's IP address that both sockets use; "" if none yet */
     char address[NUMERIC_SIZE];
-    unsigned turn; /* how many of the host's addresses to skip */
+    bool proxied;             /* every attempt needs a new tunnel, and `address` stays empty */
+    char proxy[NUMERIC_SIZE]; /* the proxy's address, for reports */
+    unsigned turn;            /* how many of the host's addresses to skip */
     struct dial dealer;
     struct dial sub;
     struct topics topics;

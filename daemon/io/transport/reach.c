@@ -2,6 +2,8 @@
 /* reach.c - Resolve a host name and try its addresses, in one thread per search. */
 #include "daemon/io/transport/reach.h"
 
+#include "daemon/io/transport/proxy.h"
+
 #include <arpa/inet.h>
 #include <czmq.h>
 #include <errno.h>
@@ -31,6 +33,7 @@ struct reach {
     atomic_bool named;  /* the name lookup has finished */
     atomic_bool answered;
     struct reach_answer answer;
+    int tunnel; /* -1 if there is none */
 };
 
 static atomic_int threads;
@@ -94,6 +97,7 @@ struct attempts {
     int64_t next_ms;  /* when the next attempt begins */
     int64_t until_ms; /* when the latest attempt times out */
     int connect_ms;
+    int connected; /* the socket that has connected; -1 if none */
     struct reach_answer *answer;
 };
 
@@ -126,7 +130,9 @@ static bool begin(struct attempts *attempts)
     if (error == EINPROGRESS)
         return false;
     note(attempts, at, error);
-    if (fd >= 0)
+    if (error == 0)
+        attempts->connected = fd;
+    else if (fd >= 0)
         close(fd);
     attempts->item[at].fd = -1;
     return error == 0;
@@ -154,7 +160,10 @@ static bool look(struct attempts *attempts, bool *out_failed)
         if (getsockopt(item->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0)
             error = errno;
         note(attempts, i, error);
-        close(item->fd);
+        if (error == 0)
+            attempts->connected = item->fd;
+        else
+            close(item->fd);
         item->fd = -1;
         if (error == 0)
             return true;
@@ -218,21 +227,24 @@ static enum trouble trouble_of_name(int error)
                                                                           : TROUBLE_NO_NAME;
 }
 
-static void find(struct reach *reach)
+/* Return a socket that is connected to the host, or -1. */
+static int find(struct reach *reach, const char *host, uint16_t port)
 {
     const struct addrinfo hints = { .ai_socktype = SOCK_STREAM, .ai_flags = AI_NUMERICSERV };
     const struct addrinfo *order[ADDRESSES_MAX];
-    struct attempts attempts = { .connect_ms = reach->connect_ms, .answer = &reach->answer };
+    struct attempts attempts = { .connect_ms = reach->connect_ms,
+                                 .connected = -1,
+                                 .answer = &reach->answer };
     struct addrinfo *list = NULL;
     char service[8];
     int error;
 
-    (void)snprintf(service, sizeof service, "%u", (unsigned)reach->port);
-    error = getaddrinfo(reach->host, service, &hints, &list);
+    (void)snprintf(service, sizeof service, "%u", (unsigned)port);
+    error = getaddrinfo(host, service, &hints, &list);
     atomic_store(&reach->named, true);
     if (error != 0) {
         reach->answer.trouble = trouble_of_name(error);
-        return;
+        return -1;
     }
     attempts.count = reach_order(list, order, ADDRESSES_MAX);
     for (size_t i = 0; i < attempts.count; i++)
@@ -242,12 +254,31 @@ static void find(struct reach *reach)
     end_all(&attempts,
             try_all(&attempts, reach->turn == 0 ? NEXT_AFTER_MS : reach->connect_ms));
     freeaddrinfo(list);
+    return attempts.connected;
+}
+
+static void search(struct reach *reach)
+{
+    const struct proxy_address *proxy = proxy_for(reach->host);
+    int fd = -1;
+
+    if (proxy == NULL)
+        fd = find(reach, reach->host, reach->port);
+    else if ((reach->answer.trouble = proxy_check_credentials()) == TROUBLE_NONE &&
+             (fd = find(reach, proxy->host, proxy->port)) >= 0)
+        reach->answer.trouble = proxy_open_tunnel(fd, reach->host, reach->port);
+    if (proxy != NULL && reach->answer.trouble == TROUBLE_NONE)
+        reach->tunnel = fd;
+    else if (fd >= 0)
+        close(fd);
 }
 
 static void drop(struct reach *reach)
 {
     if (atomic_fetch_sub(&reach->holders, 1) != 1)
         return;
+    if (reach->tunnel >= 0)
+        close(reach->tunnel);
     close(reach->fd);
     free(reach);
 }
@@ -257,7 +288,7 @@ static void *run(void *argument)
     struct reach *reach = argument;
     const uint64_t one = 1;
 
-    find(reach);
+    search(reach);
     atomic_store(&reach->answered, true);
     if (write(reach->fd, &one, sizeof one) < 0)
         errno = 0; /* fails only if the counter is full, and so already readable */
@@ -300,6 +331,7 @@ static struct reach *ask(const char *host, uint16_t port, unsigned turn, int nam
     memcpy(reach->host, host, strlen(host) + 1);
     reach->port = port;
     reach->turn = turn;
+    reach->tunnel = -1;
     reach->connect_ms = connect_ms;
     reach->name_due_ms = zclock_mono() + name_ms;
     atomic_init(&reach->holders, 2);
@@ -334,6 +366,15 @@ bool reach_is_answered(const struct reach *reach, struct reach_answer *out)
         return false;
     *out = reach->answer;
     return true;
+}
+
+int reach_take_tunnel(struct reach *reach)
+{
+    const int tunnel = reach->tunnel;
+
+    ASSERT(tunnel >= 0);
+    reach->tunnel = -1;
+    return tunnel;
 }
 
 int64_t reach_name_due_ms(const struct reach *reach)

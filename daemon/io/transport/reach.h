@@ -5,7 +5,10 @@
  * dialled.c starts a search when a peer stops answering or has no known address yet. An
  * unresponsive name server can block getaddrinfo() for over 30 seconds, so each search has its
  * own thread. A search can be abandoned at any time. Nothing waits for its thread, not even the
- * exit of the process. */
+ * exit of the process.
+ *
+ * If the host is behind the proxy (proxy.h), the search connects to the proxy instead and
+ * opens a tunnel. */
 #ifndef CHAPTERD_TRANSPORT_REACH_H
 #define CHAPTERD_TRANSPORT_REACH_H
 
@@ -39,6 +42,8 @@ struct reach *reach_ask_within(const char *host, uint16_t port, unsigned turn, i
 /* Return a descriptor that becomes readable when the answer is ready. The search owns it. */
 int reach_fd(const struct reach *reach);
 bool reach_is_answered(const struct reach *reach, struct reach_answer *out);
+/* Take over the tunnel of a search that has succeeded through the proxy. */
+int reach_take_tunnel(struct reach *reach);
 /* Return when the name lookup counts as failed, or INT64_MAX if it has finished. */
 int64_t reach_name_due_ms(const struct reach *reach);
 /* Block until the answer is ready. This is for programs without an event loop. Return false

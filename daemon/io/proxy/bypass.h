@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* bypass.h - Decide whether a no_proxy list names a host, by the rules that curl documents.
+ *
+ * Commas or spaces separate the entries. A name matches itself and every name that ends with a
+ * dot and that name. An IP address may be followed by /BITS. A list that consists of "*"
+ * matches every host. Names are never resolved for the comparison. */
+#ifndef CHAPTERD_PROXY_BYPASS_H
+#define CHAPTERD_PROXY_BYPASS_H
+
+#include <stdbool.h>
+
+#define PROXY_BYPASS_SEPARATORS ", \t"
+#define PROXY_BYPASS_CHARACTERS                                                                \
+    "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789.-_:/[]"
+#define PROXY_BYPASS_LOOPBACK "localhost,127.0.0.0/8,::1"
+
+/* An IPv6 address in `host` has no brackets. */
+bool proxy_bypass_matches(const char *list, const char *host);
+
+#endif
