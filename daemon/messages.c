@@ -18,6 +18,7 @@
 #include "daemon/sync/pull.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
+#include "daemon/sync/watch.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -119,6 +120,8 @@ static void on_message(struct node *node, struct link *link, struct slice messag
 {
     const unsigned type = wire_type_of(message);
 
+    if (!published && type != WIRE_CHANGES)
+        watch_note_message(node, link);
     for (size_t i = 0; i < sizeof messages / sizeof messages[0]; i++) {
         if (messages[i].type != type)
             continue;

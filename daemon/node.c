@@ -50,6 +50,7 @@
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/staging.h"
+#include "daemon/sync/watch.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
@@ -271,7 +272,7 @@ static void set_limits(struct node_config *config)
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
     X(follow_up) X(made_backup) X(push)                                                        \
-    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry)
+    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;

@@ -6,14 +6,24 @@
 
 #include "proto/bug.h"
 
-#define CLAIM_FAILURES_MAX 3 /* then a peer's claim is ignored until its next hello */
-#define RECOUNT_FAILURES 4   /* recount the local rows after every this many failures */
-#define FAILED_PEERS_FEW 4   /* from this many failed peers on, back off from all of them */
+#define CLAIM_FAILURES_MAX 3    /* then a peer's claim is ignored until its next hello */
+#define RECOUNT_FAILURES 4      /* recount the local rows after every this many failures */
+#define FAILED_PEERS_FEW 4      /* from this many failed peers on, back off from all of them */
+#define SLOT_MS WANT_TIMEOUT_MS /* a request gives up its slot after this time */
+#define LINGERING_MANY 32       /* from this many slow requests on, a slow peer gets only one */
+#define AHEAD_S 4          /* ask a slow peer for enough to keep its link busy for this long */
+#define SMALL_ROWS 64      /* a request for so few rows does not wait for larger ones */
+#define FLOW_BYTES_MIN 128 /* fewer bytes in a sample may be keep-alives */
+#define FLOW_GAP_MS 1000   /* plus two round trips: the pause between messages of one queue */
+#define SAMPLE_MS_MAX 5000 /* a longer silence is an outage, and says nothing about the speed */
+#define RIVALS_MS 1000
+#define SEARCH_MS 1000
 
 /* Weights for choosing a peer. The highest sum wins, and each weight exceeds the sum of the
  * lower ones. */
 enum preference {
-    PREFER_NOBODY = -1, /* that peer cannot be asked */
+    PREFER_NOBODY = -1,     /* that peer cannot be asked */
+    PREFER_SLOW_ORIGIN = 1, /* ranks below HQ, so that it sends its changes only once */
     PREFER_HQ = 2,
     PREFER_ORIGIN = 4,
     PREFER_UNFAILED = 8,     /* none of its answers was a mismatch */
@@ -106,6 +116,7 @@ static void retarget(struct replica *replica, uint32_t index, int tier)
     struct replica_tier *state = &feed->tier[tier];
     const struct feed_mark *mark = &feed->feed.tier[tier];
 
+    state->search_at_ms = 0;
     state->target = (struct replica_claim){ mark->epoch, mark->seq };
     if (replica_claim_newer(&state->proven, mark) &&
         !is_beyond_end(feed, state->proven.epoch, state->proven.seq))
@@ -156,12 +167,22 @@ void replica_forgive(struct replica *replica, uint32_t index)
     }
 }
 
+static struct source *source_of(struct replica_feed *feed, const struct replica_pull *pull)
+{
+    return &feed->tier[pull - feed->pull].source;
+}
+
 static void end_pull(struct replica *replica, struct replica_pull *pull)
 {
     if (!pull->active)
         return;
     pull->active = false;
     replica->peers[pull->peer]->wants--;
+    replica->peers[pull->peer]->rows -= pull->rows;
+    if (pull->lingers) {
+        replica->lingering--;
+        return;
+    }
     ASSERT(replica->pulls > 0);
     replica->pulls -= !BUG(PULLS_LEAK);
 }
@@ -200,6 +221,16 @@ static void fail_pull(struct replica *replica, uint32_t index, struct replica_pu
             retarget(replica, index, tier);
         }
     }
+    source_of(feed, pull)->keeps = false;
+    end_pull(replica, pull);
+}
+
+/* R12.17: End a request that is to be resumed. Its peer is not to blame. */
+static void interrupt_pull(struct replica *replica, uint32_t index, struct replica_pull *pull)
+{
+    if (pull->next_index != 0)
+        FOR_TIERS (tier, pull->tiers)
+            replica->peers[pull->peer]->pause[index][tier].failures = 0;
     end_pull(replica, pull);
 }
 
@@ -226,6 +257,12 @@ static bool has_mismatched(const struct replica_tier *state, uint32_t peer)
     return false;
 }
 
+/* For this node's feed, HQ acts as the origin. It has both tiers and the closed head. */
+static bool is_origin(const struct replica_feed *feed, const struct replica_peer *peer)
+{
+    return strcmp(peer->code, feed->own ? "hq" : feed->feed.origin) == 0;
+}
+
 /* The federation tier can come from any peer that claims to be ahead. The hq tier can come only
  * from its origin. */
 static int preference_of(const struct replica *replica, uint32_t index, int tier, uint32_t i)
@@ -233,8 +270,7 @@ static int preference_of(const struct replica *replica, uint32_t index, int tier
     const struct replica_feed *feed = replica->feeds[index];
     const struct replica_tier *state = &feed->tier[tier];
     const struct replica_peer *peer = replica->peers[i];
-    /* For this node's feed, HQ acts as the origin. It has both tiers and the closed head. */
-    const bool origin = strcmp(peer->code, feed->own ? "hq" : feed->feed.origin) == 0;
+    const bool origin = is_origin(feed, peer);
     const bool claims = is_wanted(&peer->claim[index][tier], feed, tier);
     const uint32_t failures = peer->pause[index][tier].failures;
     int sum = 0;
@@ -249,38 +285,91 @@ static int preference_of(const struct replica *replica, uint32_t index, int tier
     /* After failures, prefer HQ only on every second attempt, so that other peers are tried. */
     if (is_replaced(feed, tier) && origin && (failures < 2 || state->attempts % 2 == 0))
         sum += PREFER_CLOSED_STATE;
-    if (failures < 2)
-        sum += origin ? PREFER_ORIGIN : strcmp(peer->code, "hq") == 0 ? PREFER_HQ : 0;
+    if (failures >= 2)
+        return sum;
+    if (strcmp(peer->code, "hq") == 0)
+        return sum + (origin ? PREFER_ORIGIN : PREFER_HQ);
+    if (origin)
+        return sum + (pace_seems_slow(&peer->pace) ? PREFER_SLOW_ORIGIN : PREFER_ORIGIN);
     return sum;
+}
+
+/* Check whether the peer may be asked now. Otherwise lower *at_ms to when it may, if known. */
+static bool is_ready(const struct replica_peer *peer, uint32_t index, int tier, int64_t now_ms,
+                     int64_t *at_ms)
+{
+    const int64_t until_ms = peer->pause[index][tier].until_ms;
+
+    /* Limit a silent peer to one request. It could otherwise occupy every request slot. */
+    if (peer->silent && peer->wants != 0)
+        return false;
+    if (until_ms < *at_ms)
+        *at_ms = until_ms;
+    return until_ms <= now_ms;
 }
 
 /* Choose the best peer, rotating among equals with each attempt. If all candidates are in
  * backoff, *out_at_ms is when the first becomes available. It is INT64_MAX if there is no
  * candidate. */
-static bool choose_peer(const struct replica *replica, uint32_t index, int tier, int64_t now_ms,
+static bool choose_peer(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
                         uint32_t *out_peer, int64_t *out_at_ms)
 {
-    const size_t start = replica->feeds[index]->tier[tier].attempts;
+    struct replica_feed *feed = replica->feeds[index];
+    struct replica_tier *state = &feed->tier[tier];
+    const bool only_origin = tier == TIER_HQ && state->origin_peer != 0;
+    const size_t start = only_origin ? state->origin_peer - 1 : state->attempts;
+    const size_t count = only_origin ? 1 : replica->peer_count;
     int best = PREFER_NOBODY;
+    bool any = false;
 
     *out_at_ms = INT64_MAX;
-    for (size_t k = 0; k < replica->peer_count; k++) {
+    if (!only_origin && now_ms < state->search_at_ms)
+        return false;
+    for (size_t k = 0; k < count; k++) {
         const uint32_t i = (uint32_t)((k + start) % replica->peer_count);
         const int sum = preference_of(replica, index, tier, i);
-        const int64_t until_ms = replica->peers[i]->pause[index][tier].until_ms;
 
-        /* Limit a silent peer to one request. It could otherwise occupy every request slot. */
-        if (sum == PREFER_NOBODY ||
-            (replica->peers[i]->silent && replica->peers[i]->wants != 0))
+        if (is_origin(feed, replica->peers[i]))
+            state->origin_peer = i + 1;
+        if (sum == PREFER_NOBODY)
             continue;
-        if (until_ms < *out_at_ms)
-            *out_at_ms = until_ms;
-        if (sum > best && until_ms <= now_ms) {
+        any = true;
+        if (is_ready(replica->peers[i], index, tier, now_ms, out_at_ms) && sum > best) {
             best = sum;
             *out_peer = i;
         }
     }
+    if (!any && !feed->own && tier == TIER_FEDERATION)
+        state->search_at_ms = now_ms + SEARCH_MS;
     return best != PREFER_NOBODY;
+}
+
+/* Return an upper bound on the rows that the peer would send, going by its claim. */
+static uint64_t rows_from(const struct replica *replica, uint32_t index, int tier,
+                          uint32_t peer)
+{
+    const struct replica_feed *feed = replica->feeds[index];
+    const struct replica_tier *state = &feed->tier[tier];
+    const uint64_t seq =
+        tier == TIER_HQ ? state->target.seq : replica->peers[peer]->claim[index][tier].seq;
+    const uint64_t held = state->snapshot ? 0 : feed->feed.tier[tier].seq;
+    const uint64_t rows = seq > held ? seq - held : seq;
+
+    return rows < UINT32_MAX ? rows : UINT32_MAX;
+}
+
+/* R12.16: Check whether the peer may get another request. More requests than it takes to keep a
+ * slow link busy would only make each of them slower. */
+static bool has_room(const struct replica *replica, const struct replica_peer *peer,
+                     uint64_t rows)
+{
+    if (peer->wants >= PULLS_MAX)
+        return false;
+    if (peer->wants == 0 || rows <= SMALL_ROWS || !pace_seems_slow(&peer->pace))
+        return true;
+    return replica->lingering < LINGERING_MANY &&
+           (peer->wants == 1 ||
+            peer->rows * SOURCE_ROW_BYTES < pace_speed(&peer->pace) * AHEAD_S);
 }
 
 static bool marks_equal(const struct feed_mark *a, const struct feed_mark *b)
@@ -300,40 +389,66 @@ static bool can_ask_for_both(const struct replica_feed *feed, int tier, bool fro
            feed->tier[TIER_FEDERATION].snapshot == feed->tier[TIER_HQ].snapshot;
 }
 
+static void begin_source(struct replica *replica, struct source *source, uint32_t peer,
+                         int64_t now_ms)
+{
+    if (source->peer != peer + 1)
+        *source = (struct source){ .peer = peer + 1 };
+    source->counted_ms = now_ms;
+    source->counted_bytes = replica->peers[peer]->received;
+}
+
 static void start_pull(struct replica *replica, uint32_t index, int tier, uint32_t peer,
                        int64_t now_ms, struct replica_effects *effects)
 {
     struct replica_feed *feed = replica->feeds[index];
+    struct replica_tier *state = &feed->tier[tier];
+    struct replica_peer *asked = replica->peers[peer];
     const struct feed_mark *mine = feed->feed.tier;
     struct replica_pull *pull = &feed->pull[tier];
-    const bool origin = strcmp(replica->peers[peer]->code, feed->feed.origin) == 0;
+    const bool origin = strcmp(asked->code, feed->feed.origin) == 0;
 
     if (effects->count == REPLICA_EFFECTS_MAX)
         return;
     memset(pull, 0, sizeof *pull);
-    feed->tier[tier].attempts++;
-    pull->tiers = can_ask_for_both(feed, tier, origin) ? TIERS_BOTH : 1u << tier;
+    state->attempts++;
+    begin_source(replica, &state->source, peer, now_ms);
+    /* Staged rows can be continued only by a request for the same tiers. */
+    if (!state->source.keeps || state->source.base == 0) {
+        state->source.tiers = can_ask_for_both(feed, tier, origin) ? TIERS_BOTH : 1u << tier;
+        state->source.base = 0;
+    }
+    pull->tiers = state->source.tiers;
     pull->active = true;
     pull->peer = peer;
     pull->request = ++replica->next_request;
     /* The only ways out of a frozen epoch are a snapshot and the exact head at which HQ closed
      * it. */
-    if (feed->feed.freeze != FREEZE_NONE && !feed->own && feed->tier[tier].failures > 0)
-        feed->tier[tier].snapshot = true;
-    if (!feed->tier[tier].snapshot && !goes_back(feed, tier)) {
+    if (feed->feed.freeze != FREEZE_NONE && !feed->own && state->failures > 0)
+        state->snapshot = true;
+    if (!state->snapshot && !goes_back(feed, tier)) {
         pull->epoch = mine[tier].epoch;
         pull->since = mine[tier].seq;
     }
-    pull->deadline_ms = now_ms + WANT_TIMEOUT_MS;
+    pull->rows = rows_from(replica, index, tier, peer);
+    pull->credit = pace_credit(&asked->pace);
+    pull->begun_ms = pull->heard_ms = now_ms;
+    pull->deadline_ms = now_ms + pace_patience_ms(&asked->pace);
     replica->pulls++;
-    replica->peers[peer]->wants++;
+    if (asked->wants++ == 0) {
+        asked->asked_ms = asked->sampled_ms = now_ms;
+        asked->flowing_until_ms = 0;
+    }
+    asked->rows += pull->rows;
     emit(effects, (struct replica_effect){ .kind = EFFECT_WANT,
                                            .peer = peer,
                                            .feed = index,
                                            .tiers = pull->tiers,
                                            .epoch = pull->epoch,
                                            .since = pull->since,
-                                           .request = pull->request });
+                                           .request = pull->request,
+                                           .credit = pull->credit,
+                                           .apart = state->handovers != 0 });
 }
 
 static void note_time(struct replica_effects *effects, int64_t at_ms)
@@ -342,72 +457,326 @@ static void note_time(struct replica_effects *effects, int64_t at_ms)
         effects->next_ms = at_ms;
 }
 
+static int64_t later(int64_t a_ms, int64_t b_ms)
+{
+    return a_ms > b_ms ? a_ms : b_ms;
+}
+
+/* --- watching the requests in progress ---------------------------------------------------- */
+
+/* R12.16: Return the time at which the request counts as lost. */
+static int64_t late_at_ms(const struct replica *replica, const struct replica_pull *pull)
+{
+    const struct replica_peer *peer = replica->peers[pull->peer];
+    const int64_t at_ms = later(pull->deadline_ms, peer->flowing_until_ms);
+    const int64_t limit_ms = pull->deadline_ms + PACE_PATIENCE_MS_MAX;
+
+    if (!pace_seems_slow(&peer->pace))
+        return at_ms;
+    /* Another connection on the same slow line can crowd this one out for a while. */
+    return later(at_ms, replica->line_busy_until_ms < limit_ms ? replica->line_busy_until_ms
+                                                               : limit_ms);
+}
+
 /* Check whether a request is waiting on a peer that has timed out before, while a responsive
  * peer is available. */
-static bool somebody_is_better(const struct replica *replica, uint32_t index, int tier,
+static bool somebody_is_better(struct replica *replica, uint32_t index, int tier,
                                int64_t now_ms)
 {
     const struct replica_pull *pull = &replica->feeds[index]->pull[tier];
     int64_t at_ms;
     uint32_t peer;
 
+    /* A peer that was handed the fetch must get its chance. */
     return replica->peers[pull->peer]->silent && pull->next_index == 0 &&
+           !replica->feeds[index]->tier[tier].source.keeps &&
            choose_peer(replica, index, tier, now_ms, &peer, &at_ms) &&
            !replica->peers[peer]->silent;
 }
 
-static void plan_tier(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
-                      struct replica_effects *effects)
+/* R12.18: Hand the fetch to the next peer in turn that outruns its source. */
+static void hand_over_if_outrun(struct replica *replica, uint32_t index, int tier,
+                                int64_t now_ms)
 {
     struct replica_feed *feed = replica->feeds[index];
     struct replica_tier *state = &feed->tier[tier];
+
+    if (tier == TIER_HQ || now_ms < state->rivals_at_ms ||
+        !source_had_turn(&state->source, state->handovers))
+        return;
+    state->rivals_at_ms = now_ms + RIVALS_MS;
+    for (size_t k = 0; k + 1 < replica->peer_count; k++) {
+        const uint32_t i = (uint32_t)((state->source.peer + k) % replica->peer_count);
+        int64_t at_ms = INT64_MAX;
+
+        if (preference_of(replica, index, tier, i) == PREFER_NOBODY ||
+            !is_ready(replica->peers[i], index, tier, now_ms, &at_ms) ||
+            !source_is_outrun(&state->source, &replica->peers[i]->pace,
+                              rows_from(replica, index, tier, i)))
+            continue;
+        end_pull(replica, &feed->pull[tier]);
+        /* Only the origin has the hq tier, so its answer goes on for the sake of that tier. */
+        if (state->source.tiers == TIERS_BOTH)
+            feed->tier[TIER_HQ].source = state->source;
+        begin_source(replica, &state->source, i, now_ms);
+        state->source.keeps = true;
+        state->handovers++;
+        return;
+    }
+}
+
+static void time_out(struct replica *replica, uint32_t index, struct replica_pull *pull,
+                     int64_t now_ms)
+{
+    struct replica_peer *peer = replica->peers[pull->peer];
+
+    /* An older responder abandons an answer whose chunks take long to arrive. */
+    if (pull->next_index != 0 && pace_seems_slow(&peer->pace)) {
+        interrupt_pull(replica, index, pull);
+        return;
+    }
+    peer->silent = true;
+    fail_pull(replica, index, pull, now_ms);
+}
+
+static void watch_pull(struct replica *replica, uint32_t index, int tier, int64_t now_ms)
+{
+    struct replica_feed *feed = replica->feeds[index];
     struct replica_pull *pull = &feed->pull[tier];
+    const struct replica_peer *peer = replica->peers[pull->peer];
+
+    source_count(&feed->tier[tier].source, peer->received, false, now_ms);
+    if (now_ms >= late_at_ms(replica, pull) && !BUG(NO_TIMEOUT))
+        time_out(replica, index, pull, now_ms);
+    else if (somebody_is_better(replica, index, tier, now_ms))
+        fail_pull(replica, index, pull, now_ms);
+    else
+        hand_over_if_outrun(replica, index, tier, now_ms);
+    if (pull->active && !pull->lingers && now_ms - pull->begun_ms >= SLOT_MS) {
+        pull->lingers = true;
+        replica->pulls--;
+        replica->lingering++;
+    }
+}
+
+/* --- starting requests -------------------------------------------------------------------- */
+
+bool replica_lacks(const struct replica_feed *feed, enum tier tier)
+{
+    const struct replica_tier *state = &feed->tier[tier];
+
+    if (!feed->followed[tier] || !feed->fetchable || (feed->own && !feed->feed.recovering))
+        return false;
+    /* A frozen feed accepts no more changes. Damaged rows can still be repaired, once HQ has
+     * closed the epoch at their head. */
+    if (feed_frozen(&feed->feed, state->target.epoch) && !feed->own && !state->damaged)
+        return false;
+    return is_wanted(&state->target, feed, (int)tier) || goes_back(feed, (int)tier) ||
+           is_replaced(feed, (int)tier);
+}
+
+/* Check whether a fetch of both tiers is in progress or about to resume. */
+static bool comes_with_federation_tier(const struct replica_feed *feed)
+{
+    const struct source *source = &feed->tier[TIER_FEDERATION].source;
+
+    return source->tiers == TIERS_BOTH &&
+           (feed->pull[TIER_FEDERATION].active ||
+            (source->keeps && replica_lacks(feed, TIER_FEDERATION)));
+}
+
+/* Each tier has its own short wait for an event in flight. The hq tier must not go ahead alone,
+ * or the origin would have to answer twice. */
+static bool may_soon_ask_for_both(const struct replica_feed *feed, int64_t now_ms)
+{
+    const int64_t wait_ms = feed->tier[TIER_FEDERATION].retry_at_ms - now_ms;
+
+    return wait_ms > 0 && wait_ms <= 2 * GAP_WAIT_MS &&
+           can_ask_for_both(feed, TIER_FEDERATION, !feed->own);
+}
+
+static bool source_is_ready(const struct replica *replica, uint32_t index, int tier,
+                            int64_t now_ms)
+{
+    const uint32_t peer = replica->feeds[index]->tier[tier].source.peer - 1;
+    int64_t at_ms = INT64_MAX;
+
+    return preference_of(replica, index, tier, peer) != PREFER_NOBODY &&
+           is_ready(replica->peers[peer], index, tier, now_ms, &at_ms);
+}
+
+/* R12.17: Choose the source of an interrupted fetch, or wait for it. Otherwise choose anew. */
+static bool choose_source(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
+                          uint32_t *out_peer, int64_t *out_at_ms)
+{
+    struct source *source = &replica->feeds[index]->tier[tier].source;
+
+    if (source->keeps && source_is_ready(replica, index, tier, now_ms)) {
+        *out_peer = source->peer - 1;
+        *out_at_ms = now_ms;
+        return true;
+    }
+    if (!choose_peer(replica, index, tier, now_ms, out_peer, out_at_ms))
+        return false;
+    if (!source->keeps)
+        return true;
+    source_count(source, source->counted_bytes, true, now_ms);
+    *out_at_ms = now_ms + RETRY_MS_MIN;
+    return !source_is_awaited(source);
+}
+
+static void start_if_due(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
+                         struct replica_effects *effects)
+{
+    struct replica_feed *feed = replica->feeds[index];
+    struct replica_tier *state = &feed->tier[tier];
     int64_t at_ms;
     uint32_t peer;
 
-    if (pull->active) {
-        if (now_ms >= pull->deadline_ms && !BUG(NO_TIMEOUT)) {
-            replica->peers[pull->peer]->silent = true;
-            fail_pull(replica, index, pull, now_ms);
-        } else if (somebody_is_better(replica, index, tier, now_ms)) {
-            fail_pull(replica, index, pull, now_ms);
-        } else if (now_ms < pull->deadline_ms) {
-            note_time(effects, pull->deadline_ms);
-        }
-        if (pull->active)
-            return;
+    if (!replica_lacks(feed, (enum tier)tier) ||
+        (tier == TIER_HQ && (comes_with_federation_tier(feed) || BUG(HQ_TIER_NOT_FETCHED))))
+        return;
+    if (tier == TIER_HQ && may_soon_ask_for_both(feed, now_ms)) {
+        note_time(effects, feed->tier[TIER_FEDERATION].retry_at_ms);
+        return;
     }
-    if (!feed->followed[tier] || !feed->fetchable || (feed->own && !feed->feed.recovering) ||
-        (tier == TIER_HQ && BUG(HQ_TIER_NOT_FETCHED)))
-        return;
-    if (tier == TIER_HQ && feed->pull[TIER_FEDERATION].active &&
-        (feed->pull[TIER_FEDERATION].tiers & TIERS_HQ))
-        return;
-    /* A frozen feed accepts no more changes. Damaged rows can still be repaired, once HQ has
-     * closed the epoch at their head. */
-    if ((feed_frozen(&feed->feed, state->target.epoch) && !feed->own && !state->damaged) ||
-        !(is_wanted(&state->target, feed, tier) || goes_back(feed, tier) ||
-          is_replaced(feed, tier)))
-        return;
-    if (!choose_peer(replica, index, tier, now_ms, &peer, &at_ms) ||
+    if (!choose_source(replica, index, tier, now_ms, &peer, &at_ms) ||
         now_ms < state->retry_at_ms) {
         if (at_ms != INT64_MAX)
-            note_time(effects, at_ms > state->retry_at_ms ? at_ms : state->retry_at_ms);
+            note_time(effects, later(at_ms, state->retry_at_ms));
         return;
     }
-    if (replica->pulls >= PULLS_MAX)
-        return; /* the planner runs again when a fetch ends */
-    start_pull(replica, index, tier, peer, now_ms, effects);
-    if (feed->pull[tier].active)
-        note_time(effects, feed->pull[tier].deadline_ms);
+    if (has_room(replica, replica->peers[peer], rows_from(replica, index, tier, peer))) {
+        start_pull(replica, index, tier, peer, now_ms, effects);
+        return;
+    }
+    /* Waiting for a busy peer counts as its turn. It could otherwise hold up this feed by
+     * being slow with others. */
+    if (state->source.peer != peer + 1)
+        begin_source(replica, &state->source, peer, now_ms);
+    source_count(&state->source, replica->peers[peer]->received, false, now_ms);
+    hand_over_if_outrun(replica, index, tier, now_ms);
+}
+
+static void count_run(struct replica *replica, bool resuming, int64_t now_ms)
+{
+    const bool running = replica->pulls + replica->lingering != 0;
+
+    if (replica->run_counted_ms != 0)
+        replica->run_ms += now_ms - replica->run_counted_ms;
+    replica->run_counted_ms = running ? now_ms : 0;
+    if (!running && !resuming) {
+        replica->run_seqs = 0;
+        replica->run_ms = 0;
+    }
 }
 
 static void plan(struct replica *replica, int64_t now_ms, struct replica_effects *effects)
 {
+    bool resuming = false;
+
     effects->next_ms = INT64_MAX;
-    for (size_t i = 0; i < replica->feed_count; i++)
+    for (uint32_t i = 0; i < replica->feed_count && replica->pulls + replica->lingering != 0;
+         i++)
         for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
-            plan_tier(replica, (uint32_t)i, tier, now_ms, effects);
+            if (replica->feeds[i]->pull[tier].active)
+                watch_pull(replica, i, tier, now_ms);
+    for (uint32_t i = 0; i < replica->feed_count; i++)
+        for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
+            const struct replica_pull *pull = &replica->feeds[i]->pull[tier];
+
+            /* With all slots taken, the planner runs again when one is free. */
+            if (!pull->active && replica->pulls < PULLS_MAX)
+                start_if_due(replica, i, tier, now_ms, effects);
+            if (pull->active && now_ms < late_at_ms(replica, pull))
+                note_time(effects, late_at_ms(replica, pull));
+            if (pull->active && !pull->lingers)
+                note_time(effects, pull->begun_ms + SLOT_MS);
+            resuming |= replica->feeds[i]->tier[tier].source.keeps;
+        }
+    count_run(replica, resuming, now_ms);
+}
+
+/* --- inputs ------------------------------------------------------------------------------- */
+
+/* A request is not late while it waits behind the chunks of others. Short answers to later
+ * requests do not count, because they could go on forever. */
+static void excuse_others(struct replica *replica, const struct replica_pull *answered,
+                          bool last, int64_t deadline_ms)
+{
+    for (size_t i = 0; i < replica->feed_count; i++)
+        for (int slot = 0; slot < TIERS_PUBLISHED; slot++) {
+            struct replica_pull *pull = &replica->feeds[i]->pull[slot];
+
+            if (pull->active && pull->peer == answered->peer &&
+                (!last || answered->begun_ms <= pull->heard_ms))
+                pull->deadline_ms = deadline_ms;
+        }
+}
+
+static void on_chunk(struct replica *replica, const struct replica_input *input, int64_t now_ms)
+{
+    uint32_t index;
+    struct replica_pull *pull = replica_pull_of(replica, input->request, &index);
+    struct source *source;
+
+    if (pull == NULL)
+        return;
+    source = source_of(replica->feeds[index], pull);
+    if (source->base == 0 || input->seq < source->reached)
+        source->reached = input->since;
+    if (input->seq > source->reached) {
+        source->seqs += input->seq - source->reached;
+        replica->run_seqs += input->seq - source->reached;
+        source->reached = input->seq;
+    }
+    source->seqs_ms += now_ms - pull->heard_ms;
+    source->since = input->since;
+    source->base = input->base;
+    source->keeps = !input->finished;
+    source->waited_ms = 0;
+    pull->next_index++;
+    pull->credit -= pull->credit > 0;
+    pull->heard_ms = now_ms;
+    pull->deadline_ms = now_ms + pace_patience_ms(&replica->peers[pull->peer]->pace);
+    if (replica->peers[pull->peer]->wants > 1)
+        excuse_others(replica, pull, input->finished, pull->deadline_ms);
+}
+
+uint32_t replica_grant(const struct replica *replica, struct replica_pull *pull)
+{
+    const uint32_t wanted = pace_credit(&replica->peers[pull->peer]->pace);
+    const uint32_t more = wanted > pull->credit ? wanted - pull->credit : 0;
+
+    pull->credit += more;
+    return more;
+}
+
+static void on_traffic(struct replica *replica, const struct replica_input *input,
+                       int64_t now_ms)
+{
+    struct replica_peer *peer = replica->peers[input->peer];
+    const int64_t gap_end_ms = now_ms + FLOW_GAP_MS + 2 * input->round_trip_ms;
+    const int64_t sample_ms = now_ms - peer->sampled_ms;
+
+    peer->pace.round_trip_ms = input->round_trip_ms;
+    if (peer->wants == 0)
+        return;
+    peer->received += input->bytes;
+    if (input->finished && peer->flowing_until_ms > gap_end_ms)
+        peer->flowing_until_ms = gap_end_ms;
+    /* The request or its credit may not have arrived yet. */
+    if (input->queued && (input->leaving || pace_seems_slow(&peer->pace)))
+        peer->flowing_until_ms = later(peer->flowing_until_ms, gap_end_ms);
+    if (input->bytes < FLOW_BYTES_MIN)
+        return;
+    pace_add(&peer->pace, input->bytes, sample_ms < SAMPLE_MS_MAX ? sample_ms : SAMPLE_MS_MAX,
+             !input->finished && peer->sampled_ms > peer->asked_ms);
+    peer->sampled_ms = now_ms;
+    if (input->finished)
+        return;
+    peer->flowing_until_ms = now_ms + pace_patience_ms(&peer->pace);
+    replica->line_busy_until_ms = later(replica->line_busy_until_ms, gap_end_ms);
 }
 
 static void on_claim(struct replica *replica, const struct replica_input *input, int64_t now_ms)
@@ -420,6 +789,7 @@ static void on_claim(struct replica *replica, const struct replica_input *input,
 
         claim = &replica->peers[input->peer]->claim[input->feed][tier];
         *claim = (struct replica_claim){ input->epoch, input->seq };
+        state->search_at_ms = 0;
         if (!replica_claim_newer(claim, &feed->feed.tier[tier]))
             continue;
         /* The event is probably still in flight, so wait as long as for a gap. */
@@ -458,10 +828,17 @@ static void on_advanced(struct replica *replica, const struct replica_input *inp
         state->counted = false;
         state->mismatches = 0;
         state->behind_since_ms = 0;
-        if (replica_claim_newer(&state->target, mark))
+        state->handovers = 0;
+        state->search_at_ms = 0;
+        state->source.keeps = false;
+        /* A source that delivers only a little at a time stays charged with its time. */
+        if (replica_claim_newer(&state->target, mark)) {
             state->behind_since_ms = now_ms;
-        else
-            state->target = (struct replica_claim){ mark->epoch, mark->seq };
+            continue;
+        }
+        state->target = (struct replica_claim){ mark->epoch, mark->seq };
+        if (!feed->pull[tier].active)
+            state->source = (struct source){ 0 };
     }
     /* Other peers forward only the federation tier, so the hq tier may still be missing. */
     if (input->tiers & TIERS_FEDERATION)
@@ -530,6 +907,7 @@ static void on_recounted(struct replica *replica, const struct replica_input *in
         struct replica_tier *state = &feed->tier[tier];
 
         state->counted = input->clean;
+        state->search_at_ms = 0;
         state->damaged = !input->clean && !BUG(DAMAGE_IGNORED);
         if (state->damaged) {
             state->snapshot = true;
@@ -542,23 +920,52 @@ static void on_recounted(struct replica *replica, const struct replica_input *in
     }
 }
 
+/* R12.17: A cut is no failure if the peer was delivering. */
+static void on_cut(struct replica *replica, uint32_t peer, int64_t now_ms)
+{
+    for (uint32_t i = 0; i < replica->feed_count && replica->peers[peer]->wants != 0; i++)
+        for (int slot = 0; slot < TIERS_PUBLISHED; slot++) {
+            struct replica_pull *pull = &replica->feeds[i]->pull[slot];
+            const struct source *source = &replica->feeds[i]->tier[slot].source;
+
+            if (!pull->active || pull->peer != peer)
+                continue;
+            if (source->keeps ||
+                (source->bytes != 0 && pace_seems_slow(&replica->peers[peer]->pace)))
+                interrupt_pull(replica, i, pull);
+            else
+                fail_pull(replica, i, pull, now_ms);
+        }
+}
+
 static void on_peer_down(struct replica *replica, const struct replica_input *input,
                          int64_t now_ms)
 {
     struct replica_peer *peer = replica->peers[input->peer];
 
+    on_cut(replica, input->peer, now_ms);
     memset(peer->claim, 0, sizeof peer->claim);
-    for (size_t i = 0; i < replica->feed_count; i++)
+    for (uint32_t i = 0; i < replica->feed_count; i++)
         for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
-            struct replica_pull *pull = &replica->feeds[i]->pull[tier];
+            const struct replica_feed *feed = replica->feeds[i];
 
-            if (pull->active && pull->peer == input->peer)
-                fail_pull(replica, (uint32_t)i, pull, now_ms);
-            retarget(replica, (uint32_t)i, tier);
+            if (replica_claim_newer(&feed->tier[tier].target, &feed->feed.tier[tier]))
+                retarget(replica, i, tier);
             /* On reconnection the peer may be asked at once, but past failures still rank it
              * lower. */
             peer->pause[i][tier].until_ms = 0;
         }
+}
+
+bool replica_needs_tick(const struct replica *replica, const struct replica_input *input)
+{
+    const struct replica_feed *feed;
+
+    if (input->kind != INPUT_CLAIM && input->kind != INPUT_HEARD &&
+        input->kind != INPUT_ADVANCED)
+        return true;
+    feed = replica->feeds[input->feed];
+    return replica_lacks(feed, TIER_FEDERATION) || replica_lacks(feed, TIER_HQ);
 }
 
 void replica_step(struct replica *replica, const struct replica_input *input, int64_t now_ms,
@@ -583,10 +990,7 @@ void replica_step(struct replica *replica, const struct replica_input *input, in
         }
         break;
     case INPUT_CHUNK:
-        if ((pull = replica_pull_of(replica, input->request, &index)) != NULL) {
-            pull->deadline_ms = now_ms + WANT_TIMEOUT_MS;
-            pull->next_index++;
-        }
+        on_chunk(replica, input, now_ms);
         break;
     case INPUT_ADVANCED:
         on_advanced(replica, input, now_ms);
@@ -610,6 +1014,19 @@ void replica_step(struct replica *replica, const struct replica_input *input, in
         break;
     case INPUT_PEER_DOWN:
         on_peer_down(replica, input, now_ms);
+        break;
+    case INPUT_CUT:
+        on_cut(replica, input->peer, now_ms);
+        break;
+    case INPUT_TRAFFIC:
+        on_traffic(replica, input, now_ms);
+        break;
+    case INPUT_POSTPONED:
+        if ((pull = replica_pull_of(replica, input->request, &index)) != NULL) {
+            FOR_TIERS (tier, pull->tiers)
+                replica->feeds[index]->tier[tier].retry_at_ms = now_ms + RETRY_MS_MIN;
+            end_pull(replica, pull);
+        }
         break;
     case INPUT_TICK:
         plan(replica, now_ms, out_effects);

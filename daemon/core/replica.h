@@ -15,6 +15,7 @@
 
 #include "daemon/core/feed.h"
 #include "daemon/core/pause.h"
+#include "daemon/core/source.h"
 
 struct replica_claim {
     uint64_t epoch;
@@ -29,8 +30,14 @@ struct replica_peer {
     bool up;
     struct replica_claim claim[ORIGINS_MAX][TIERS_PUBLISHED];
     struct pause pause[ORIGINS_MAX][TIERS_PUBLISHED];
-    uint32_t wants; /* fetch requests in progress */
-    bool silent;    /* it left a request unanswered and has delivered nothing valid since */
+    uint32_t wants;     /* fetch requests in progress */
+    bool silent;        /* it left a request unanswered and has delivered nothing valid since */
+    struct pace pace;   /* of its answers */
+    uint64_t rows;      /* the estimated size of the answers in progress */
+    uint64_t received;  /* bytes that arrived while requests were in progress */
+    int64_t asked_ms;   /* when `wants` last rose from 0 */
+    int64_t sampled_ms; /* when the last sample of `pace` ended */
+    int64_t flowing_until_ms; /* a message is in transit, so no request is late before then */
 };
 
 #define MISMATCH_PEERS_MAX 4
@@ -42,7 +49,11 @@ struct replica_pull {
     uint64_t epoch;
     uint64_t since;
     uint64_t next_index;
-    uint64_t base;
+    uint64_t rows;   /* its share of replica_peer.rows */
+    bool lingers;    /* it is slow, and no longer takes one of the PULLS_MAX slots */
+    uint32_t credit; /* chunks that the peer may still send */
+    int64_t begun_ms;
+    int64_t heard_ms; /* when it began or its last chunk arrived */
     int64_t deadline_ms;
 };
 
@@ -62,6 +73,12 @@ struct replica_tier {
     bool counted; /* a recount since the last advance found no damage */
     uint32_t mismatch_peer[MISMATCH_PEERS_MAX];
     uint32_t mismatches;
+    struct source source; /* of the fetch in this tier's slot */
+    uint32_t handovers;   /* times in this round that a source was outrun */
+    int64_t rivals_at_ms; /* when to compare the source with the other peers again */
+    /* No peer was worth asking. Do not search again before this time, unless there is news. */
+    int64_t search_at_ms;
+    uint32_t origin_peer; /* 1 + the index of the origin's peer; 0 until it is found */
 };
 
 struct replica_feed {
@@ -87,8 +104,14 @@ struct replica {
     struct replica_peer **peers;
     size_t peer_count;
     uint64_t next_request;
-    uint64_t random_state; /* for jitter; seeded by the caller */
-    size_t pulls;
+    uint64_t random_state;      /* for jitter; seeded by the caller */
+    size_t pulls;               /* requests in progress that take a slot */
+    size_t lingering;           /* the other requests in progress */
+    int64_t line_busy_until_ms; /* some peer's bytes keep arriving */
+    /* Since this node last had nothing to fetch: the sequence numbers that have arrived, and
+     * the time for which requests were in progress. */
+    uint64_t run_seqs;
+    int64_t run_ms, run_counted_ms;
 };
 
 enum replica_input_kind {
@@ -102,6 +125,9 @@ enum replica_input_kind {
     INPUT_MISMATCH, /* the changes from `peer` did not match their head */
     INPUT_RECOUNTED, /* a recount found the local rows clean or damaged */
     INPUT_PEER_DOWN,
+    INPUT_CUT,     /* the link that carried the requests to `peer` is lost, but `peer` is up */
+    INPUT_TRAFFIC, /* a sample of the link to `peer` */
+    INPUT_POSTPONED, /* this node cannot send `request` yet */
     INPUT_TICK
 };
 struct replica_input {
@@ -117,6 +143,16 @@ struct replica_input {
     /* For INPUT_MISMATCH: the changes answered a fetch request and were not a broadcast
      * event. */
     bool answer;
+    /* For INPUT_CHUNK: the whole answer has that `since` and `base`, and has reached `seq`. */
+    uint64_t since, base;
+    /* For INPUT_CHUNK: it is the last. For INPUT_TRAFFIC: a message ended, and it was not a
+     * chunk that others will follow. */
+    bool finished;
+    /* For INPUT_TRAFFIC. */
+    uint64_t bytes; /* received since the previous sample, including parts of messages */
+    int64_t round_trip_ms;
+    bool queued;  /* this node's messages to the peer are waiting to leave ... */
+    bool leaving; /* ... and some have left since the previous sample */
 };
 
 enum replica_effect_kind {
@@ -131,6 +167,8 @@ struct replica_effect {
     uint64_t epoch;
     uint64_t since;
     uint64_t request;
+    uint32_t credit;
+    bool apart; /* a source was outrun, so the rows of different peers must not be mixed */
 };
 #define REPLICA_EFFECTS_MAX 64
 struct replica_effects {
@@ -143,6 +181,13 @@ struct replica_effects {
  * INPUT_TICK. */
 void replica_step(struct replica *replica, const struct replica_input *input, int64_t now_ms,
                   struct replica_effects *out_effects);
+
+/* Check whether an input that was just processed calls for an INPUT_TICK. */
+bool replica_needs_tick(const struct replica *replica, const struct replica_input *input);
+/* Return the credit to send after a chunk of that fetch, which may be 0. */
+uint32_t replica_grant(const struct replica *replica, struct replica_pull *pull);
+/* Check whether that tier lacks something that is worth fetching. */
+bool replica_lacks(const struct replica_feed *feed, enum tier tier);
 
 /* Return the active fetch with that request number, or NULL if there is none. */
 struct replica_pull *replica_pull_of(struct replica *replica, uint64_t request,

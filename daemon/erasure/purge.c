@@ -291,6 +291,22 @@ static bool is_fetching(const struct node *node, const struct store_staging *sta
            (feed->building || feed->replica.pull[0].active || feed->replica.pull[1].active);
 }
 
+/* Check whether the rows belong to a fetch that waits for its peer to return, and this purge
+ * confirms nothing about their feed.  On a line that is often cut, they may be hours of work. */
+static bool is_spared(struct node *node, const struct store_staging *staging)
+{
+    const uint32_t index = feeds_find(node, staging->origin);
+    const struct node_feed *feed = index == NO_PEER ? NULL : node->feeds->list[index];
+    struct store_purged now;
+    bool news = false;
+
+    if (feed == NULL || feed->replica.ended || feed->replica.own ||
+        !(feed->replica.tier[0].source.keeps || feed->replica.tier[1].source.keeps))
+        return false;
+    return !state_of_feed(node, feed, &now) ||
+           (is_news(&node->turn->txn, &now, &news) == OK && !news);
+}
+
 /* Drop partly received fetch replies, which may contain erased data.  Returns true if there
  * were any. */
 static bool drop_stagings(struct node *node)
@@ -304,8 +320,12 @@ static bool drop_stagings(struct node *node)
     for (status = store_next_staging(&node->turn->txn, "", 0, &staging); status == OK;
          status =
              store_next_staging(&node->turn->txn, staging.origin, staging.tiers, &staging)) {
+        const bool fetching = is_fetching(node, &staging);
+
+        if (!fetching && is_spared(node, &staging))
+            continue;
         busy = true;
-        if (is_fetching(node, &staging))
+        if (fetching)
             continue;
         if (turn_write(node) == NULL ||
             store_discard(&node->turn->txn, staging.origin, staging.generation, TIERS_BOTH) !=

@@ -10,7 +10,8 @@
 /* Encode the rows after *reached until the chunk is full. *out_more is false if the rows
  * ended. */
 static enum status fill(struct node *node, struct mp_writer *rows, uint32_t generation,
-                        unsigned tiers, uint64_t *reached, size_t *out_count, bool *out_more)
+                        unsigned tiers, size_t fill_size, uint64_t *reached, size_t *out_count,
+                        bool *out_more)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct store_txn *txn = turn_read(node);
@@ -23,7 +24,7 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t gene
     if ((status = store_cursor_open(txn, generation, tiers, *reached, &cursor)) != OK)
         return status;
     *out_more = true;
-    while (count < node->self->config.chunk_changes_max && rows->size < SERVE_FILL_SIZE) {
+    while (count < node->self->config.chunk_changes_max && rows->size < fill_size) {
         if ((status = store_cursor_next(&cursor, &change)) == NOT_FOUND) {
             *out_more = false;
             break;
@@ -43,14 +44,15 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t gene
 /* Encode the rows into a separate buffer, because their count precedes them in the message. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
                         const struct wire_changes *about, uint32_t generation,
-                        const struct signed_head *head, uint64_t *reached, bool *out_more)
+                        const struct signed_head *head, size_t fill_size, uint64_t *reached,
+                        bool *out_more)
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
     size_t count = 0;
     enum status status;
 
     mp_writer_init_heap(&rows, EVENT_SIZE_MAX);
-    status = fill(node, &rows, generation, about->tiers, reached, &count, out_more);
+    status = fill(node, &rows, generation, about->tiers, fill_size, reached, &count, out_more);
     if (status != OK)
         return status;
     wire_write_changes_begin(writer, about, count);

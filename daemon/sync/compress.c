@@ -9,6 +9,7 @@
 #include <zstd_errors.h>
 
 #define LEVEL 1
+#define LEVEL_THOROUGH 9
 #define WORTH_SIZE_MIN 1024
 
 void compress_buffer_done(struct compress_buffer *bytes)
@@ -25,11 +26,12 @@ bool compress_is_frame(struct slice message)
     return slice_begins(message, slice_of(magic, sizeof magic));
 }
 
-bool compress_chunk(struct slice chunk, struct compress_buffer *out)
+bool compress_chunk(struct slice chunk, bool thorough, struct compress_buffer *out)
 {
     if (chunk.size < WORTH_SIZE_MIN || (out->data = malloc(chunk.size)) == NULL)
         return false;
-    out->size = ZSTD_compress(out->data, chunk.size, chunk.data, chunk.size, LEVEL);
+    out->size = ZSTD_compress(out->data, chunk.size, chunk.data, chunk.size,
+                              thorough ? LEVEL_THOROUGH : LEVEL);
     return !ZSTD_isError(out->size) && chunk.size <= COMPRESS_RATIO_MAX * out->size;
 }
 

@@ -10,8 +10,9 @@
 #include "daemon/sync/pull.h"
 #include "daemon/sync/answer.h"
 #include "daemon/sync/events.h"
+#include "daemon/sync/resume.h"
 #include "daemon/sync/staging.h"
-#include "daemon/trust/roster.h"
+#include "daemon/sync/watch.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/state.h"
@@ -22,56 +23,31 @@
 
 /* --- asking ------------------------------------------------------------------------------- */
 
-/* R12.14: Check whether this peer may resume the staged fetch. */
-static bool staging_goes_on(struct node *node, const struct store_staging *staging,
-                            const struct replica_effect *effect, const struct link *link)
-{
-    const struct roster_node *peer = roster_find_key(node, staging->peer);
-    const bool trusted = peer != NULL && (strcmp(peer->entry.code, "hq") == 0 ||
-                                          strcmp(peer->entry.code, staging->origin) == 0);
-    const bool whole = effect->since == 0;
-
-    if (staging->head.size != 0 || staging->reached == 0)
-        return false;
-    if (memcmp(staging->peer, link->key, KEY_SIZE) != 0 && !trusted)
-        return false;
-    /* A staged delta must start at or before the local state. */
-    return whole ? staging->since == 0
-                 : staging->epoch == effect->epoch && staging->since <= effect->since &&
-                       staging->since != 0;
-}
-
 static void ask(struct node *node, const struct replica_effect *effect)
 {
     const struct node_feed *feed = node->feeds->list[effect->feed];
-    const struct feed_mark *mine = &feed->replica.feed.tier[answer_leading_tier(effect->tiers)];
-    struct link *link = links_to_peer(node, effect->peer);
+    /* If both tiers are asked for, the federation tier is at the same head or ahead. */
+    const struct feed_mark *mine =
+        &feed->replica.feed.tier[effect->tiers & TIERS_HQ ? TIER_HQ : TIER_FEDERATION];
+    const struct link *link = watch_link(node, effect->peer);
     struct wire_want want = { .request = effect->request,
                               .epoch = effect->epoch,
                               .since = effect->since,
                               .tiers = effect->tiers,
-                              .credit = WANT_CREDIT_MAX / 2 };
-    struct store_txn *txn;
+                              .credit = effect->credit };
     struct mp_writer *writer;
-    struct store_staging staging;
 
-    if (link == NULL || feed->building || (txn = turn_read(node)) == NULL) {
-        feeds_tell(node,
-                   &(struct replica_input){ .kind = INPUT_FAILED, .request = effect->request });
+    if (link == NULL || feed->building || turn_read(node) == NULL) {
+        feeds_tell(node, &(struct replica_input){ .kind = feed->building ? INPUT_POSTPONED
+                                                                         : INPUT_FAILED,
+                                                  .request = effect->request });
         return;
     }
     memcpy(want.origin, feed->replica.feed.origin, CODE_SIZE);
     if (effect->since != 0)
         memcpy(want.hash, mine->hash, HASH_SIZE);
-    if (store_get_staging(txn, want.origin, effect->tiers, &staging) == OK) {
-        if (staging_goes_on(node, &staging, effect, link)) {
-            want.epoch = staging.epoch;
-            want.since = staging.reached;
-            memset(want.hash, 0, sizeof want.hash);
-        } else if (answer_drop_staging(node, &staging) != OK) {
-            return;
-        }
-    }
+    if (resume_want(node, link->key, effect->apart, &want) != OK)
+        return;
     writer = turn_writer(node);
     wire_write_want(writer, &want);
     turn_send(node, link->handle, mp_writer_bytes(writer));
@@ -82,9 +58,11 @@ void pull_plan(struct node *node)
 {
     struct replica_effects wants;
 
+    watch_sample(node);
     feeds_plan(node, &wants);
     for (size_t i = 0; i < wants.count; i++)
         ask(node, &wants.list[i]);
+    watch_schedule(node);
 }
 
 void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *refusal)
@@ -170,14 +148,48 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
         after_advance(node, peer, index, applied, answer);
 }
 
+/* Tell the planner how far the answer has got. `staged` is what the chunk continues, or NULL. */
+static void note_chunk(struct node *node, const struct wire_changes *answer,
+                       const struct store_staging *staged)
+{
+    struct replica_input chunk = { .kind = INPUT_CHUNK,
+                                   .request = answer->request,
+                                   .since = staged != NULL ? staged->since : answer->since,
+                                   .base = answer->base,
+                                   .seq = staged != NULL ? staged->reached : answer->since,
+                                   .finished = answer->head.size != 0 };
+    struct wire_list list = answer->changes;
+    struct change change;
+
+    if (chunk.finished)
+        chunk.seq = answer->base;
+    else
+        while (wire_next_change(&list, answer->tiers, &change))
+            chunk.seq = change.seq;
+    feeds_tell(node, &chunk);
+}
+
+static void send_credit(struct node *node, const struct link *link, struct replica_pull *pull)
+{
+    const struct wire_credit credit = { pull->request,
+                                        replica_grant(&node->feeds->replica, pull) };
+    struct mp_writer *writer = turn_writer(node);
+
+    if (credit.chunks == 0)
+        return;
+    wire_write_credit(writer, &credit);
+    turn_send(node, link->handle, mp_writer_bytes(writer));
+}
+
 void pull_take(struct node *node, const struct link *link, const struct wire_changes *answer,
                size_t size)
 {
     struct store_staging staging;
     struct replica_pull *pull;
+    struct node_feed *feed;
     struct store_txn *txn;
     uint32_t index;
-    bool resumed;
+    bool staged, continues;
 
     pull = replica_pull_of(&node->feeds->replica, answer->request, &index);
     if (pull == NULL || pull->peer != link->peer || pull->tiers != answer->tiers ||
@@ -186,24 +198,24 @@ void pull_take(struct node *node, const struct link *link, const struct wire_cha
         return;
     node->turn->counters.chunks_received++;
     node->turn->counters.changes_received += answer->changes.count;
-    node->feeds->list[index]->fetched_bytes += size;
-    node->feeds->list[index]->staging_bytes =
-        answer->index == 0 ? size : node->feeds->list[index]->staging_bytes + size;
-    feeds_tell(node,
-               &(struct replica_input){ .kind = INPUT_CHUNK, .request = answer->request });
+    feed = node->feeds->list[index];
+    feed->fetched_bytes += size;
     if ((txn = turn_read(node)) == NULL)
         return;
-    resumed = store_get_staging(txn, answer->origin, answer->tiers, &staging) == OK;
-    if (answer->index == 0 && answer->head.size != 0 && !resumed) {
+    staged = store_get_staging(txn, answer->origin, answer->tiers, &staging) == OK;
+    continues = staged && (answer->index != 0 || answer->since == staging.reached);
+    feed->staging_bytes = continues ? feed->staging_bytes + size : size;
+    note_chunk(node, answer, continues ? &staging : NULL);
+    if (answer->index == 0 && answer->head.size != 0 && !staged)
         finish_direct(node, link->peer, index, answer);
+    else
+        staging_add_chunk(node, link->peer, index, answer, answer->index == 0);
+    if (answer->head.size == 0) {
+        if (pull->active)
+            send_credit(node, link, pull);
         return;
     }
-    staging_add_chunk(node, link->peer, index, answer, answer->index == 0);
-    if (answer->head.size == 0) {
-        const struct wire_credit credit = { answer->request, 1 };
-        struct mp_writer *writer = turn_writer(node);
-
-        wire_write_credit(writer, &credit);
-        turn_send(node, link->handle, mp_writer_bytes(writer));
-    }
+    watch_note_message(node, link);
+    if (feed->replica.tier[TIER_FEDERATION].handovers == 0)
+        (void)resume_drop_aside(node, answer->origin);
 }

@@ -23,12 +23,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WALKS_PER_PEER_MAX (2 * PULLS_MAX)
-#define WALK_IDLE_MS 30000 /* end a walk that gets no credit for this long */
-#define SERVE_WAIT_MS 20   /* the retry interval for rate-limited peers */
+/* End a walk that gets no credit for this long. Its chunks may wait in a proxy, where the link's
+ * counters do not show them. */
+#define WALK_IDLE_MS 600000
+#define WALK_YIELDS_MS 30000 /* after this long without credit, a new request may replace it */
+#define SERVE_WAIT_MS 20     /* the retry interval for rate-limited peers */
+#define TURN_CHUNKS_MAX 64
 
 struct walk {
     transport_link link;
+    int64_t link_since_ms;
     uint32_t peer;
     uint32_t feed;
     uint64_t request;
@@ -37,11 +41,13 @@ struct walk {
     uint64_t epoch;
     uint64_t since;
     uint64_t base;
+    uint64_t horizon; /* the highest one with which the answer is still of use */
     uint64_t reached;
     uint64_t index;
     uint64_t credit;
-    int64_t credited_at_ms;
-    bool retained; /* the walk reads a retained state, which never changes */
+    int64_t begun_ms;
+    int64_t active_ms; /* when it last sent a chunk or got credit */
+    bool retained;     /* the walk reads a retained state, which never changes */
     struct store_retained state;
 };
 
@@ -57,16 +63,26 @@ static void refuse(struct node *node, transport_link link, uint64_t request,
 /* The byte limit for each peer, over all its requests. */
 static const struct rate_limit all_chunks = { SERVE_BURST, SERVE_PER_SECOND };
 
-static void walk_end(struct node *node, size_t i)
+static struct walk *take_out(struct peer_walks *walks, size_t i)
 {
-    free(node->walks->list[i]);
-    node->walks->list[i] = node->walks->list[--node->walks->count];
+    struct walk *walk = walks->list[i];
+
+    for (walks->count--; i < walks->count; i++)
+        walks->list[i] = walks->list[i + 1];
+    return walk;
+}
+
+static void walk_end(struct node *node, struct peer_walks *walks, size_t i)
+{
+    free(take_out(walks, i));
+    node->walks->count--;
 }
 
 void serve_drop_all(struct node *node)
 {
-    while (node->walks->count > 0)
-        walk_end(node, node->walks->count - 1);
+    for (size_t peer = 0; node->walks->count > 0; peer++)
+        while (node->walks->peers[peer].count > 0)
+            walk_end(node, &node->walks->peers[peer], 0);
 }
 
 static bool holds(const struct node_feed *feed, unsigned tiers)
@@ -109,45 +125,51 @@ static void show_contradiction(struct node *node, const struct link *link, uint3
         evidence_show_head(node, link, index, other);
 }
 
-/* R12.9 */
-static void drop_walks_of(struct node *node, transport_link link, uint32_t feed, unsigned tiers)
+/* End the walks that a new request replaces: the one for the same rows (R12.9), those of the
+ * link's former connection and, if the peer is at its limit, one that seems forgotten. */
+static void make_room(struct node *node, const struct link *link, uint32_t feed, unsigned tiers)
 {
-    for (size_t i = 0; i < node->walks->count;)
-        if (node->walks->list[i]->link == link && node->walks->list[i]->feed == feed &&
-            node->walks->list[i]->tiers == tiers)
-            walk_end(node, i);
-        else
-            i++;
-}
+    struct peer_walks *walks = &node->walks->peers[link->peer];
 
-static size_t walks_of_peer(const struct node *node, uint32_t peer)
-{
-    size_t count = 0;
+    for (size_t i = walks->count; i-- > 0;) {
+        const struct walk *walk = walks->list[i];
 
-    for (size_t i = 0; i < node->walks->count; i++)
-        count += node->walks->list[i]->peer == peer;
-    return count;
+        if (walk->link == link->handle && (walk->link_since_ms != link->since_ms ||
+                                           (walk->feed == feed && walk->tiers == tiers)))
+            walk_end(node, walks, i);
+    }
+    for (size_t i = 0; i < walks->count && walks->count == WALKS_PER_PEER_MAX; i++)
+        if (turn_now(node) - walks->list[i]->active_ms > WALK_YIELDS_MS)
+            walk_end(node, walks, i);
 }
 
 static struct walk *walk_new(struct node *node, const struct link *link, uint32_t index,
                              const struct wire_want *want)
 {
+    struct peer_walks *walks = &node->walks->peers[link->peer];
     struct walk *walk;
 
-    drop_walks_of(node, link->handle, index, want->tiers);
-    if (walks_of_peer(node, link->peer) >= WALKS_PER_PEER_MAX ||
-        node->walks->count == WALKS_MAX || (walk = calloc(1, sizeof *walk)) == NULL) {
+    make_room(node, link, index, want->tiers);
+    if (walks->count == WALKS_PER_PEER_MAX || (walk = calloc(1, sizeof *walk)) == NULL) {
         refuse(node, link->handle, want->request, REFUSAL_BUSY);
         return NULL;
     }
+    if (walks->link != link->handle || walks->link_since_ms != link->since_ms) {
+        walks->link = link->handle;
+        walks->link_since_ms = link->since_ms;
+        walks->sampled_ms = 0;
+        outflow_restart(&walks->outflow);
+    }
     walk->link = link->handle;
+    walk->link_since_ms = link->since_ms;
     walk->peer = link->peer;
     walk->feed = index;
     walk->request = want->request;
     walk->tiers = want->tiers;
     walk->credit = want->credit < WANT_CREDIT_MAX ? want->credit : WANT_CREDIT_MAX;
-    walk->credited_at_ms = turn_now(node);
-    node->walks->list[node->walks->count++] = walk;
+    walk->begun_ms = walk->active_ms = turn_now(node);
+    walks->list[walks->count++] = walk;
+    node->walks->count++;
     node->turn->counters.wants_served++;
     return walk;
 }
@@ -190,6 +212,12 @@ static bool leads_on(const struct node *node, const struct wire_want *want,
             feed_is_closed_head(&term, want->epoch, want->since, want->hash));
 }
 
+/* R12.14: A requester that resumes a staged fetch sends no hash. */
+static bool resumes(const struct wire_want *want)
+{
+    return want->since != 0 && sodium_is_zero(want->hash, HASH_SIZE);
+}
+
 static void walk_begin(struct node *node, const struct link *link, uint32_t index,
                        const struct wire_want *want)
 {
@@ -203,11 +231,16 @@ static void walk_begin(struct node *node, const struct link *link, uint32_t inde
     walk->generation[0] = feed->stored.tier[0].generation;
     walk->generation[1] = feed->stored.tier[1].generation;
     walk->epoch = mine->epoch;
-    /* R12.2: Send a snapshot (a list since 0) unless a delta is possible. */
-    if (want->since != 0 && leads_on(node, want, mine) && want->since >= mine->horizon)
+    /* R12.2: Send a snapshot (a list since 0) unless a delta is possible. A snapshot that is
+     * resumed needs no tombstones, so it may go on below the horizon. */
+    if (want->since != 0 && leads_on(node, want, mine) &&
+        (want->since >= mine->horizon || resumes(want)))
         walk->since = want->since;
     walk->reached = walk->since;
     walk->base = mine->seq;
+    walk->horizon = walk->since == 0               ? walk->base
+                    : walk->since >= mine->horizon ? walk->since
+                                                   : mine->horizon;
 }
 
 /* R14.6: A frozen feed is still served if HQ closed its epoch at exactly the head held here. */
@@ -218,13 +251,6 @@ static bool stands_at_closed_head(const struct node *node, const struct node_fee
 
     roster_term_of(node, feed->stored.origin, &term);
     return feed_is_closed_head(&term, mine->epoch, mine->seq, mine->hash);
-}
-
-/* R12.14: A requester that resumes a staged fetch sends no hash. If it already has all the
- * rows, it lost the last chunk and needs only the head. */
-static bool lacks_head_alone(const struct wire_want *want)
-{
-    return want->since != 0 && sodium_is_zero(want->hash, HASH_SIZE);
 }
 
 void serve_on_want(struct node *node, struct link *link, struct slice message)
@@ -259,7 +285,8 @@ void serve_on_want(struct node *node, struct link *link, struct slice message)
         return;
     }
     order = feed_compare(mine->epoch, mine->seq, want.epoch, want.since);
-    if (order < 0 || (order == 0 && !lacks_head_alone(&want))) {
+    /* A requester that resumes with all the rows lost the last chunk, and needs the head. */
+    if (order < 0 || (order == 0 && !resumes(&want))) {
         refuse(node, link->handle, want.request, REFUSAL_NOTHING_NEWER);
         return;
     }
@@ -275,12 +302,12 @@ void serve_on_credit(struct node *node, struct link *link, struct slice message)
         node->turn->counters.messages_malformed++;
         return;
     }
-    for (size_t i = 0; i < node->walks->count; i++) {
-        struct walk *walk = node->walks->list[i];
+    for (size_t i = 0; i < node->walks->peers[link->peer].count; i++) {
+        struct walk *walk = node->walks->peers[link->peer].list[i];
 
         if (walk->link != link->handle || walk->request != credit.request)
             continue;
-        walk->credited_at_ms = turn_now(node);
+        walk->active_ms = turn_now(node);
         if (credit.chunks <= WANT_CREDIT_MAX && walk->credit + credit.chunks <= WANT_CREDIT_MAX)
             walk->credit += credit.chunks;
     }
@@ -304,13 +331,13 @@ static bool still_the_same(struct node *node, const struct node_feed *feed,
             BUG(FROZEN_SERVED)) &&
            walk->generation[0] == feed->stored.tier[0].generation &&
            walk->generation[1] == feed->stored.tier[1].generation &&
-           mine->horizon <= (walk->since != 0 ? walk->since : walk->base);
+           mine->horizon <= walk->horizon;
 }
 
 /* Write the next chunk as a message and advance the walk. *out_more says whether more chunks
  * follow. */
-static enum status write_chunk(struct node *node, struct walk *walk, struct mp_writer *writer,
-                               bool *out_more)
+static enum status write_chunk(struct node *node, struct walk *walk, size_t fill_size,
+                               struct mp_writer *writer, bool *out_more)
 {
     const struct node_feed *feed = node->feeds->list[walk->feed];
     const int tier = answer_leading_tier(walk->tiers);
@@ -325,8 +352,8 @@ static enum status write_chunk(struct node *node, struct walk *walk, struct mp_w
     enum status status;
 
     memcpy(chunk.origin, feed->replica.feed.origin, CODE_SIZE);
-    status = chunk_write(node, writer, &chunk, walk->generation[tier], head, &walk->reached,
-                         out_more);
+    status = chunk_write(node, writer, &chunk, walk->generation[tier], head, fill_size,
+                         &walk->reached, out_more);
     if (status != OK)
         return status;
     walk->reached += BUG(WALK_SKIPS_A_ROW);
@@ -334,35 +361,56 @@ static enum status write_chunk(struct node *node, struct walk *walk, struct mp_w
     return OK;
 }
 
-static void send_chunk(struct node *node, transport_link handle, struct slice chunk)
+/* Send the chunk, and return its size on the link. */
+static size_t send_chunk(struct node *node, const struct walk *walk, bool packs,
+                         struct slice chunk)
 {
     CLEANUP(compress_buffer_done) struct compress_buffer compressed = { 0 };
-    const struct link *link = links_find(node, handle);
+    const bool slow = pace_seems_slow(&node->walks->peers[walk->peer].outflow.pace);
 
-    if (link != NULL && link->greeted && link->unpacks && node->self->config.packs &&
-        node->turn->writer.status == OK && compress_chunk(chunk, &compressed))
+    if (packs && node->turn->writer.status == OK && compress_chunk(chunk, slow, &compressed))
         chunk = slice_of(compressed.data, compressed.size);
-    turn_send(node, handle, chunk);
+    turn_send(node, walk->link, chunk);
+    return chunk.size;
+}
+
+static size_t count_with_credit(const struct peer_walks *walks)
+{
+    size_t count = 0;
+
+    for (size_t i = 0; i < walks->count; i++)
+        count += walks->list[i]->credit != 0;
+    return count;
 }
 
 /* Send the next chunk. Return false when the walk is over. */
 static bool walk_step(struct node *node, struct walk *walk)
 {
+    struct peer_walks *walks = &node->walks->peers[walk->peer];
+    const struct link *link = links_find(node, walk->link);
+    const bool packs =
+        link != NULL && link->greeted && link->unpacks && node->self->config.packs;
+    const size_t fill_size =
+        outflow_chunk_size(&walks->outflow, count_with_credit(walks), packs);
     struct mp_writer *writer;
     bool more = false;
+    size_t packed;
 
     if (!still_the_same(node, node->feeds->list[walk->feed], walk)) {
         refuse(node, walk->link, walk->request, REFUSAL_RESTARTED);
         return false;
     }
     writer = turn_writer(node);
-    if (write_chunk(node, walk, writer, &more) != OK) {
+    if (write_chunk(node, walk, fill_size, writer, &more) != OK) {
         refuse(node, walk->link, walk->request, REFUSAL_BUSY);
         return false;
     }
-    send_chunk(node, walk->link, mp_writer_bytes(writer));
+    packed = send_chunk(node, walk, packs, mp_writer_bytes(writer));
+    walk->active_ms = turn_now(node);
+    if (walks->counted && walk->link == walks->link)
+        outflow_sent(&walks->outflow, writer->size, packed, walk->active_ms);
     rate_charge(&node->peer_limits->peers[walk->peer].bytes, &all_chunks, writer->size,
-                turn_now(node));
+                walk->active_ms);
     walk->credit--;
     return more;
 }
@@ -388,12 +436,12 @@ enum status serve_page(struct node *node, uint32_t index, enum tier tier,
     else
         walk.generation[0] = feed->stored.tier[0].generation;
     walk.epoch = place->epoch;
-    walk.base = place->base;
+    walk.base = walk.horizon = place->base;
     walk.reached = place->reached;
     walk.index = place->index;
     if (!still_the_same(node, feed, &walk))
         return AGAIN;
-    if ((status = write_chunk(node, &walk, writer, out_more)) != OK)
+    if ((status = write_chunk(node, &walk, SERVE_FILL_SIZE, writer, out_more)) != OK)
         return status;
     place->reached = walk.reached;
     place->index = walk.index;
@@ -405,42 +453,114 @@ int64_t serve_next_ms(const struct node *node)
     return node->walks->serve_at_ms != 0 ? node->walks->serve_at_ms : INT64_MAX;
 }
 
+bool serve_describe(const struct node *node, uint32_t peer, uint32_t feed,
+                    struct serve_state *out_state)
+{
+    const struct peer_walks *walks = &node->walks->peers[peer];
+
+    for (size_t i = 0; i < walks->count; i++) {
+        const struct walk *walk = walks->list[i];
+
+        if (walk->feed != feed || walk->link != walks->link ||
+            turn_now(node) - walk->active_ms > PACE_PATIENCE_MS_MAX)
+            continue;
+        *out_state =
+            (struct serve_state){ walk->since, walk->base, walk->reached, walk->begun_ms };
+        return true;
+    }
+    return false;
+}
+
+/* --- taking turns ------------------------------------------------------------------------- */
+
+static void look_again_at(struct node *node, int64_t at_ms)
+{
+    if (node->walks->serve_at_ms == 0 || at_ms < node->walks->serve_at_ms)
+        node->walks->serve_at_ms = at_ms;
+}
+
+static void sample(struct node *node, struct peer_walks *walks, int64_t now)
+{
+    struct transport_traffic traffic;
+
+    if (walks->sampled_ms != 0 && now - walks->sampled_ms < OUTFLOW_SAMPLE_MS)
+        return;
+    walks->sampled_ms = now;
+    walks->counted = transport_traffic(node->turn->transport, walks->link, false, &traffic);
+    if (walks->counted)
+        outflow_sample(&walks->outflow, traffic.acknowledged, traffic.unsent,
+                       traffic.round_trip_ms, now);
+    else
+        outflow_restart(&walks->outflow);
+}
+
+/* Return the position of the walk whose turn it is, or the count if none can send. */
+static size_t next_walk(const struct peer_walks *walks)
+{
+    size_t i = 0;
+
+    while (i < walks->count &&
+           (walks->list[i]->credit == 0 ||
+            (walks->list[i]->link == walks->link && !outflow_has_room(&walks->outflow))))
+        i++;
+    return i;
+}
+
+/* Send the peer one chunk if possible. Return true if one was due. */
+static bool serve_peer(struct node *node, uint32_t peer, int64_t now)
+{
+    struct peer_walks *walks = &node->walks->peers[peer];
+    size_t next;
+
+    sample(node, walks, now);
+    for (size_t i = walks->count; i-- > 0;)
+        if (now - walks->list[i]->active_ms > WALK_IDLE_MS)
+            walk_end(node, walks, i);
+    if ((next = next_walk(walks)) == walks->count)
+        return false;
+    if (!rate_has(&node->peer_limits->peers[peer].bytes, &all_chunks, now)) {
+        look_again_at(node, now + SERVE_WAIT_MS);
+        return false;
+    }
+    if (walk_step(node, walks->list[next])) {
+        struct walk *walk = take_out(walks, next);
+
+        walks->list[walks->count++] = walk;
+    } else {
+        walk_end(node, walks, next);
+    }
+    return true;
+}
+
 /* Send each peer at most one chunk per turn, so that a large request does not delay the
  * others. */
 bool serve_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
-    bool served[ORIGINS_MAX] = { false };
+    const size_t peers = node->feeds->replica.peer_count;
+    size_t chunks = 0;
     bool more = false;
 
+    if (node->walks->count == 0 && node->walks->serve_at_ms == 0)
+        return false;
     node->walks->serve_at_ms = 0;
-    for (size_t i = 0; i < node->walks->count;) {
-        struct walk *walk = node->walks->list[i];
+    for (size_t k = 0; k < peers; k++) {
+        const uint32_t peer = (uint32_t)(node->walks->next_peer % peers);
+        const struct peer_walks *walks = &node->walks->peers[peer];
 
-        if (walk->credit == 0) {
-            if (now - walk->credited_at_ms > WALK_IDLE_MS)
-                walk_end(node, i);
-            else
-                i++;
-            continue;
+        if (chunks == TURN_CHUNKS_MAX) {
+            look_again_at(node, now);
+            return true;
         }
-        if (served[walk->peer]) {
-            more = true;
-            i++;
+        node->walks->next_peer = peer + 1;
+        if (walks->count == 0 && outflow_backlog(&walks->outflow) == 0)
             continue;
+        if (serve_peer(node, peer, now)) {
+            chunks++;
+            more |= next_walk(walks) != walks->count;
         }
-        if (!rate_has(&node->peer_limits->peers[walk->peer].bytes, &all_chunks, now)) {
-            node->walks->serve_at_ms = now + SERVE_WAIT_MS;
-            i++;
-            continue;
-        }
-        served[walk->peer] = true;
-        if (!walk_step(node, walk)) {
-            walk_end(node, i);
-            continue;
-        }
-        more |= walk->credit > 0;
-        i++;
+        if (outflow_backlog(&walks->outflow) != 0)
+            look_again_at(node, outflow_sample_at_ms(&walks->outflow, walks->sampled_ms));
     }
     return more;
 }

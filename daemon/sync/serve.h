@@ -3,12 +3,14 @@
  *
  * messages.c passes in each fetch request (`want` on the wire), which starts a walk over the
  * rows. node_turn() calls serve_turn() to send the next chunks, as far as each peer's
- * flow-control credit and rate limit allow. control/node/feeds.c gets the same chunks from
+ * credit, rate limit and link allow. control/node/feeds.c gets the same chunks from
  * serve_page() to export them to a file. */
 #ifndef CHAPTERD_SYNC_SERVE_H
 #define CHAPTERD_SYNC_SERVE_H
 
 #include "chapterd/limits.h"
+#include "daemon/core/outflow.h"
+#include "daemon/io/transport.h"
 #include "proto/mp.h"
 #include "proto/record.h"
 
@@ -22,10 +24,28 @@ struct serve_place {
     uint64_t number, epoch, base, reached, index;
 };
 
-struct walks {
-    struct walk *list[WALKS_MAX];
+/* The answers to one peer. */
+struct peer_walks {
+    struct walk *list[WALKS_PER_PEER_MAX]; /* the one whose turn is next comes first */
     size_t count;
-    int64_t serve_at_ms; /* when to resume serving rate-limited peers; 0: there are none */
+    transport_link link; /* of its newest request; the link that `outflow` describes */
+    int64_t link_since_ms;
+    bool counted; /* the transport counts that link's bytes */
+    int64_t sampled_ms;
+    struct outflow outflow;
+};
+
+struct walks {
+    struct peer_walks peers[ORIGINS_MAX]; /* indexed by peer */
+    size_t count;                         /* over all peers */
+    uint32_t next_peer;                   /* is served first in the next turn */
+    int64_t serve_at_ms; /* when to look at waiting peers again; 0: there are none */
+};
+
+/* How far an answer has got. */
+struct serve_state {
+    uint64_t since, base, reached;
+    int64_t begun_ms;
 };
 
 void serve_on_want(struct node *node, struct link *link, struct slice message);
@@ -36,6 +56,9 @@ void serve_on_credit(struct node *node, struct link *link, struct slice message)
 enum status serve_page(struct node *node, uint32_t index, enum tier tier,
                        struct serve_place *place, struct mp_writer *writer,
                        bool *out_more) MUST_CHECK;
+/* Describe the answer to that peer about that feed. Return false if there is none. */
+bool serve_describe(const struct node *node, uint32_t peer, uint32_t feed,
+                    struct serve_state *out_state);
 bool serve_turn(struct node *node); /* returns true if more chunks are ready */
 int64_t serve_next_ms(const struct node *node);
 void serve_drop_all(struct node *node);

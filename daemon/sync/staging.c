@@ -371,7 +371,10 @@ static void finish_staging(struct node *node, uint32_t peer, uint32_t index,
     whole.since = staging->since;
     whole.base = staging->base;
     if (!answer_head_good(node, index, &whole, &head, &tiers)) {
-        answer_mismatched(node, peer, index, staging->tiers);
+        /* A resumed answer may be sound in itself, but too late for the rows staged before. */
+        if (answer->since == staging->since ||
+            !answer_head_good(node, index, answer, &head, &tiers))
+            answer_mismatched(node, peer, index, staging->tiers);
         answer_fails(node, answer->request);
         (void)answer_drop_staging(node, staging);
         return;

@@ -36,7 +36,7 @@ void feeds_tell(struct node *node, const struct replica_input *input)
 
     ASSERT(input->kind != INPUT_TICK);
     step(node, input, &effects);
-    node->pending_work->tick_due = true;
+    node->pending_work->tick_due |= replica_needs_tick(&node->feeds->replica, input);
     for (size_t i = 0; i < effects.count; i++) {
         const struct replica_effect *effect = &effects.list[i];
 

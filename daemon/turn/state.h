@@ -54,6 +54,7 @@ struct reach_probe;
 struct turn;
 struct vector;
 struct walks;
+struct watch;
 
 struct node {
     struct self *self;
@@ -83,6 +84,7 @@ struct node {
     struct delivery *delivery;
     struct link_log *link_log;
     struct walks *walks;
+    struct watch *watch;
     struct peer_limits *peer_limits;
     struct reach_probe *reach_probe;
     struct own_batch *batch; /* NULL before the first change */

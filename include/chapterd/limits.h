@@ -56,8 +56,9 @@
 #define PARKED_EVENTS_MAX 64              /* events per feed that wait for earlier ones */
 #define PARKED_BYTES_MAX (1024 * 1024)
 #define SEEN_EVENTS_MAX 1024 /* applied events remembered, to drop duplicates */
-#define WALKS_MAX 64         /* fetch requests being answered at once */
-#define PULLS_MAX 8          /* fetch requests of this node in flight at once */
+#define PULLS_MAX 8 /* recent fetch requests of this node in flight, and all to one peer */
+#define WALKS_PER_PEER_MAX (2 * PULLS_MAX) /* fetch requests of one peer being answered */
+#define WALKS_MAX (ORIGINS_MAX * WALKS_PER_PEER_MAX)
 #define EVIDENCE_MAX 16      /* stored proofs of a fork, per feed */
 #define KEPT_STATES_MAX 8    /* retained states per feed that wait for their origin */
 #define RECOVERED_IDS_MAX 20 /* record ids listed in the report of a recovery */
@@ -97,7 +98,7 @@
 #define VECTOR_AFTER_CHANGE_MS 1000
 #define VECTOR_INTERVAL_MS 10000
 #define GAP_WAIT_MS 50       /* plus a random time of up to the same length */
-#define WANT_TIMEOUT_MS 5000 /* a fetch request fails after this long without a chunk */
+#define WANT_TIMEOUT_MS 5000 /* a fetch request on a fast link fails after this silence */
 #define RETRY_MS_MIN 250     /* backoff after a refused or failed fetch request */
 #define RETRY_MS_MAX 30000
 #define HELLO_RETRY_MS 2000

@@ -78,7 +78,8 @@ static void take_effects(const struct replica_effects *effects)
 static void step(const uint8_t bytes[4], int64_t now_ms)
 {
     struct replica_effects effects = { .next_ms = INT64_MAX };
-    struct replica_input input = { .kind = (enum replica_input_kind)(bytes[0] % 11),
+    struct replica_input input = { .kind =
+                                       (enum replica_input_kind)(bytes[0] % (INPUT_TICK + 1)),
                                    .feed = bytes[1] % FEEDS,
                                    .peer = bytes[1] / 8 % PEERS,
                                    .tiers = 1 + bytes[1] / 64 % 3,
@@ -133,7 +134,7 @@ static void check(int64_t now_ms)
         ASSERT(feeds[i].feed.head_count <= HEADS_KEPT);
         ASSERT(freshness_state(&feeds[i], &beats, true, now_ms) <= STATE_REVOKED);
     }
-    ASSERT(pulls == replica.pulls && pulls <= PULLS_MAX);
+    ASSERT(pulls == replica.pulls + replica.lingering && replica.pulls <= PULLS_MAX);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -8,6 +8,7 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/persons.h"
 #include "daemon/sync/beats.h"
+#include "daemon/sync/resume.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -329,6 +330,10 @@ static void check_leftovers(int index)
                 known = store_get_staging(&txn, feed->stored.origin, tiers, &staging) == OK &&
                         staging.generation == generation;
         }
+        for (size_t i = 0; i < node->feeds->replica.feed_count && !known; i++)
+            known = store_get_staging(&txn, node->feeds->list[i]->stored.origin,
+                                      TIERS_FEDERATION | STAGING_ASIDE, &staging) == OK &&
+                    staging.generation == generation;
         while (!known && store_next_retained(&txn, &retained, &retained) == OK)
             known = retained.generation == generation; /* until its origin has taken it back */
         if (!known)

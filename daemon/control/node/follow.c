@@ -195,7 +195,7 @@ static enum status write_list(struct request *request, const struct node_feed *f
     memcpy(about.origin, feed->replica.feed.origin, CODE_SIZE);
     mp_writer_init_heap(&list, EVENT_SIZE_MAX);
     status = chunk_write(request->node, &list, &about, (uint32_t)position->number,
-                         &feed->stored.tier[tier].head, &position->seq, &more);
+                         &feed->stored.tier[tier].head, SERVE_FILL_SIZE, &position->seq, &more);
     if (status != OK)
         return request_store_error(request, status);
     position->index++;

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* source.h - Decide how long one peer remains the source of a long fetch (R12.18).
+ *
+ * No chunk can be verified before the last one, so a slow honest peer looks like one that
+ * trickles data on purpose. A source therefore keeps its fetch, also across cuts, until another
+ * peer promises to be much faster. core/replica.c calls these pure functions. */
+#ifndef CHAPTERD_SOURCE_H
+#define CHAPTERD_SOURCE_H
+
+#include "daemon/core/pace.h"
+
+#define SOURCE_TURN_MS 20000     /* the least time that a source gets */
+#define SOURCE_WAIT_MS_MAX 30000 /* the longest wait for a source that was cut off */
+#define SOURCE_ROW_BYTES 64      /* the presumed size of a compressed row */
+
+/* The peer that was last asked for one tier of a feed, over all requests that it was sent. */
+struct source {
+    uint32_t peer; /* 1 + its index; 0 if none */
+    unsigned tiers;
+    bool keeps;         /* it is asked next, because it has sent part of its answer */
+    int64_t spent_ms;   /* for which it has held the fetch */
+    int64_t waited_ms;  /* for which another peer could have been asked since its last chunk */
+    int64_t counted_ms; /* when those times were last updated */
+    uint64_t bytes;     /* received from it in spent_ms, for any request */
+    uint64_t counted_bytes;
+    uint64_t since, base, reached; /* of its answer; base is 0 before the first chunk */
+    uint64_t seqs;                 /* sequence numbers that it has covered ... */
+    int64_t seqs_ms;               /* ... and the time for which its requests ran */
+};
+
+/* Charge the source for the time since the last call, and credit it with the bytes. `received`
+ * is the peer's running total. `waiting` says that the source cannot be asked at present. */
+void source_count(struct source *source, uint64_t received, bool waiting, int64_t now_ms);
+/* Check whether the source has had its turn. The turn doubles with each handover, so that
+ * peers that take turns finish in the end. */
+bool source_had_turn(const struct source *source, uint32_t handovers);
+/* Check whether the source should hand over to a rival with that pace, whose answer would have
+ * at most `rows` rows. */
+bool source_is_outrun(const struct source *source, const struct pace *rival, uint64_t rows);
+/* Check whether a source that cannot be asked is still worth waiting for. */
+bool source_is_awaited(const struct source *source);
+
+#endif
