@@ -10,6 +10,7 @@
 #include "daemon/io/full.h"
 #include "daemon/io/identity.h"
 #include "daemon/io/store.h"
+#include "daemon/program/live_copy.h"
 #include "daemon/turn/config.h"
 #include "proto/token.h"
 #include "proto/words.h"
@@ -216,7 +217,10 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
                            struct explanation *explanation)
 {
     if (status == STORE_DAMAGED)
-        say(explanation, "the database in %s is damaged", dir);
+        say(explanation, "the database in %s is damaged%s", dir,
+            live_copy_look(dir) == LIVE_COPY_MAYBE
+                ? ". If its files were copied while the daemon ran, that is the likely cause."
+                : "");
     else
         say(explanation, "the disk that holds %s is failing: %s", dir, status_text(status));
     advise(
@@ -226,6 +230,23 @@ static void explain_broken(const char *dir, const char *quoted, enum status stat
         "node is a chapter, ask HQ to run chapterctl chapters rekey, and join again with the "
         "new token. The recovery guide is /usr/share/doc/chapterd/daemon/doc/recovery.md",
         quoted, quoted, quoted);
+}
+
+static void explain_live_copy(const char *dir, const char *quoted,
+                              struct explanation *explanation)
+{
+    say(explanation,
+        "the database in %s is damaged because it is a file copy of a running node. Such a "
+        "copy "
+        "(cp, rsync, tar) mixes data from different moments.",
+        dir);
+    advise(explanation,
+           "Use the original directory if it still exists. Otherwise run mv %s %s.before, then "
+           "chapterd restore FILE --dir %s with a file from chapterctl backup. If you have "
+           "none, try a copy from another day. A chapter can also ask HQ to run chapterctl "
+           "chapters rekey, and join again. The recovery guide is "
+           "/usr/share/doc/chapterd/daemon/doc/recovery.md",
+           quoted, quoted, quoted);
 }
 
 static void explain_foreign(const char *dir, const char *quoted,
@@ -279,6 +300,8 @@ void explain_open(const char *dir, const char *listen, enum status status,
                "reinstall the newer version; this is version " CHAPTERD_VERSION);
     } else if (status == STORE_DAMAGED && store_is_foreign(dir)) {
         explain_foreign(dir, quoted, out_explanation);
+    } else if (status == STORE_DAMAGED && live_copy_look(dir) == LIVE_COPY_YES) {
+        explain_live_copy(dir, quoted, out_explanation);
     } else if (status == STORE_DAMAGED || (status == IO && database_fails(dir))) {
         explain_broken(dir, quoted, status, out_explanation);
     } else if (status == NO_SPACE) {

@@ -11,6 +11,7 @@
 #include "daemon/node.h"
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
+#include "daemon/program/live_copy.h"
 #include "daemon/program/membership.h"
 #include "daemon/program/proxy_settings.h"
 #include "daemon/program/reload.h"
@@ -208,6 +209,7 @@ static int turn_until_stopped(struct run *run, struct node *node)
      * as a copy if it is ever put back. */
     if (store_marker_renew(node->turn->store, node->self->dir) != OK)
         log_event(LOG_WARNING, "event=marker_not_renewed");
+    live_copy_unmark(node->self->dir);
     log_event(LOG_NOTICE, "event=stopped signal=%d", (int)stop_signal);
     return COMMAND_OK;
 }
@@ -278,8 +280,18 @@ static int run_node(struct run *run)
     config.advertise = run->settings.advertise_text;
     if (run->settings.sandbox)
         config.sandbox = sandbox_text(&run->sandbox);
-    if ((status = node_open(&config, &node)) != OK)
+    if ((status = live_copy_check(
+             run->dir, config.store_size != 0 ? config.store_size : STORE_SIZE_DEFAULT,
+             &config.live_copy)) != OK ||
+        (status = node_open(&config, &node)) != OK)
         return refuse(run, listen, status);
+    live_copy_mark(run->dir);
+    if (config.live_copy)
+        log_event(
+            LOG_WARNING,
+            "event=live_copy remedy=\"this directory is a file copy of a running node. Its "
+            "records are intact, but such a copy can be unusable. Make backups with "
+            "chapterctl backup FILE.\"");
     say_ready(node);
     notify_ready();
     return turn_until_stopped(run, node);

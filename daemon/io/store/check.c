@@ -62,7 +62,8 @@ struct tree {
     uint32_t page_size; /* used only in a meta page's first tree */
     uint16_t flags;
     uint16_t depth;
-    size_t counts[4];
+    size_t page_counts[3];
+    size_t entries;
     size_t root;
 };
 struct meta {
@@ -80,8 +81,10 @@ struct check {
     int fd;
     size_t page_size;
     size_t page_count;
-    uint8_t *used;   /* one bit per page */
-    uint8_t *leaves; /* one bit per page: table leaves that remain to be read */
+    uint8_t *used;         /* one bit per page */
+    uint8_t *leaves;       /* one bit per page: table leaves that remain to be read */
+    size_t entries_stated; /* by all tables together */
+    size_t entries_found;
     uint8_t *level[LEVELS_MAX];
 };
 
@@ -217,6 +220,7 @@ static enum status check_entry(struct check *check, const uint8_t *at, size_t ro
     if (size != sizeof table)
         return STORE_DAMAGED;
     memcpy(&table, at, sizeof table);
+    check->entries_stated += table.entries;
     return check_tree(check, &table, TREE_TABLE, level + 1);
 }
 
@@ -243,6 +247,7 @@ static enum status check_bytes(struct check *check, const uint8_t *bytes, size_t
         if (at < page.upper || at + sizeof node > check->page_size)
             return STORE_DAMAGED;
         if (depth == 1) {
+            check->entries_found += kind == TREE_TABLE;
             status = check_entry(check, bytes + at, check->page_size - at, kind, level);
             continue;
         }
@@ -372,7 +377,10 @@ static enum status check_all(struct check *check)
     if ((status = check_tree(check, &meta.free, TREE_FREE_LIST, 0)) != OK ||
         (status = check_tree(check, &meta.tables, TREE_OF_TABLES, 0)) != OK)
         return status;
-    return check_leaves(check);
+    status = check_leaves(check);
+    /* A leaf from another moment is well-formed, but seldom has as many entries. */
+    return status == OK && check->entries_found != check->entries_stated ? STORE_DAMAGED
+                                                                         : status;
 }
 
 enum status check_pages(int fd)
