@@ -20,6 +20,7 @@
 #include "daemon/own/batch.h"
 #include "daemon/own/horizon.h"
 #include "daemon/own/keys.h"
+#include "daemon/own/last_backup.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
 #include "daemon/own/write.h"
@@ -244,7 +245,7 @@ static enum status open_parts(struct node *node)
         return status;
     start_timers(node);
     if ((status = load_node(node)) != OK || (status = epoch_check_marker(node)) != OK ||
-        (status = found_roster(node)) != OK)
+        (status = found_roster(node)) != OK || (status = last_backup_load(node)) != OK)
         return status;
     if ((status = open_transport(node)) != OK)
         return status;
@@ -271,7 +272,7 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
-    X(follow_up) X(made_backup) X(push)                                                        \
+    X(follow_up) X(made_backup) X(push) X(last_backup)                                         \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)
 /* clang-format on */
 
@@ -619,6 +620,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             transfers_turn(node);
             follow_up_turn(node);
             files_turn(node);
+            last_backup_turn(node);
             erase_plan(node);
             retier_plan(node);
             node->turn->more |= days_turn(node);

@@ -189,6 +189,24 @@ static void look_node(struct check *check, const json_t *node, const json_t *fee
     }
 }
 
+/* Report the age of the last backup.  An alarm, if any, decides the state. */
+static void look_backup(struct check *check, const json_t *backup)
+{
+    char span[SPAN_TEXT_SIZE];
+    char text[128];
+
+    if (json_is_integer(json_object_get(backup, "age_seconds"))) {
+        measure(check, "backup_age", json_count(backup, "age_seconds"), "s");
+        time_format_span(json_count(backup, "age_seconds"), span);
+        (void)snprintf(text, sizeof text, "last backup %s ago", span);
+        find(check, STATE_OK, text, "");
+    } else if (backup != NULL && json_text(backup, "time")[0] == '\0') {
+        find(check, STATE_OK, "no backup yet", "");
+    }
+    if (json_is_true(json_object_get(backup, "due")))
+        find(check, STATE_OK, "a backup is due", "");
+}
+
 static size_t count_current(const json_t *feeds)
 {
     size_t count = 0;
@@ -220,6 +238,7 @@ static void look(struct check *check, const json_t *status)
                    words_plural(json_array_size(feeds), "feed", "feeds"),
                    words_plural(current, "is", "are"));
     find(check, STATE_OK, text, "");
+    look_backup(check, json_object_get(node, "backup"));
 }
 
 /* --- output ------------------------------------------------------------------------------- */

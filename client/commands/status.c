@@ -19,7 +19,7 @@
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 #define FINGERPRINT_SIZE 16 /* characters of a hash that people compare */
 #define ALARMS_BRIEF 5      /* alarms listed on a small screen */
-#define LINES_AROUND 9      /* lines of output besides the table rows */
+#define LINES_AROUND 10     /* lines of output besides the table rows */
 
 static const struct table_column feed_columns[] = {
     { "CHAPTER", "chapter",
@@ -304,6 +304,18 @@ static void print_colored(const struct options *options, enum cell_color color,
         fputs("\033[0m", stdout);
 }
 
+static void print_backup(const json_t *backup)
+{
+    char span[SPAN_TEXT_SIZE];
+
+    time_format_span(json_count(backup, "age_seconds"), span);
+    if (json_is_integer(json_object_get(backup, "age_seconds")))
+        print_line("last backup: %s ago", span);
+    else if (backup != NULL) /* not an older daemon */
+        print_line("last backup: %s",
+                   json_text(backup, "time")[0] == '\0' ? "none" : "age unknown");
+}
+
 /* Print the node's heading.  The name is shortened so that the state fits on the line. */
 static void print_node(const struct options *options, const json_t *node)
 {
@@ -329,6 +341,7 @@ static void print_node(const struct options *options, const json_t *node)
     print_line("%s of %s (%s)",
                strcmp(json_text(node, "role"), "hq") == 0 ? "headquarters" : "chapter",
                json_text(node, "federation_name"), federation);
+    print_backup(json_object_get(node, "backup"));
     if (options->verbose)
         print_line("chapterd %s, sandbox: %s", json_text(node, "version"),
                    json_text(node, "sandbox"));

@@ -45,6 +45,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} needs attention (warnings: {{ $value }})"
           remedy: "chapterctl status"
+      - alert: ChapterdBackupDue
+        expr: chapterd_backup_due == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has no backup, or its last one is outdated"
+          remedy: "chapterctl backup FILE"
       - alert: ChapterdBehind
         expr: chapterd_feed_behind_seconds > 600
         labels: {severity: warning}

@@ -86,6 +86,18 @@ static void write_node(FILE *stream, const json_t *node)
     json_decref(rows);
 }
 
+static void write_backup(FILE *stream, const json_t *backup)
+{
+    if (backup == NULL) /* an older daemon */
+        return;
+    gauge(stream, "backup_due", "1 if this node needs a new backup, 0 if not.",
+          json_is_true(json_object_get(backup, "due")));
+    if (json_is_integer(json_object_get(backup, "age_seconds")))
+        gauge(stream, "backup_age_seconds",
+              "Age of the last complete backup. Absent if there is none or its age is unknown.",
+              json_count(backup, "age_seconds"));
+}
+
 /* --- a series for each chapter ------------------------------------------------------------ */
 
 static const struct {
@@ -175,6 +187,7 @@ void metrics_write(FILE *stream, const json_t *status)
     if (status == NULL)
         return;
     write_node(stream, json_object_get(status, "node"));
+    write_backup(stream, json_object_get(json_object_get(status, "node"), "backup"));
     tally(stream, "alarms", "Number of alarms that need an operator's attention, by level.",
           json_object_get(status, "alarms"), "level", levels);
     write_feeds(stream, json_object_get(status, "feeds"));

@@ -29,7 +29,6 @@ void files_note_backup(struct node *node, const char *path)
         purged.seq = 0;
     backup->time_ms = (uint64_t)clock_wall_ms();
     backup->purged = purged.seq;
-    backup->turn = node->turn->number;
     (void)snprintf(backup->path, sizeof backup->path, "%s", path);
 }
 
@@ -88,7 +87,7 @@ void files_turn(struct node *node)
 {
     struct made_backup *backup = node->made_backup;
 
-    if (backup->time_ms == 0 || backup->turn == node->turn->number)
+    if (backup->time_ms == 0)
         return;
     if (turn_write(node) != NULL && turn_check(node, make_room(&node->turn->txn)) == OK)
         (void)turn_check(node, put_backup(&node->turn->txn, backup));

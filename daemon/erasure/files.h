@@ -15,12 +15,10 @@
 struct made_backup {
     uint64_t time_ms; /* 0: none */
     uint64_t purged;  /* this node had purged its own feed up to here */
-    uint64_t turn;    /* the turn that reported it; not stored */
     char path[BACKUP_PATH_SIZE];
 };
 
-/* Report a finished backup.  It is stored in a later turn, so that a full disk cannot make the
- * backup command fail. */
+/* Report a finished backup.  files_turn() stores it. */
 void files_note_backup(struct node *node, const char *path);
 void files_turn(struct node *node);
 int64_t files_next_ms(const struct node *node);

@@ -5,6 +5,7 @@
 #include "daemon/io/backup.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/file.h"
+#include "daemon/own/last_backup.h"
 #include "daemon/program/command.h"
 #include "daemon/program/explain.h"
 #include "daemon/program/service.h"
@@ -20,6 +21,7 @@
 struct restore {
     const char *dir;
     const char *file;
+    uint64_t created;
     int fd; /* opened in advance, because the service's user may not be able to */
 };
 
@@ -99,6 +101,9 @@ static int fill_directory(void *context)
 
     if (status == OK || status == NOT_FOUND)
         status = backup_restore(restore->fd, restore->dir);
+    if (status == OK && last_backup_note_restore(restore->dir, restore->created) != OK)
+        command_print("The date of this backup could not be recorded, so chapterctl status "
+                      "will name an earlier one.");
     if (is_of_file(status))
         return explain_file(restore->file, status);
     return status == OK ? COMMAND_OK : explain_directory(restore->dir, status);
@@ -130,7 +135,7 @@ int command_restore(int argc, char **argv)
     command_harden(false);
     if ((status = backup_check(file, &header)) != OK || (status = backup_open(file, &fd)) != OK)
         return explain_file(file, status);
-    restore = (struct restore){ dir, file, fd };
+    restore = (struct restore){ dir, file, header.created, fd };
     service = service_owns(dir);
     code = service ? service_work(dir, fill_directory, &restore) : fill_directory(&restore);
     if (code != COMMAND_OK)

@@ -32,7 +32,8 @@ enum status backup_begin(struct node *node, struct backup_job *job)
     job->identity = &node->self->identity;
     memcpy(job->header.code, node->self->code, CODE_SIZE);
     memcpy(job->header.federation, node->self->federation, HASH_SIZE);
-    job->header.created = clock_wall_s();
+    job->header.created = job->facts.time_s;
+    job->began_ms = clock_boot_ms();
     /* A backup is needed most when the disk cannot take a checkpoint. In that case write it in
      * this thread, because no other can read the turns that are only in the redo log. */
     job->has_thread = status == OK;

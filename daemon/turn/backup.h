@@ -17,6 +17,14 @@ struct store;
 
 #define BACKUP_PATH_SIZE 1100 /* the longest text argument, plus a NUL */
 
+/* What a backup holds. */
+struct backup_facts {
+    uint64_t time_s;
+    uint8_t sign_key[KEY_SIZE]; /* the public half */
+    uint64_t edits;             /* the number of the newest entry in this node's history */
+    bool has_chapters;
+};
+
 struct backup_job {
     bool has_thread;
     pthread_t thread;
@@ -26,12 +34,15 @@ struct backup_job {
     char path[BACKUP_PATH_SIZE];
     const void *asker; /* the request that started the backup */
     int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
+    struct backup_facts facts;
+    int64_t began_ms; /* by clock_boot_ms() */
+    bool noted;       /* its success has been recorded */
     uint64_t size;
     enum status status;
     atomic_bool done;
 };
 
-/* Start a backup and take ownership of the job, which must be on the heap with `path` and
+/* Start a backup and take ownership of the job, which must be on the heap with `path`, `facts` and
  * `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller must retry
  * in the next turn. In both cases the job is freed. */
 enum status backup_begin(struct node *node, struct backup_job *job) MUST_CHECK;

@@ -40,6 +40,9 @@
 #define META_ROLL "roll."              /* prefix: days/rolls.c */
 #define META_ROLLS_SAVED "rolls_saved" /* date of the newest roll that a backup contains */
 
+#define META_LAST_BACKUP "last_backup" /* own/last_backup.c */
+#define META_RESTORED "restored" /* time of a restored backup, until it is the last backup */
+
 #define META_PROVISIONAL "provisional." /* + id: own/provisional.c */
 
 #define META_CLOCK_TRUSTED "clock_trusted" /* the last trusted time, in seconds */

@@ -37,6 +37,7 @@ struct expiry;
 struct transfers;
 struct follow_up;
 struct made_backup;
+struct last_backup;
 struct offers;
 struct own_batch;
 struct broadcast_tree;
@@ -92,6 +93,7 @@ struct node {
     struct announcement *announcement;
     struct horizon *horizon;
     struct rotation *rotation;
+    struct last_backup *last_backup;
     struct lapse *lapse;
 
     struct days *days;

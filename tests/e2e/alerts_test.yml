@@ -43,3 +43,24 @@ tests:
             exp_annotations:
               summary: "Prometheus cannot reach fr, so its machine may be off"
               remedy: "check the machine and its network, then: systemctl status chapterd-metrics"
+  - interval: 1m
+    input_series:
+      - {series: 'chapterd_backup_due{instance="hq"}', values: "1x90"}
+      - {series: 'chapterd_backup_due{instance="fr"}', values: "1x30 0x60"}
+      - {series: 'chapterd_log_lines_dropped_total{instance="hq"}', values: "7x90"}
+      - {series: 'chapterd_log_lines_dropped_total{instance="fr"}', values: "0x60 5x30"}
+    alert_rule_test:
+      - eval_time: 70m
+        alertname: ChapterdBackupDue
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: hq}
+            exp_annotations:
+              summary: "hq has no backup, or its last one is outdated"
+              remedy: "chapterctl backup FILE"
+      - eval_time: 70m
+        alertname: ChapterdLogDropped
+        exp_alerts:
+          - exp_labels: {severity: info, instance: fr}
+            exp_annotations:
+              summary: "chapterd on fr cannot write its log"
+              remedy: "chapterctl status"

@@ -70,6 +70,7 @@ def test_figures():
         fr = f.join("fr")
         check(fr.add(name="Zoé Durand", email="zoe@example.fr", country="FR")["ok"], "a member")
         f.agree()
+        fr.ctl("backup", os.path.join(f.dir, "fr.backup"))
         text = fr.ctl("metrics")[1]
         found = samples(text)
         check(found["chapterd_up"] == 1 and found['chapterd_feed_members{chapter="fr"}'] == 1 and

@@ -2,6 +2,7 @@
 /* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -576,6 +577,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     about_days(request->node, &alarms);
     alarms.count += notices_write_alarms(request->node, &alarms.list);
     about_store(node, &alarms);
+    alarms.count += backups_write_alarms(request->node, &alarms.list);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
     about_delivery(node, &alarms);

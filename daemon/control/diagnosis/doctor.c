@@ -4,6 +4,7 @@
  * The checks cover the machine and its network.  "status" and "explain" cover the feeds. */
 #include "chapterd/version.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/cause_own.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/diagnosis/path.h"
@@ -163,6 +164,14 @@ static void look_room(struct diagnosis *diagnosis)
     tell(diagnosis, "room", remedy,
          "the store uses %llu MiB of its limit of %llu MiB (store_size)",
          (unsigned long long)(used / MEBIBYTE), (unsigned long long)(size / MEBIBYTE));
+}
+
+static void look_backup(struct diagnosis *diagnosis)
+{
+    char text[BACKUPS_TEXT_SIZE];
+    const bool due = backups_describe(diagnosis->node, text);
+
+    tell(diagnosis, "backup", due ? BACKUPS_REMEDY : "", "%s", text);
 }
 
 static void look_readers(struct diagnosis *diagnosis)
@@ -404,6 +413,7 @@ enum status control_doctor(struct request *request, struct mp_writer *writer)
     look_from_outside(&diagnosis);
     look_readers(&diagnosis);
     look_versions(&diagnosis);
+    look_backup(&diagnosis);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "findings");
     mp_write_array(writer, diagnosis.count);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* notices.c - Report terms and memberships that are ending, and pending or failed transfers. */
 #include "daemon/control/diagnosis/notices.h"
+#include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/listing.h"
 #include "daemon/governance/offices.h"
@@ -159,6 +160,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     about_lapses(node->lapse, &notices);
     about_grace(node, &notices);
     losses_add_notices(node, &notices);
+    backups_add_notices(node, &notices);
     about_log(&notices);
     status = about_terms(node, &notices);
     listing_write(writer, "notices", &notices);

@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/alarms.h"
 #include "daemon/control/diagnosis/at_hq.h"
+#include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/request.h"
@@ -79,6 +80,8 @@ static void write_node(struct mp_writer *writer, struct node *node)
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "at_hq");
     at_hq_write(writer, node);
+    mp_write_text(writer, "backup");
+    backups_write(node, writer);
     mp_write_key_text(writer, "chapter", node->self->code);
     mp_write_key_bool(writer, "erased_unknown", alarms_erased_unknown(node));
     mp_write_text(writer, "federation");

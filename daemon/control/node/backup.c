@@ -8,6 +8,8 @@
 #include "daemon/days/roll_custody.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/own/last_backup.h"
+#include "daemon/records/today.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
@@ -24,13 +26,20 @@
 static enum status begin(struct request *request)
 {
     struct node *node = request->node;
-    struct backup_job *job = calloc(1, sizeof *job);
+    struct backup_facts facts;
+    struct backup_job *job;
+    struct store_txn *txn;
     enum status status;
 
-    if (job == NULL)
+    if ((status = request_read(request, &txn)) != OK)
+        return status;
+    if ((status = last_backup_describe(node, txn, today_stamp_s(node), &facts)) != OK)
+        return request_store_error(request, status);
+    if ((job = calloc(1, sizeof *job)) == NULL)
         return request_error(request, NO_MEMORY, "try again later",
                              "the daemon is out of memory");
     job->asker = request;
+    job->facts = facts;
     job->roll = roll_custody_unsaved(node);
     if (!slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) ||
         job->path[0] != '/') {
@@ -60,6 +69,22 @@ static enum status refuse(struct request *request, enum status status)
                          "the daemon cannot write the backup file: %s", status_text(status));
 }
 
+/* Record a backup that has just succeeded.  Returns false if there is none. */
+static bool note_success(struct node *node, struct backup_job *job)
+{
+    if (job == NULL || !atomic_load(&job->done) || job->status != OK || job->noted)
+        return false;
+    job->noted = true;
+    files_note_backup(node, job->path);
+    last_backup_note(node, &job->facts);
+    return true;
+}
+
+static bool has_ended(const struct backup_job *job)
+{
+    return atomic_load(&job->done) && (job->status != OK || job->noted);
+}
+
 enum status control_backup(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
@@ -70,9 +95,15 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
 
     if (!request_is_parked(request))
         return AGAIN;
+    /* Reply in the next turn, so that the record is stored first, and so that a full disk
+     * cannot make the command fail. */
+    if (note_success(node, job)) {
+        request->due_ms = turn_now(node);
+        return AGAIN;
+    }
     if (!request->job_asked) {
         /* An existing job belongs to another client, or to a request whose turn failed. */
-        if (job != NULL && !atomic_load(&job->done))
+        if (job != NULL && !has_ended(job))
             return request_error(request, REFUSED, "try again when it has finished",
                                  "another backup is in progress");
         backup_end(node);
@@ -80,15 +111,13 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     }
     if (job == NULL || job->asker != request)
         return request_error(request, REFUSED, "try again", "the backup was canceled");
-    if (!atomic_load(&job->done)) {
+    if (!has_ended(job)) {
         request->due_ms = turn_now(node) + POLL_MS;
         return AGAIN;
     }
     status = job->status;
     size = job->size;
     roll = job->roll;
-    if (status == OK)
-        files_note_backup(node, job->path);
     backup_end(node);
     if (status != OK)
         return refuse(request, status);

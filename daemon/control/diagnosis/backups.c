@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* backups.c - Compare the last backup with what this node holds today. */
+#include "daemon/control/diagnosis/backups.h"
+#include "daemon/control/diagnosis/finding.h"
+#include "daemon/control/values.h"
+#include "daemon/days/roll_custody.h"
+#include "daemon/erasure/files.h"
+#include "daemon/io/clock.h"
+#include "daemon/own/last_backup.h"
+#include "daemon/records/today.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/jobs.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/date.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define GRACE_S                                                                                \
+    (7ull * DATE_SECONDS)            /* for a new node, so that setting it up raises no alarm */
+#define OLD_S (35ull * DATE_SECONDS) /* a monthly backup may be a few days late */
+#define AHEAD_S 3600                 /* a clock may be corrected by this much */
+#define STUCK_MS 3600000
+
+enum reason { NOT_DUE, DUE_NONE, DUE_KEYS, DUE_UNDATED, DUE_CHAPTERS, DUE_OLD, DUE_ROLL };
+
+static const struct {
+    const char *word;
+    const char *text;
+} reasons[] = {
+    [NOT_DUE] = { "", "" },
+    [DUE_NONE] = { "none", "" },
+    [DUE_KEYS] = { "keys", " It holds a signing key that has been replaced since." },
+    [DUE_UNDATED] = { "undated", "" },
+    [DUE_CHAPTERS] = { "chapters", " No chapter had joined yet, so it cannot restore any." },
+    [DUE_OLD] = { "old", "" },
+    [DUE_ROLL] = { "roll", " The newest voter roll has no backup." },
+};
+
+struct verdict {
+    bool exists;
+    bool dated; /* the age is known */
+    uint64_t time_s, age_s;
+    enum reason reason;
+};
+
+static bool holds_federation(const struct node *node)
+{
+    return node->self->is_hq && node->roster->count > 1;
+}
+
+/* An earlier version recorded only the time of a backup, for the reports on erasures. */
+static bool find_facts(struct node *node, struct store_txn *txn, struct backup_facts *out)
+{
+    char key[META_NAME_SIZE] = "";
+    struct made_backup listed;
+    bool found = node->last_backup->exists;
+
+    *out = node->last_backup->facts;
+    while (!node->last_backup->exists && txn != NULL &&
+           files_next_backup(txn, key, &listed) == OK) {
+        *out = (struct backup_facts){ .time_s = listed.time_ms / 1000, .has_chapters = true };
+        memcpy(out->sign_key, node->self->identity.sign.public_key, KEY_SIZE);
+        found = true;
+    }
+    return found;
+}
+
+/* A start in the future comes from a wrong clock, and must not put off a warning. */
+static bool grace_is_over(uint64_t start_s, uint64_t now_s)
+{
+    return start_s > now_s + GRACE_S || now_s > start_s + GRACE_S;
+}
+
+static bool needs_first_backup(const struct node *node, struct store_txn *txn, uint64_t edits,
+                               uint64_t now_s)
+{
+    struct store_history_entry first;
+
+    if (holds_federation(node))
+        return grace_is_over(node->self->genesis.created, now_s);
+    return edits != 0 && (store_next_history(txn, 0, &first) != OK || first.number != 1 ||
+                          grace_is_over(first.time_s, now_s));
+}
+
+static struct verdict judge(struct node *node)
+{
+    const uint64_t now_s = today_stamp_s(node);
+    const bool roll_unsaved = roll_custody_unsaved(node) != 0;
+    struct store_txn *txn = turn_read(node);
+    struct backup_facts facts;
+    struct verdict verdict = { .exists = find_facts(node, txn, &facts) };
+    uint64_t edits = 0;
+
+    if (txn != NULL)
+        (void)turn_check(node, store_last_history(txn, &edits));
+    verdict.time_s = facts.time_s;
+    verdict.dated =
+        verdict.exists && facts.time_s >= TODAY_FIRST_S && facts.time_s <= now_s + AHEAD_S;
+    verdict.age_s = now_s > facts.time_s ? now_s - facts.time_s : 0;
+    if (!verdict.exists)
+        verdict.reason = needs_first_backup(node, txn, edits, now_s) ? DUE_NONE : NOT_DUE;
+    else if (memcmp(facts.sign_key, node->self->identity.sign.public_key, KEY_SIZE) != 0)
+        verdict.reason = DUE_KEYS;
+    else if (!verdict.dated)
+        verdict.reason = DUE_UNDATED;
+    else if (holds_federation(node) && !facts.has_chapters && verdict.age_s > GRACE_S)
+        verdict.reason = DUE_CHAPTERS;
+    else if (verdict.age_s > OLD_S && (holds_federation(node) || edits != facts.edits))
+        verdict.reason = DUE_OLD;
+    if (verdict.reason == NOT_DUE && roll_unsaved)
+        verdict.reason = DUE_ROLL;
+    return verdict;
+}
+
+static const char *risk_of(const struct node *node, const struct verdict *verdict)
+{
+    if (verdict->reason == DUE_ROLL || (verdict->exists && verdict->reason == NOT_DUE))
+        return "";
+    if (!node->self->is_hq)
+        return " By default, cities, phone numbers, notes and custom fields exist only on this "
+               "node.";
+    return verdict->exists ? " The names of HQ's own members and the amounts of income exist "
+                             "only on this node."
+                           : " If HQ's disk is lost, the federation must be founded again.";
+}
+
+static void describe(const struct node *node, const struct verdict *verdict,
+                     char out_text[BACKUPS_TEXT_SIZE])
+{
+    char last[128] = "no backup of this node is recorded";
+    char span[SPAN_SIZE];
+
+    if (verdict->dated)
+        (void)snprintf(last, sizeof last, "the last backup was made %s ago",
+                       finding_span((int64_t)verdict->age_s * 1000, span));
+    else if (verdict->exists)
+        (void)snprintf(last, sizeof last,
+                       "the age of the last backup is unknown, because the date was wrong when "
+                       "it was made or is wrong today");
+    (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "%s.%s%s", last, reasons[verdict->reason].text,
+                   risk_of(node, verdict));
+}
+
+bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
+{
+    const struct verdict verdict = judge(node);
+
+    describe(node, &verdict, out_text);
+    return verdict.reason != NOT_DUE;
+}
+
+void backups_write(struct node *node, struct mp_writer *writer)
+{
+    const struct verdict verdict = judge(node);
+
+    const size_t map = mp_map_begin(writer);
+    mp_write_text(writer, "age_seconds");
+    if (verdict.dated)
+        mp_write_uint(writer, verdict.age_s);
+    else
+        mp_write_nil(writer);
+    mp_write_key_bool(writer, "due", verdict.reason != NOT_DUE);
+    value_write_key_text(writer, "reason", slice_of_text(reasons[verdict.reason].word));
+    value_write_key_time(writer, "time", verdict.time_s);
+    mp_map_end(writer, map);
+}
+
+/* --- alarms and notices ------------------------------------------------------------------- */
+
+static void write_report(struct mp_writer *writer, bool is_alarm, const char *text,
+                         const char *remedy)
+{
+    const size_t map = mp_map_begin(writer);
+    if (is_alarm)
+        mp_write_key_text(writer, "level", "warning");
+    mp_write_key_text(writer, "remedy", remedy);
+    mp_write_key_text(writer, "text", text);
+    mp_map_end(writer, map);
+}
+
+/* Returns the number of reports.  losses.c has the notice about a roll. */
+static size_t write_due(struct node *node, bool is_alarm, struct mp_writer *writer)
+{
+    char text[BACKUPS_TEXT_SIZE];
+    struct verdict verdict;
+
+    if (is_alarm != holds_federation(node))
+        return 0;
+    verdict = judge(node);
+    if (verdict.reason == NOT_DUE || verdict.reason == DUE_ROLL)
+        return 0;
+    describe(node, &verdict, text);
+    write_report(writer, is_alarm, text, BACKUPS_REMEDY);
+    return 1;
+}
+
+size_t backups_write_alarms(struct node *node, struct mp_writer *writer)
+{
+    const size_t count = write_due(node, true, writer);
+
+    if (!backup_runs(node) || clock_boot_ms() - node->jobs->backup->began_ms < STUCK_MS)
+        return count;
+    write_report(writer, true,
+                 "a backup has been running for more than an hour. Erasures and key changes "
+                 "cannot finish until it ends.",
+                 "check the disk or network share to which the backup is written (dmesg)");
+    return count + 1;
+}
+
+void backups_add_notices(struct node *node, struct listing *notices)
+{
+    notices->count += write_due(node, false, &notices->items);
+    if (node->self->config.live_copy && !node->last_backup->of_this_run)
+        write_report(listing_add(notices), false,
+                     "this directory is a file copy of a running node. Its records match what "
+                     "the chapters signed, but other data cannot be checked, and the next such "
+                     "copy may be unusable.",
+                     BACKUPS_REMEDY);
+}

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* backups.h - Tell how old the last backup is, and whether a new one is due.
+ *
+ * "status" and "doctor" report the verdict, and `check` and the metrics read it from "status".
+ * A due backup is an alarm at an HQ that has chapters, because its loss ends the federation.
+ * Elsewhere it is a notice, because HQ can send the members back. */
+#ifndef CHAPTERD_CONTROL_DIAGNOSIS_BACKUPS_H
+#define CHAPTERD_CONTROL_DIAGNOSIS_BACKUPS_H
+
+#include "daemon/control/listing.h"
+
+struct node;
+
+#define BACKUPS_TEXT_SIZE 512
+#define BACKUPS_REMEDY                                                                         \
+    "chapterctl backup FILE   (then copy the file to another machine or disk)"
+
+/* Describe the last backup for people.  Returns true if a new one is due. */
+bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE]);
+/* Write {age_seconds, due, reason, time}. */
+void backups_write(struct node *node, struct mp_writer *writer);
+/* Write the alarms, and return their number. */
+size_t backups_write_alarms(struct node *node, struct mp_writer *writer);
+void backups_add_notices(struct node *node, struct listing *notices);
+
+#endif

@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The age of the last backup, when a new one is due, and file copies of a running node."""
+
+import json
+import os
+import shutil
+import subprocess
+
+from dated import Dated
+from federation import MENDED, SLOW, Federation, check, main, wait_until
+
+DAY = 86400
+
+
+def backup(node, name):
+    path = os.path.join(node.federation.dir, name)
+    node.ctl("backup", path)
+    return path
+
+
+def last(node):
+    return node.ask("status")["node"]["backup"]
+
+
+def days(node):
+    """The age in whole days, and why a backup is due."""
+    found = last(node)
+    check(found["due"] == (found["reason"] is not None), found)
+    age = found["age_seconds"]
+    return None if age is None else round(age / DAY), found["reason"]
+
+
+def told(node, kind):
+    return [x["text"] for x in node.ask("status")[kind] if "chapterctl backup" in x["remedy"]]
+
+
+def checked(node):
+    """`check`, with thresholds that no delay of a busy machine reaches."""
+    code, out, _ = node.ctl("check", "-w", "1000d", "-c", "1000d", check=False)
+    return code, out
+
+
+def doctor_is_content(node):
+    findings = json.loads(node.ctl("--json", "doctor", check=False)[1])
+    return next(x["ok"] for x in findings if x["check"] == "backup")
+
+
+def pass_to(f, moment):
+    f.pass_to(moment)
+    for node in f.running():
+        node.ask("version")
+
+
+def test_when_a_backup_is_due():
+    with Dated(begins="2031-06-02 12:00") as f:
+        hq = f.hq
+        fr = f.join("fr", listen=False)
+        check(fr.add(name="Ann", city="Lyon")["ok"], "a member")
+        for node in (hq, fr):
+            code, out = checked(node)
+            check(code == 0 and "no backup yet" in out and days(node) == (None, None), out)
+            check("last backup: none" in node.ctl("status")[1], "status says it")
+
+        pass_to(f, "2031-06-10 12:00")
+        check(days(hq) == days(fr) == (None, "none"), (last(hq), last(fr)))
+        code, out = checked(hq)
+        check(code == 1 and "founded again" in out and not told(hq, "notices"), out)
+        code, out = checked(fr)
+        check(code == 0 and "a backup is due" in out and told(fr, "notices"), out)
+        check(not doctor_is_content(fr), "doctor asks for a backup")
+        metrics = hq.ctl("metrics")[1]
+        check("\nchapterd_backup_due 1\n" in metrics and "backup_age" not in metrics, metrics)
+
+        check(hq.ctl("backup", os.path.join(f.dir, "no", "such"), check=False)[0] == 1, "it fails")
+        check(days(hq) == (None, "none"), "a failed backup counts")
+        for node in (hq, fr):
+            backup(node, node.code + ".backup")
+            node.kill()
+            node.start()
+            check(days(node) == (0, None), last(node))
+        code, out = checked(hq)
+        check(code == 0 and "last backup" in out and " backup_age=" in out, out)
+        check(doctor_is_content(fr) and not told(fr, "notices"), "the remedy works")
+
+        pass_to(f, "2031-07-14 18:00")
+        check(days(hq) == (34, None) and "last backup: 34 d ago" in hq.ctl("status")[1], last(hq))
+        pass_to(f, "2031-07-16 12:00")
+        check(days(hq) == (36, "old") and told(hq, "alarms"), last(hq))
+        check(days(fr) == (36, None), "nothing was entered since: %s" % last(fr))
+        wait_until(lambda: fr.add(name="Bob", city="Metz")["ok"], MENDED, "a member")
+        check(days(fr) == (36, "old"), last(fr))
+
+        backup(fr, "fr.second")
+        fr.ctl("keys", "rotate")
+        wait_until(lambda: days(fr) == (0, "keys"), MENDED, "new keys outdate the backup")
+
+
+def test_a_restore_and_a_wrong_clock():
+    with Dated(begins="2031-06-02 12:00") as f:
+        hq = f.hq
+        backup(hq, "empty")
+        fr = f.join("fr", listen=False)
+        check(fr.add(name="Ann")["ok"], "a member")
+        backup(fr, "first")
+        pass_to(f, "2031-06-12 12:00")
+        check(days(hq) == (10, "chapters"), last(hq))
+        second = backup(fr, "second")
+        pass_to(f, "2031-06-15 12:00")
+        backup(fr, "third")
+        fr.stop()
+        shutil.rmtree(fr.dir)
+        f.daemon("restore", second, "--dir", fr.dir)
+        for _ in range(2):
+            fr.start()
+            check(days(fr) == (3, None), "the restored backup is the last: %s" % last(fr))
+            fr.stop()
+        fr.start()
+        wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr has recovered")
+
+        f.set_wrong("fr", 400 * DAY)
+        check(days(fr) == (3, None), "a clock that jumps ages the backup: %s" % last(fr))
+        backup(fr, "fourth")
+        f.set_wrong("fr", 0)
+        check(days(fr) == (0, None), "it is dated by the true time: %s" % last(fr))
+
+
+def test_a_backup_from_the_future():
+    with Dated(begins="2031-06-02 12:00") as f:
+        backup(f.hq, "first")
+        f.set_wrong("hq", -30 * DAY)
+        f.hq.ctl("clock", "confirm", "2031-05-03")
+        check(days(f.hq) == (None, "undated"), last(f.hq))
+        check("last backup: age unknown" in f.hq.ctl("status")[1], "status says it")
+
+
+# --- file copies -------------------------------------------------------------------------------
+
+def copy_of(node, name):
+    path = os.path.join(node.federation.dir, name)
+    shutil.copytree(node.dir, path, ignore=shutil.ignore_patterns("control.sock"))
+    return path
+
+
+def change_data(directory, change):
+    with open(os.path.join(directory, "db", "data.mdb"), "r+b") as file:
+        data = file.read()
+        changed = change(data)
+        check(changed != data, "the data file is unchanged")
+        file.seek(0)
+        file.write(changed)
+
+
+def refusal(f, directory):
+    run = subprocess.run([os.path.join(f.bin, "chapterd"), "run", "--dir", directory],
+                         capture_output=True, text=True, timeout=20 * SLOW)
+    check(run.returncode == 1 and "event=start_failed" in run.stderr, run.stderr)
+    return run.stderr
+
+
+def zeroed(data):
+    pages = 2 * os.sysconf("SC_PAGE_SIZE")
+    return data[:pages] + bytes(len(data) - pages)
+
+
+def test_file_copies():
+    with Federation() as f:
+        fr = f.join("fr", listen=False)
+        check(fr.add(name="Annabelle")["ok"], "a member")
+        backup(fr, "checkpoint")
+        whole, torn, subtle, bare = (copy_of(fr, n) for n in ("whole", "torn", "subtle", "bare"))
+        fr.kill()
+        crashed = fr.dir + ".crashed"
+        os.rename(fr.dir, crashed)
+
+        change_data(torn, zeroed)
+        said = refusal(f, torn)
+        check("file copy of a running node" in said and "chapterctl backup" in said and
+              "check the disk" not in said, said)
+        change_data(crashed, zeroed)
+        said = refusal(f, crashed)
+        check("check the disk" in said and "cop" not in said.replace(f.dir, ""), said)
+
+        os.remove(os.path.join(bare, "running"))  # as an older version leaves it
+        for directory in (subtle, bare):
+            change_data(directory, lambda data: data.replace(b"Annabelle", b"Annabella"))
+            for _ in range(2):
+                check("file copy of a running node" in refusal(f, directory), "well-formed pages")
+
+        os.rename(whole, fr.dir)
+        fr.start()
+        check(any("file copy" in text for text in told(fr, "notices")), fr.status())
+        wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "the copy has recovered")
+        backup(fr, "proper")
+        check(not told(fr, "notices"), "the remedy ends the notice")
+        fr.stop()
+        stopped = copy_of(fr, "stopped")
+        shutil.rmtree(fr.dir)
+        os.rename(stopped, fr.dir)
+        check(not told(fr.start(), "notices"), "a copy of a stopped node is sound")
+
+
+if __name__ == "__main__":
+    main(test_when_a_backup_is_due, test_a_restore_and_a_wrong_clock,
+         test_a_backup_from_the_future, test_file_copies)
