@@ -123,7 +123,7 @@ def test_a_router_forgets_its_connections():
         wait_until(lambda: f.proxy.live("before") == ports, MENDED, "lu's link stands")
         f.proxy.label = "after"
         f.proxy.hold("before", "up", "down")
-        wait_until(lambda: f.proxy.live("after"), 30, "lu dials again")
+        wait_until(lambda: f.proxy.live("after"), 90, "lu dials again")
         wait_until(lambda: f.proxy.live("after") == ports, 3, "lu subscribes again")
         check(f.hq.add(name="Ann")["ok"], "HQ writes")
         f.agree()

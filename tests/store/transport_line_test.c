@@ -168,17 +168,16 @@ static void test_a_silent_link_is_dialed_again(void **state)
     }
 }
 
-static void test_a_silent_subscription_is_replaced_alone(void **state)
+static void test_a_subscription_may_be_silent(void **state)
 {
     const transport_link back = await_both();
     const int accepted = line.accepted[PORT_XPUB];
+    const int64_t began_ms = now_ms();
 
     (void)state;
-    cut_silently(PORT_XPUB);
     transport_expect(line.fr->transport, line.link, QUIET_MS, false);
-    STEP_UNTIL(line.accepted[PORT_XPUB] > accepted, send_text(line.hq, back, "direct"));
-    transport_expect(line.fr->transport, line.link, 0, false);
-    (void)await_both();
+    STEP_UNTIL(now_ms() > began_ms + QUIET_MS * 3 / 2, send_text(line.hq, back, "direct"));
+    assert_int_equal(line.accepted[PORT_XPUB], accepted);
     assert_int_equal(line.fr->count[TRANSPORT_DOWN], 0);
 }
 
@@ -248,23 +247,30 @@ static int keepalive_s(const struct connection *connection)
     return idle_s;
 }
 
+static int timeout_s(const struct dial *dial)
+{
+    return tcp_option(dial->connection.fd, IPPROTO_TCP, TCP_USER_TIMEOUT) / 1000;
+}
+
+/* A chapter has one link to HQ, whose direct connection is busy, and three quiet links. */
 static void test_keepalives_are_cheap_and_timely(void **state)
 {
-    enum { DAY_S = 86400, PROBE_SIZE = 2 * 52, CONNECTIONS = 8, ROUND_S = 30 };
+    enum { DAY_S = 86400, PROBE_SIZE = 2 * 52, ROUND_S = 30 };
     const struct peer *peer = peers_find(&line.hq->transport->peers, await_both());
     const struct dialled *dialled = dialled_find(line.fr->transport, line.link);
-    int probes;
+    int probes = 7 * DAY_S / keepalive_s(&peer->connection);
 
     (void)state;
     assert_true(keepalive_s(&dialled->dealer.connection) > ROUND_S);
-    assert_true(ROUND_S * 1000 +
-                    tcp_option(dialled->dealer.connection.fd, IPPROTO_TCP, TCP_USER_TIMEOUT) <
-                90000);
+    assert_true(ROUND_S + timeout_s(&dialled->dealer) < 90);
+    assert_true(timeout_s(&dialled->sub) < 90);
+    probes += DAY_S / keepalive_s(&dialled->sub.connection);
     transport_expect(line.fr->transport, line.link, 0, true);
-    assert_in_range(keepalive_s(&dialled->sub.connection), 100, 115);
-    probes = DAY_S / keepalive_s(&dialled->dealer.connection) +
-             DAY_S / keepalive_s(&peer->connection);
-    assert_true(probes * PROBE_SIZE * CONNECTIONS < 1000000);
+    assert_true(keepalive_s(&dialled->dealer.connection) < 120);
+    assert_true(keepalive_s(&dialled->sub.connection) < 120);
+    probes += 3 * DAY_S / keepalive_s(&dialled->dealer.connection);
+    probes += 3 * DAY_S / keepalive_s(&dialled->sub.connection);
+    assert_true(probes * PROBE_SIZE < 1000000);
 }
 
 static void test_an_idle_listener_sleeps(void **state)
@@ -306,7 +312,7 @@ int main(void)
 #define LINE(test) cmocka_unit_test_setup_teardown(test, line_open, line_close)
     const struct CMUnitTest tests[] = {
         LINE(test_a_silent_link_is_dialed_again),
-        LINE(test_a_silent_subscription_is_replaced_alone),
+        LINE(test_a_subscription_may_be_silent),
         LINE(test_one_long_message_is_a_sign_of_life),
         LINE(test_a_slow_handshake_is_no_trouble),
         LINE(test_keepalives_are_cheap_and_timely),

@@ -149,22 +149,18 @@ int64_t dial_watch_handshake(struct dial *dial, const char *address, int64_t now
     return dial->look_at_ms;
 }
 
-bool dial_is_silent(struct transport *transport, struct dial *dial, int64_t silence_ms,
-                    int64_t now_ms)
+int64_t dial_heard_ms(struct transport *transport, const struct dial *dial, int64_t now_ms)
 {
     struct connection_state state;
 
-    if (now_ms < dial->look_at_ms)
-        return false;
+    if (!dial->up)
+        return 0;
     socket_mark_dirty(transport, dial->socket);
     /* The peer cannot send while this node is behind with reading. The monitor reports a
      * connection that has closed. */
     if (dial_has_messages(dial) || !connection_state(&dial->connection, &state))
-        dial->silent_ms = now_ms;
-    else if (now_ms - state.data_age_ms > dial->silent_ms)
-        dial->silent_ms = now_ms - state.data_age_ms;
-    dial->look_at_ms = dial->silent_ms + silence_ms;
-    return now_ms >= dial->look_at_ms;
+        return now_ms;
+    return now_ms - state.data_age_ms;
 }
 
 /* The TCP connection failed. The elapsed time reveals a timeout, and a search (reach.h) finds

@@ -32,8 +32,7 @@ struct dial {
     struct tunnel tunnel;         /* the connection through a proxy that `socket` is to use */
     int64_t opened_ms;
     int64_t connected_ms;
-    int64_t silent_ms;  /* silence counts from this time at the earliest */
-    int64_t look_at_ms; /* when to look at the connection for silence */
+    int64_t look_at_ms; /* when to look at the handshake again */
     enum backoff_need need;
     struct backoff backoff;
     int64_t redial_at_ms;
@@ -51,10 +50,8 @@ void dial_pause(struct dial *dial, enum backoff_cause cause);
 void dial_hurry(struct dial *dial, int64_t now_ms);
 /* Note trouble if a handshake has stalled. Return when to call this again. */
 int64_t dial_watch_handshake(struct dial *dial, const char *address, int64_t now_ms);
-/* Check whether an established connection has received nothing for silence_ms. If it returns
- * false, ask again at look_at_ms. */
-bool dial_is_silent(struct transport *transport, struct dial *dial, int64_t silence_ms,
-                    int64_t now_ms);
+/* Return when the connection last received a byte, or 0 if it is not up. */
+int64_t dial_heard_ms(struct transport *transport, const struct dial *dial, int64_t now_ms);
 /* Read one event from the monitor. Return false if there is none. */
 bool dial_next_event(struct dial *dial, unsigned *out_event);
 bool dial_has_messages(const struct dial *dial);

@@ -20,8 +20,7 @@
  * that are published before the SUB is up are missed. */
 #define SUB_GRACE_MS 1000
 #define SUB_GRACE_MS_MAX 15000
-#define SUB_SILENCES_MAX 4 /* each doubles the silence that the SUB is allowed */
-#define TICK_MS 20         /* the precision of the kernel's times */
+#define TICK_MS 20 /* the precision of the kernel's times */
 #define SLOW_HANDSHAKE_MS 1000
 #define EAGER_SILENCE_MS_MAX 90000
 
@@ -71,15 +70,12 @@ static void await_sub(struct dialled *dialled, int64_t now_ms)
 static void keep_alive(const struct dialled *dialled, const struct dial *dial)
 {
     const bool eager = dialled->silence_ms > 0 && dialled->silence_ms <= EAGER_SILENCE_MS_MAX;
+    const enum keepalive kind = !eager                  ? KEEPALIVE_QUIET
+                                : dial->type == ZMQ_SUB ? KEEPALIVE_WATCHED
+                                                        : KEEPALIVE_BUSY;
 
     if (dial->connected)
-        keepalive_set(&dial->connection, eager ? KEEPALIVE_EAGER : KEEPALIVE_QUIET);
-}
-
-static void restart_silence(struct dial *dial, int64_t now_ms)
-{
-    dial->silent_ms = now_ms;
-    dial->look_at_ms = now_ms;
+        keepalive_set(&dial->connection, kind);
 }
 
 static void connected(struct transport *transport, struct dialled *dialled, struct dial *dial,
@@ -89,7 +85,7 @@ static void connected(struct transport *transport, struct dialled *dialled, stru
 
     dial->connected = true;
     dial->connected_ms = now_ms;
-    restart_silence(dial, now_ms);
+    dial->look_at_ms = now_ms;
     keep_alive(dialled, dial);
     if (dial == sub && !dialled->one_port)
         dial->trouble = TROUBLE_NONE;
@@ -124,12 +120,12 @@ static void succeeded(struct transport *transport, struct dialled *dialled, stru
     dial->lost_address = false;
     dial->strange = 0;
     dial->trouble = TROUBLE_NONE;
-    restart_silence(dial, now_ms);
     if (dial == sub) {
         dialled->one_port = false;
         return;
     }
     dialled->turn = 0;
+    dialled->heard_ms = now_ms;
     dialled->lag_ms = now_ms - dial->opened_ms;
     dial->patient = sub->patient = dialled->lag_ms >= SLOW_HANDSHAKE_MS;
     await_sub(dialled, now_ms);
@@ -193,42 +189,25 @@ void dialled_watch(struct transport *transport, struct dialled *dialled, struct 
 
 /* --- silence ------------------------------------------------------------------------------ */
 
-/* Reconnect a link whose connections are both silent, or else its SUB if only that is. A peer
- * may have nothing to publish, so each such SUB is given more time than the last. Return the
- * time of the next look. */
+/* Reconnect a link whose connections are both silent. A SUB alone may be silent for days, so
+ * only its keep-alives show that it has died. Return the time of the next look. */
 static int64_t watch_silence(struct transport *transport, struct dialled *dialled,
                              int64_t now_ms)
 {
-    struct dial *dealer = &dialled->dealer;
-    struct dial *sub = &dialled->sub;
-    const int64_t silence_ms = dialled->silence_ms;
-
-    if (silence_ms == 0 || !dealer->up)
+    if (dialled->silence_ms == 0 || !dialled->dealer.up)
         return INT64_MAX;
-    if (dial_is_silent(transport, dealer, silence_ms, now_ms)) {
-        sub->look_at_ms = now_ms;
-        if (!sub->up || dial_is_silent(transport, sub, silence_ms, now_ms)) {
-            failed(transport, dialled, dealer, ZMQ_EVENT_DISCONNECTED);
-            if (sub->up)
-                dial_close(transport, sub, 0);
-            return now_ms;
-        }
-        dealer->look_at_ms = sub->look_at_ms;
-    }
-    if (!sub->up)
-        return dealer->look_at_ms;
-    if (dial_is_silent(transport, sub, silence_ms << dialled->sub_silences, now_ms)) {
-        dialled->sub_silences += dialled->sub_silences < SUB_SILENCES_MAX;
-        failed(transport, dialled, sub, ZMQ_EVENT_DISCONNECTED);
-    }
-    return earlier(dealer->look_at_ms, sub->look_at_ms);
-}
+    if (now_ms - dialled->heard_ms >= dialled->silence_ms) {
+        const int64_t dealer_ms = dial_heard_ms(transport, &dialled->dealer, now_ms);
+        const int64_t sub_ms = dial_heard_ms(transport, &dialled->sub, now_ms);
 
-void dialled_heard_sub(struct dialled *dialled)
-{
-    if (dialled->sub_silences != 0)
-        dialled->sub.look_at_ms = 0;
-    dialled->sub_silences = 0;
+        dialled->heard_ms = dealer_ms > sub_ms ? dealer_ms : sub_ms;
+    }
+    if (now_ms - dialled->heard_ms < dialled->silence_ms)
+        return dialled->heard_ms + dialled->silence_ms;
+    failed(transport, dialled, &dialled->dealer, ZMQ_EVENT_DISCONNECTED);
+    if (dialled->sub.up)
+        dial_close(transport, &dialled->sub, 0);
+    return INT64_MAX;
 }
 
 /* Decide whether the SUB's trouble means that the second port is blocked. A port that does not
@@ -531,8 +510,7 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
     if (silence_ms == dialled->silence_ms)
         return;
     dialled->silence_ms = silence_ms;
-    restart_silence(&dialled->dealer, now_ms);
-    restart_silence(&dialled->sub, now_ms);
+    dialled->heard_ms = now_ms;
     keep_alive(dialled, &dialled->dealer);
     keep_alive(dialled, &dialled->sub);
 }

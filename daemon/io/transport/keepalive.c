@@ -17,9 +17,10 @@ static const struct {
     int retry_s;
     int timeout_s;
 } timers[] = {
-    /* The regular traffic leaves no time for a keep-alive. The answer to a round, sent up to 30
-     * s after the connection died, fails within 80 s of that. */
-    [KEEPALIVE_EAGER] = { 35, 5, 50 },
+    /* The regular traffic leaves no time for a keep-alive. A message that is sent 30 s after
+     * the connection has died fails 50 s later. */
+    [KEEPALIVE_BUSY] = { 35, 5, 50 },
+    [KEEPALIVE_WATCHED] = { 60, 5, 80 },
     /* Many NAT routers forget a connection after two minutes of silence. */
     [KEEPALIVE_QUIET] = { 110, 10, 180 },
     /* The dialing side keeps the path open, and pays for these keep-alives too. */

@@ -11,7 +11,8 @@
 #include "daemon/io/transport/connection.h"
 
 enum keepalive {
-    KEEPALIVE_EAGER,   /* dialled, and the peer sends something every 30 s */
+    KEEPALIVE_BUSY,    /* dialled, and it carries something every 30 s */
+    KEEPALIVE_WATCHED, /* dialled and often silent, but its death must show within 90 s */
     KEEPALIVE_QUIET,   /* dialled, and the peer may be silent for minutes */
     KEEPALIVE_ACCEPTED /* the peer dialled this node */
 };

@@ -99,11 +99,9 @@ static enum taken take_dialled(struct transport *transport, const struct source 
 
     if (receive_frame(socket, &transport->held) != TAKEN)
         return TAKEN_NOTHING;
-    if (source->kind == SOURCE_SUB) { /* the first frame is the topic */
+    if (source->kind == SOURCE_SUB) /* the first frame is the topic */
         well_formed = zmq_msg_more(&transport->held) != 0 &&
                       receive_frame(socket, &transport->held) == TAKEN;
-        dialled_heard_sub(source->dialled);
-    }
     out->kind = source->kind == SOURCE_SUB ? TRANSPORT_PUBLISHED : TRANSPORT_PEER;
     out->link = source->dialled->link;
     out->dialled = true;
