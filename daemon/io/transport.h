@@ -100,7 +100,7 @@ struct transport_topics {
 /* Set the topics that a dialled link subscribes to. They persist across reconnections. */
 void transport_subscribe(struct transport *transport, transport_link link,
                          const struct transport_topics *topics);
-/* Reconnect a dialled link if no byte arrives on either of its connections for silence_ms. The
+/* Reconnect a dialled link if no byte arrives on any of its connections for silence_ms. The
  * default is TRANSPORT_SILENCE_MS, and 0 leaves it to TCP keep-alives. A `spare` link is not
  * needed at present, so it reconnects rarely. */
 #define TRANSPORT_SILENCE_MS 75000

@@ -257,10 +257,13 @@ static void test_keepalives_are_cheap_and_timely(void **state)
 {
     enum { DAY_S = 86400, PROBE_SIZE = 2 * 52, ROUND_S = 30 };
     const struct peer *peer = peers_find(&line.hq->transport->peers, await_both());
-    const struct dialled *dialled = dialled_find(line.fr->transport, line.link);
+    struct dialled *dialled = dialled_find(line.fr->transport, line.link);
+    static uint8_t chunk[2048];
     int probes = 7 * DAY_S / keepalive_s(&peer->connection);
 
     (void)state;
+    dialled->transfer_until_ms = 1; /* the connection is no longer new */
+    step();
     assert_true(keepalive_s(&dialled->dealer.connection) > ROUND_S);
     assert_true(ROUND_S + timeout_s(&dialled->dealer) < 90);
     assert_true(timeout_s(&dialled->sub) < 90);
@@ -271,6 +274,11 @@ static void test_keepalives_are_cheap_and_timely(void **state)
     probes += 3 * DAY_S / keepalive_s(&dialled->dealer.connection);
     probes += 3 * DAY_S / keepalive_s(&dialled->sub.connection);
     assert_true(probes * PROBE_SIZE < 1000000);
+    assert_int_equal(
+        transport_send(line.hq->transport, peer->link, slice_of(chunk, sizeof chunk)), OK);
+    STEP_UNTIL(line.fr->count[TRANSPORT_PEER] > 0, (void)0);
+    assert_true(keepalive_s(&dialled->dealer.connection) < 10);
+    assert_true(timeout_s(&dialled->dealer) < 30);
 }
 
 static void test_an_idle_listener_sleeps(void **state)

@@ -22,7 +22,9 @@
 #define SUB_GRACE_MS_MAX 15000
 #define TICK_MS 20 /* the precision of the kernel's times */
 #define SLOW_HANDSHAKE_MS 1000
-#define EAGER_SILENCE_MS_MAX 90000
+#define WATCHED_SILENCE_MS_MAX 90000
+#define TRANSFER_SIZE_MIN 1024 /* no message of an idle link is this large */
+#define TRANSFER_MS 40000
 
 #define TROUBLE_EVENTS                                                                         \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
@@ -67,15 +69,19 @@ static void await_sub(struct dialled *dialled, int64_t now_ms)
     dialled->sub_tried_ms = now_ms;
 }
 
+static enum keepalive keepalive_of(const struct dialled *dialled, const struct dial *dial)
+{
+    if (dial == &dialled->dealer && dialled->transfer_until_ms != 0)
+        return KEEPALIVE_TRANSFER;
+    if (dialled->silence_ms == 0 || dialled->silence_ms > WATCHED_SILENCE_MS_MAX)
+        return KEEPALIVE_QUIET;
+    return dial == &dialled->dealer ? KEEPALIVE_BUSY : KEEPALIVE_WATCHED;
+}
+
 static void keep_alive(const struct dialled *dialled, const struct dial *dial)
 {
-    const bool eager = dialled->silence_ms > 0 && dialled->silence_ms <= EAGER_SILENCE_MS_MAX;
-    const enum keepalive kind = !eager                  ? KEEPALIVE_QUIET
-                                : dial->type == ZMQ_SUB ? KEEPALIVE_WATCHED
-                                                        : KEEPALIVE_BUSY;
-
     if (dial->connected)
-        keepalive_set(&dial->connection, kind);
+        keepalive_set(&dial->connection, keepalive_of(dialled, dial));
 }
 
 static void connected(struct transport *transport, struct dialled *dialled, struct dial *dial,
@@ -86,6 +92,8 @@ static void connected(struct transport *transport, struct dialled *dialled, stru
     dial->connected = true;
     dial->connected_ms = now_ms;
     dial->look_at_ms = now_ms;
+    if (dial != sub)
+        dialled->transfer_until_ms = now_ms + TRANSFER_MS;
     keep_alive(dialled, dial);
     if (dial == sub && !dialled->one_port)
         dial->trouble = TROUBLE_NONE;
@@ -207,6 +215,29 @@ static int64_t watch_silence(struct transport *transport, struct dialled *dialle
     failed(transport, dialled, &dialled->dealer, ZMQ_EVENT_DISCONNECTED);
     if (dialled->sub.up)
         dial_close(transport, &dialled->sub, 0);
+    return INT64_MAX;
+}
+
+void dialled_carried(struct dialled *dialled, size_t size)
+{
+    const bool begins = dialled->transfer_until_ms == 0;
+
+    if (size < TRANSFER_SIZE_MIN)
+        return;
+    dialled->transfer_until_ms = zclock_mono() + TRANSFER_MS;
+    if (begins)
+        keep_alive(dialled, &dialled->dealer);
+}
+
+/* Return to the cheaper keep-alives after a transfer. Return when to call this again. */
+static int64_t watch_transfer(struct dialled *dialled, int64_t now_ms)
+{
+    if (dialled->transfer_until_ms == 0)
+        return INT64_MAX;
+    if (now_ms < dialled->transfer_until_ms)
+        return dialled->transfer_until_ms;
+    dialled->transfer_until_ms = 0;
+    keep_alive(dialled, &dialled->dealer);
     return INT64_MAX;
 }
 
@@ -332,6 +363,7 @@ int64_t dialled_timers(struct transport *transport, int64_t now_ms)
     for (size_t i = 0; i < transport->dialled_count; i++) {
         struct dialled *dialled = transport->dialled[i];
 
+        next_ms = earlier(next_ms, watch_transfer(dialled, now_ms));
         next_ms = earlier(next_ms, watch_silence(transport, dialled, now_ms));
         next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->dealer, now_ms));
         next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->sub, now_ms));

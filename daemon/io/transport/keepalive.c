@@ -17,6 +17,8 @@ static const struct {
     int retry_s;
     int timeout_s;
 } timers[] = {
+    /* A line that is cut every few minutes must not spend them on a dead connection. */
+    [KEEPALIVE_TRANSFER] = { 8, 4, 25 },
     /* The regular traffic leaves no time for a keep-alive. A message that is sent 30 s after
      * the connection has died fails 50 s later. */
     [KEEPALIVE_BUSY] = { 35, 5, 50 },

@@ -11,10 +11,11 @@
 #include "daemon/io/transport/connection.h"
 
 enum keepalive {
-    KEEPALIVE_BUSY,    /* dialled, and it carries something every 30 s */
-    KEEPALIVE_WATCHED, /* dialled and often silent, but its death must show within 90 s */
-    KEEPALIVE_QUIET,   /* dialled, and the peer may be silent for minutes */
-    KEEPALIVE_ACCEPTED /* the peer dialled this node */
+    KEEPALIVE_TRANSFER, /* dialled, and it is new or has just carried a large message */
+    KEEPALIVE_BUSY,     /* dialled, and it carries something every 30 s */
+    KEEPALIVE_WATCHED,  /* dialled and often silent, but its death must show within 90 s */
+    KEEPALIVE_QUIET,    /* dialled, and the peer may be silent for minutes */
+    KEEPALIVE_ACCEPTED  /* the peer dialled this node */
 };
 /* Set a connection's keep-alives and timeout, and keep its queue in the kernel short. */
 void keepalive_set(const struct connection *connection, enum keepalive kind);
