@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 # The simulator runs the daemon's code with a simulated network, clock, randomness and crashes.
 file(GLOB sim_sources CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.c)
+list(APPEND sim_sources ${PROJECT_SOURCE_DIR}/daemon/io/transport/backoff.c)
 set(sim_link_options -Wl,--wrap=crypto_sign_verify_detached
     -Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc)
 

@@ -41,6 +41,7 @@
 
 #include "daemon/core/feed.h"
 #include "daemon/io/identity.h"
+#include "daemon/io/transport/backoff.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "tests/sim/sim_plan.h"
@@ -105,6 +106,7 @@ struct sim_line {
 /* What concerns the packets of one node to another. */
 struct sim_pair {
     bool cut;
+    int64_t lag_ms;
     int64_t broke_at_ms; /* a connection of the two */
     uint64_t dice;
     uint64_t bytes; /* with the TCP/IP headers of both directions */
@@ -126,7 +128,7 @@ struct sim_connection {
     int64_t heard_ms;   /* when the dialler last received a byte */
     int64_t silence_ms; /* from transport_expect() */
     bool spare;         /* the same */
-    int failures;       /* attempts to connect since it was last up */
+    struct backoff backoff;
     struct sim_stream streams[SIM_STREAMS];
     bool deaf_to[1 + SIM_NODES_MAX]; /* topics: the empty one, then by node */
 };
@@ -391,6 +393,8 @@ void sim_relay_forget(void);
 /* sim_freshness.c */
 void sim_check_freshness(int index);
 void sim_watch_freshness(int64_t for_ms);
+/* Let time pass, and check that running nodes show each other as current. */
+void sim_stay_current(int64_t for_ms, int exempt);
 /* sim_check.c */
 void sim_check_node(int index);
 void sim_check_turn(int index); /* the same, unless world.sampled spares this turn */

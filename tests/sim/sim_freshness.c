@@ -11,6 +11,7 @@
 
 #define FRESH_MS 91000 /* the promised 90 s, and a second for the way */
 #define WATCH_EVERY_MS 500
+#define LOOK_EVERY_MS 5000
 
 /* Check whether the chapter has received HQ's messages promptly for FRESH_MS.  Otherwise it
  * cannot tell how long a message was under way. */
@@ -100,4 +101,32 @@ void sim_watch_freshness(int64_t for_ms)
         }
     }
     world.watched = false;
+}
+
+static void check_all_current(int index, int exempt)
+{
+    struct node *node = world.nodes[index].node;
+
+    world.active = index;
+    beats_take_all_waiting(node);
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct replica_feed *feed = &node->feeds->list[i]->replica;
+        const int origin = sim_node_of(feed->feed.origin);
+        const enum feed_state state =
+            freshness_state(feed, &node->feeds->hq_beats, node->self->is_hq, world.now_ms);
+
+        if (state != STATE_CURRENT && origin != exempt && world.nodes[origin].node != NULL)
+            sim_fail("%s calls %s %s, though both have long been running", node->self->code,
+                     feed->feed.origin, freshness_state_name(state));
+    }
+}
+
+void sim_stay_current(int64_t for_ms, int exempt)
+{
+    for (int64_t ms = 0; ms < for_ms && !sim_failed(); ms += LOOK_EVERY_MS) {
+        sim_run_until(world.now_ms + LOOK_EVERY_MS);
+        for (int i = 0; i < world.plan.nodes; i++)
+            if (i != exempt && world.nodes[i].node != NULL)
+                check_all_current(i, exempt);
+    }
 }

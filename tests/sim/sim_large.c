@@ -77,15 +77,6 @@ static void idle(void)
            (double)sim_traffic_per_day(1, IDLE_MS, 0) / 1e6);
 }
 
-static void stay_current(void)
-{
-    for (int64_t ms = 0; ms < BEAT_FRESH_MS && !sim_failed(); ms += LOOK_EVERY_MS) {
-        sim_run_until(world.now_ms + LOOK_EVERY_MS);
-        if (!sim_settled())
-            sim_check_final(false);
-    }
-}
-
 /* Changes still reach every chapter. */
 static void lose_hq(void)
 {
@@ -96,6 +87,7 @@ static void lose_hq(void)
     for (int i = 1; i <= writers; i++)
         sim_write(i, (uint32_t)(world.plan.nodes + i));
     sim_run_until(world.now_ms + OUTAGE_MS);
+    sim_stay_current(LOOK_EVERY_MS, -1);
     for (int i = 1; i < world.plan.nodes && !sim_failed(); i++)
         for (int origin = 1; origin <= writers; origin++) {
             struct node *node = world.nodes[i].node;
@@ -141,12 +133,13 @@ void sim_run_large(int nodes, bool trace)
         { "write", write_everywhere },
         { "calm down", wait_for_quiet },
         { "idle", idle },
-        { "stay current", stay_current },
         { "lose HQ", lose_hq },
         { "regain HQ", regain_hq },
         { "recount", check_stores },
     };
-    static struct sim_plan plan = { .seed = 1, .listening = LISTENING };
+    static struct sim_plan plan = { .seed = 1,
+                                    .listening = LISTENING,
+                                    .faults = 1ull << FAULT_SILENT };
 
     plan.nodes = nodes;
     sim_begin(&plan, trace);

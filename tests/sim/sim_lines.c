@@ -7,6 +7,9 @@
 #define FRAMING_SIZE 35 /* ZeroMQ with CURVE, for each frame */
 #define TOPIC_SIZE 4
 #define HANDSHAKE_SIZE 1500 /* of both connections of a link, in each direction */
+#define EAGER_SILENCE_MS_MAX 90000
+#define EAGER_KEEP_ALIVE_MS 35000 /* on the SUB connection */
+#define QUIET_KEEP_ALIVE_MS 55000 /* on one of the two connections */
 #define SLOW_LATENCY_MS 300
 #define TRICKLE_SIZE 16
 #define TRICKLE_EVERY_US 1000000
@@ -50,6 +53,24 @@ void sim_line_count_handshake(const struct sim_connection *connection)
 {
     sim_pair(connection->dialler, connection->listener)->bytes += HANDSHAKE_SIZE;
     sim_pair(connection->listener, connection->dialler)->bytes += HANDSHAKE_SIZE;
+}
+
+bool sim_is_eager(const struct sim_connection *connection)
+{
+    return connection->silence_ms > 0 && connection->silence_ms <= EAGER_SILENCE_MS_MAX;
+}
+
+void sim_line_count_keep_alives(int64_t for_ms)
+{
+    for (int i = 0; i < world.connection_count; i++) {
+        const struct sim_connection *connection = &world.connections[i];
+        const int64_t every_ms =
+            sim_is_eager(connection) ? EAGER_KEEP_ALIVE_MS : QUIET_KEEP_ALIVE_MS;
+
+        if (connection->up)
+            sim_pair(connection->dialler, connection->listener)->bytes +=
+                (uint64_t)(for_ms * 2 * HEADERS_SIZE / every_ms);
+    }
 }
 
 /* --- departure ---------------------------------------------------------------------------- */

@@ -69,6 +69,7 @@ static void begin_trial(struct drawing *drawing, int nodes)
     plan->seed = seed;
     plan->listening = listening;
     plan->nodes = nodes;
+    plan->faults = 1ull << FAULT_SILENT;
     for (int i = 0; i < nodes; i++)
         add(drawing, SETTLED_MS / 2, ACTION_WRITE, i, 0, below(drawing, UINT32_MAX));
 }
@@ -106,7 +107,7 @@ static void draw_idleness(struct drawing *drawing)
     add(drawing, 100000, ACTION_IDLE, 0, (int)below(drawing, 2), 600000);
 }
 
-/* Chapter 1 stops, or is cut off and writes.  Chapter 2 may hear only the relay. */
+/* Chapter 1 stops, or is cut off and writes.  Chapter 2 may hear only the relay, or HQ late. */
 static void draw_staleness(struct drawing *drawing)
 {
     struct sim_plan *plan = drawing->plan;
@@ -115,7 +116,6 @@ static void draw_staleness(struct drawing *drawing)
 
     begin_trial(drawing, 4 + (int)below(drawing, 2));
     add_liar(plan, FAULT_RELAY);
-    plan->faults |= (uint64_t)below(drawing, 2) << FAULT_SILENT;
     if (below(drawing, 2) == 0) {
         add(drawing, at_ms, ACTION_STOP, 1, 0, 600000);
     } else {
@@ -129,19 +129,33 @@ static void draw_staleness(struct drawing *drawing)
     }
     if (kind == 1)
         add(drawing, at_ms + 2, ACTION_STOP, 0, 0, 600000);
+    if (kind == 2)
+        add(drawing, at_ms + 2, ACTION_LAG, 0, 2, SIM_RELAY_DELAY_MS);
     add(drawing, at_ms + 3, ACTION_WATCH, 0, 0, 300000);
+}
+
+/* While HQ is down, the chapters keep each other current. */
+static void draw_outage(struct drawing *drawing)
+{
+    const int64_t at_ms = 20000 + below(drawing, 400000);
+
+    begin_trial(drawing, 3 + (int)below(drawing, 4));
+    drawing->plan->listening |= 2;
+    add(drawing, at_ms, ACTION_STOP, 0, 0, 600000);
+    add(drawing, at_ms + 100000, ACTION_CURRENT, 0, 0, 200000);
 }
 
 void sim_lines_draw(struct sim_plan *plan, uint64_t allowed)
 {
-    static void (*const trials[])(struct drawing *) = { draw_transfer, draw_transfer,
-                                                        draw_idleness, draw_staleness };
+    static void (*const trials[])(struct drawing *) = { draw_transfer,  draw_transfer,
+                                                        draw_idleness,  draw_staleness,
+                                                        draw_staleness, draw_outage };
     struct drawing drawing = { plan, sim_mix(plan->seed, 41) };
 
     if ((allowed & FAULTS_OF_LINES) != FAULTS_OF_LINES)
         return;
     if (sim_trials_always) {
-        trials[below(&drawing, 4)](&drawing);
+        trials[below(&drawing, sizeof trials / sizeof trials[0])](&drawing);
         return;
     }
     if (below(&drawing, 12) == 0 || sim_lines_always)

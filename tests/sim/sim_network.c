@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "daemon/io/transport/queue.h"
 #include "proto/wire.h"
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_lines.h"
@@ -12,11 +13,11 @@
 #define RETRY_DENIED_MS 1000
 /* Without FAULT_SILENT, a router resets a connection that has been cut for this long. */
 #define RESET_AFTER_MS 15000
-#define KEEP_ALIVE_MS 600000 /* TCP notices a cut after this time */
-#define RETRY_SPARE_MS_MAX 300000
-
-/* The messages that a stream holds before it drops more: DEALER, ROUTER and XPUB. */
-static const uint32_t queue_limits[SIM_STREAMS] = { 256, 128, 128 };
+/* Otherwise TCP gives up after these times, as in io/transport/keepalive.c. */
+#define EAGER_GIVES_UP_MS 80000
+#define QUIET_GIVES_UP_MS 180000
+/* A burst may find only half of a queue free. */
+#define QUEUE_LIMIT (QUEUE_MESSAGES_MAX / 2)
 
 struct transport {
     int owner;
@@ -151,7 +152,7 @@ static bool send_on(int index, int stream, int from, struct sim_packet *packet)
     struct sim_connection *connection = &world.connections[index];
     const uint32_t flying = connection->streams[stream].flying;
 
-    if (flying >= (sim_has(FAULT_DROP) ? world.plan.hwm : queue_limits[stream])) {
+    if (flying >= (sim_has(FAULT_DROP) ? world.plan.hwm : QUEUE_LIMIT)) {
         world.hits[FAULT_DROP]++;
         sim_packet_free(packet);
         return false;
@@ -159,7 +160,8 @@ static bool send_on(int index, int stream, int from, struct sim_packet *packet)
     packet->connection = index;
     packet->stream = stream;
     packet->connection_life = connection->life;
-    packet->delay_ms = draw_delay(from, packet->to);
+    packet->delay_ms =
+        draw_delay(from, packet->to) + (world.healing ? 0 : sim_pair(from, packet->to)->lag_ms);
     world.messages++;
     sim_line_send(packet);
     return true;
@@ -403,13 +405,23 @@ static void note_end(const struct sim_connection *connection)
     sim_pair(connection->listener, connection->dialler)->broke_at_ms = world.now_ms;
 }
 
-/* The pause of a spare link doubles with each attempt. */
-static void plan_retry(struct sim_connection *connection, int64_t pause_ms)
+static enum backoff_need need_of(const struct sim_connection *connection)
 {
-    for (int i = 0;
-         connection->spare && i < connection->failures && pause_ms < RETRY_SPARE_MS_MAX; i++)
-        pause_ms = 2 * pause_ms < RETRY_SPARE_MS_MAX ? 2 * pause_ms : RETRY_SPARE_MS_MAX;
-    connection->retry_at_ms = world.now_ms + pause_ms;
+    return connection->spare ? BACKOFF_SPARE : BACKOFF_NEEDED;
+}
+
+/* Without FAULT_SILENT, a link that is needed is redialed at a fixed pace, which brings more
+ * reconnections into a short run. */
+static void plan_retry(struct sim_connection *connection, enum backoff_cause cause)
+{
+    const int64_t pause_ms =
+        backoff_failed(&connection->backoff, cause, need_of(connection), world.now_ms);
+
+    if (connection->spare || world.plan.faults >> FAULT_SILENT & 1)
+        connection->retry_at_ms = world.now_ms + pause_ms;
+    else
+        connection->retry_at_ms =
+            world.now_ms + (cause == BACKOFF_REFUSED ? RETRY_DENIED_MS : RETRY_CONNECT_MS);
 }
 
 static void break_connection(struct sim_connection *connection)
@@ -417,8 +429,11 @@ static void break_connection(struct sim_connection *connection)
     if (!connection->up)
         return;
     set_up(connection, false);
+    backoff_worked(&connection->backoff, need_of(connection),
+                   world.now_ms - connection->up_since_ms);
+    plan_retry(connection, BACKOFF_HANDSHAKE);
     /* The handshakes of TCP and CURVE take four round trips. */
-    plan_retry(connection, RETRY_CONNECT_MS + 8 * sim_line_latency_ms(connection));
+    connection->retry_at_ms += 8 * sim_line_latency_ms(connection);
     note_end(connection);
     tell_dialler(connection, TRANSPORT_DOWN);
 }
@@ -465,9 +480,10 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
         return;
     if (connection->silence_ms != silence_ms)
         connection->heard_ms = world.now_ms;
-    if (connection->spare && !spare &&
-        connection->retry_at_ms > world.now_ms + RETRY_CONNECT_MS)
-        connection->retry_at_ms = world.now_ms + RETRY_CONNECT_MS;
+    if (connection->spare && !spare) {
+        connection->backoff = (struct backoff){ 0 };
+        connection->retry_at_ms = world.now_ms + 1;
+    }
     connection->silence_ms = silence_ms;
     connection->spare = spare;
     world.connections_due_ms = world.now_ms;
@@ -579,15 +595,15 @@ static void try_connect(struct sim_connection *connection)
     const struct transport *dialler = world.nodes[connection->dialler].transport;
     const struct transport *server;
 
-    connection->failures++;
-    plan_retry(connection, RETRY_CONNECT_MS);
     if (listener < 0 || dialler == NULL || world.nodes[listener].node == NULL ||
-        cut_between(connection->dialler, listener))
+        cut_between(connection->dialler, listener)) {
+        plan_retry(connection, BACKOFF_AWAY);
         return;
+    }
     server = world.nodes[listener].transport;
     if (!server->admit(server->context, PORT_ROUTER, dialler->key) ||
         !server->admit(server->context, PORT_XPUB, dialler->key)) {
-        plan_retry(connection, RETRY_DENIED_MS);
+        plan_retry(connection, BACKOFF_REFUSED);
         if (!connection->denied)
             tell_dialler(connection, TRANSPORT_DENIED);
         connection->denied = true;
@@ -596,7 +612,6 @@ static void try_connect(struct sim_connection *connection)
     connection->denied = false;
     connection->listener = listener;
     set_up(connection, true);
-    connection->failures = 0;
     connection->serve_link = new_link(connection);
     connection->up_since_ms = connection->heard_ms = world.now_ms;
     sim_line_count_handshake(connection);
@@ -610,9 +625,11 @@ static int64_t due_ms(const struct sim_connection *connection)
 
     if (!connection->up)
         return connection->retry_at_ms;
-    if (connection->cut_since_ms != 0)
+    if (connection->cut_since_ms != 0 && !(world.plan.faults >> FAULT_SILENT & 1))
+        due = connection->cut_since_ms + RESET_AFTER_MS;
+    else if (connection->cut_since_ms != 0)
         due = connection->cut_since_ms +
-              (world.plan.faults >> FAULT_SILENT & 1 ? KEEP_ALIVE_MS : RESET_AFTER_MS);
+              (sim_is_eager(connection) ? EAGER_GIVES_UP_MS : QUIET_GIVES_UP_MS);
     if (connection->silence_ms != 0 && connection->heard_ms + connection->silence_ms < due)
         due = connection->heard_ms + connection->silence_ms;
     return due;

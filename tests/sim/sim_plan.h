@@ -157,6 +157,8 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
       "the feed of a must cross the line of b in the time that its bytes need")                \
     X(IDLE, "idle",                                                                            \
       "all must be nearly silent for value ms (b > 0: while b keeps restarting)")              \
+    X(LAG, "lag", "what a sends to b takes value ms longer")                                   \
+    X(CURRENT, "current", "all running nodes must show each other as current for value ms")    \
     X(WATCH, "watch", "no node may show a stale feed as current for value ms")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,

@@ -130,25 +130,46 @@ uint64_t sim_traffic_per_day(int index, int64_t for_ms, int restarting)
     return bytes * DAY_MS / (uint64_t)for_ms;
 }
 
-void sim_traffic_idle(int64_t for_ms, int restarting)
+static void measure(int64_t for_ms, int restarting)
 {
-    const int64_t until_ms = world.now_ms + for_ms;
-
     for (int from = 0; from < world.plan.nodes; from++)
         for (int to = 0; to < world.plan.nodes; to++)
             sim_pair(from, to)->bytes = 0;
-    while (restarting != 0 && world.now_ms + RESTART_EVERY_MS <= until_ms && !sim_failed()) {
-        sim_stop(restarting);
-        world.nodes[restarting].restart_at_ms = world.now_ms + 500;
-        sim_run_until(world.now_ms + RESTART_EVERY_MS);
+    for (int64_t ms = 0; ms < for_ms && !sim_failed(); ms += RESTART_EVERY_MS) {
+        if (restarting != 0) {
+            sim_stop(restarting);
+            world.nodes[restarting].restart_at_ms = world.now_ms + 500;
+        }
+        sim_stay_current(RESTART_EVERY_MS, restarting != 0 ? restarting : -1);
     }
-    sim_run_until(until_ms);
-    for (int i = 0; i < world.plan.nodes && for_ms > 0; i++) {
-        const unsigned long long bytes = sim_traffic_per_day(i, for_ms, restarting);
+    sim_line_count_keep_alives(for_ms);
+}
 
-        sim_trace("%s moves %llu bytes a day", world.nodes[i].code, bytes);
-        if ((restarting == 0 || i != restarting) && bytes > budget_of(i))
-            sim_fail("%s moves %llu bytes a day while idle, and may move %llu",
-                     world.nodes[i].code, bytes, (unsigned long long)budget_of(i));
+static void check_budget(int index, unsigned long long bytes, unsigned long long budget,
+                         const char *when)
+{
+    sim_trace("%s moves %llu bytes a day %s", world.nodes[index].code, bytes, when);
+    if (bytes > budget)
+        sim_fail("%s moves %llu bytes a day %s, and may move %llu", world.nodes[index].code,
+                 bytes, when, budget);
+}
+
+void sim_traffic_idle(int64_t for_ms, int restarting)
+{
+    uint64_t before[SIM_NODES_MAX];
+
+    if (for_ms < RESTART_EVERY_MS)
+        return;
+    measure(for_ms, 0);
+    for (int i = 0; i < world.plan.nodes; i++) {
+        check_budget(i, sim_traffic_per_day(i, for_ms, 0), budget_of(i), "while idle");
+        before[i] = sim_traffic_per_day(i, for_ms, restarting);
     }
+    if (restarting == 0)
+        return;
+    measure(for_ms, restarting);
+    for (int i = 0; i < world.plan.nodes; i++)
+        if (i != restarting)
+            check_budget(i, sim_traffic_per_day(i, for_ms, restarting),
+                         before[i] + before[i] / 5, "beside a chapter that keeps restarting");
 }

@@ -344,6 +344,12 @@ static void act(const struct sim_action *action)
     case ACTION_IDLE:
         sim_traffic_idle(value, action->b);
         break;
+    case ACTION_LAG:
+        sim_pair(action->a, action->b)->lag_ms = value;
+        break;
+    case ACTION_CURRENT:
+        sim_stay_current(value, -1);
+        break;
     case ACTION_WATCH:
         sim_watch_freshness(value);
         break;
@@ -417,7 +423,8 @@ static void run_load(void)
      1u << ACTION_STOP | 1u << ACTION_PAUSE | 1u << ACTION_JOIN | 1u << ACTION_ERASE |         \
      1u << ACTION_TIERS | 1u << ACTION_ADDRESS | 1u << ACTION_EVENING | 1u << ACTION_DECLARE | \
      1u << ACTION_CLOSE | 1ull << ACTION_LINE | 1ull << ACTION_FLAP | 1ull << ACTION_IMPORT |  \
-     1ull << ACTION_ARRIVE | 1ull << ACTION_IDLE | 1ull << ACTION_WATCH)
+     1ull << ACTION_ARRIVE | 1ull << ACTION_IDLE | 1ull << ACTION_LAG |                        \
+     1ull << ACTION_CURRENT | 1ull << ACTION_WATCH)
 
 static bool is_harmless(const struct sim_plan *plan)
 {
