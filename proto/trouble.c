@@ -35,6 +35,11 @@ bool trouble_is_of_proxy(enum trouble trouble)
     return trouble >= TROUBLE_PROXY_FILE && trouble <= TROUBLE_PROXY_CUT;
 }
 
+bool trouble_is_at_proxy(enum trouble trouble)
+{
+    return trouble >= TROUBLE_PROXY_FILE && trouble <= TROUBLE_PROXY_FORBIDS;
+}
+
 bool trouble_second_is_expected(enum trouble trouble, const char *address)
 {
     const char *colon = strrchr(address, ':');
@@ -180,15 +185,6 @@ static void explain_peer(enum trouble trouble, const struct parts *parts, char *
 
 /* --- proxies ------------------------------------------------------------------------------ */
 
-/* A node that is joining has no settings to show. */
-static void advise_on_settings(bool joining, const char *advice, char *remedy)
-{
-    if (joining)
-        (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "%s", advice);
-    else
-        (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "chapterctl config show   (%s.)", advice);
-}
-
 /* Explain a problem with logging in.  `proxy` is "the proxy", followed by its address. */
 static void explain_login(enum trouble trouble, bool joining, const char *proxy, char *text,
                           char *remedy)
@@ -217,19 +213,22 @@ static void explain_login(enum trouble trouble, bool joining, const char *proxy,
         return;
     case TROUBLE_PROXY_LOGIN:
         (void)snprintf(text, TROUBLE_TEXT_SIZE, "%s requires a user name and password", proxy);
-        advice = joining ? "put USER:PASSWORD in a file, and add --proxy-credentials FILE"
+        advice = joining ? "Put USER:PASSWORD in FILE, and keep the other options"
                          : "Put USER:PASSWORD in a file, set proxy_credentials = FILE in "
                            "chapterd.conf and restart the daemon";
         break;
     default: /* TROUBLE_PROXY_PASSWORD */
         (void)snprintf(text, TROUBLE_TEXT_SIZE, "%s rejects the user name or password", proxy);
-        advice = joining ? "put the correct USER:PASSWORD in a file, and give it with "
-                           "--proxy-credentials FILE. Repeated failures may lock the account"
+        advice = joining ? "Put the correct USER:PASSWORD in FILE, and keep the other options. "
+                           "Repeated failures may lock the account"
                          : "Correct USER:PASSWORD in the file that proxy_credentials names. "
                            "The daemon tries a changed file by itself";
         break;
     }
-    advise_on_settings(joining, advice, remedy);
+    (void)snprintf(remedy, TROUBLE_TEXT_SIZE, "%s   (%s.)",
+                   joining ? "chapterd join TOKEN --proxy-credentials FILE"
+                           : "chapterctl config show",
+                   advice);
 }
 
 /* Explain why no proxy answers at the configured address. */
@@ -244,13 +243,12 @@ static void explain_no_proxy(enum trouble trouble, bool joining, const char *pro
                        : "does not answer like a proxy. Another program uses that port, or "
                          "the proxy is of another kind (http://, socks5:// or the unsupported "
                          "https://)");
-    advise_on_settings(joining,
-                       joining
-                           ? "ask the network's administrator for the proxy's address, and "
-                             "give it with --proxy"
-                           : "Ask the network's administrator for the proxy's address. If it "
-                             "differs, change proxy in chapterd.conf and restart the daemon",
-                       remedy);
+    (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
+                   "%s   (Ask the network's administrator for the proxy's address. %s.)",
+                   joining ? "chapterd join TOKEN --proxy URL" : "chapterctl config show",
+                   joining
+                       ? "Keep the other options"
+                       : "If it differs, change proxy in chapterd.conf and restart the daemon");
 }
 
 /* Explain why a working proxy provides no connection to the peer. */
@@ -317,7 +315,8 @@ static void explain_proxy(enum trouble trouble, const struct trouble_place *plac
 static const char *brief(enum trouble trouble)
 {
     if (trouble_is_of_proxy(trouble))
-        return "the proxy gets no answer there";
+        return trouble_is_at_proxy(trouble) ? "the proxy provides no second connection"
+                                            : "the proxy gets no answer there";
     switch (trouble) {
     case TROUBLE_CLOSED:
         return "nothing listens there";
@@ -371,13 +370,19 @@ void trouble_explain(enum trouble trouble, const struct trouble_place *place,
     take_apart(trouble, place, &parts);
     if (trouble == TROUBLE_NONE)
         return;
+    if (place->second && trouble_is_at_proxy(trouble)) {
+        char unused[TROUBLE_TEXT_SIZE];
+
+        explain_second(trouble, &parts, out_text, unused);
+        explain_proxy(trouble, place, &parts, unused, out_remedy);
+        return;
+    }
     if (trouble == TROUBLE_ONE_PORT)
         explain_visitor(&parts, out_text, out_remedy);
-    else if (trouble_is_of_proxy(trouble) &&
-             (!place->second || trouble <= TROUBLE_PROXY_FORBIDS))
-        explain_proxy(trouble, place, &parts, out_text, out_remedy);
     else if (place->second)
         explain_second(trouble, &parts, out_text, out_remedy);
+    else if (trouble_is_of_proxy(trouble))
+        explain_proxy(trouble, place, &parts, out_text, out_remedy);
     else if (trouble == TROUBLE_NO_NAME || trouble == TROUBLE_NAME_SILENT)
         explain_name(trouble, &parts, out_text, out_remedy);
     else if (trouble == TROUBLE_HERE || trouble == TROUBLE_NO_ROUTE ||

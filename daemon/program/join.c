@@ -157,7 +157,8 @@ static void explain_unreachable(const struct join *join, const struct enrol_repo
         return;
     }
     command_remedy("%s", remedy);
-    command_remedy("then run the same command again");
+    if (strstr(remedy, "chapterd join") != remedy)
+        command_remedy("then run the same command again");
     join_proxy_advise(&join->proxy, report->trouble);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* link_log.c - Log changes in the connections to peers, and summarize those that flap. */
 #include "daemon/sync/link_log.h"
+#include "daemon/sync/ports.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -118,7 +119,8 @@ static void tell_missed(struct node *node, const struct link *link, int64_t now)
                   link->address, code);
     }
     if (peer->missed || peer->denied || peer->changed_ms != 0 ||
-        now - link->since_ms < LINK_LOG_MISSED_MS)
+        now - link->since_ms < LINK_LOG_MISSED_MS ||
+        ports_trouble_is_expected(link, PORT_ROUTER, links_is_to_hq(node, link)))
         return;
     peer->missed = true;
     log_event(LOG_WARNING,

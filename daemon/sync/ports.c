@@ -24,8 +24,10 @@ uint32_t ports_capabilities(const struct link *link)
 
     if (!link->dialled || kind == TROUBLE_NONE)
         return 0;
-    return WIRE_ONE_PORT |
-           (trouble_second_is_expected(kind, link->address) ? WIRE_ONE_PORT_MEANT : 0);
+    /* The peer cannot fix a problem at this node's proxy. */
+    if (trouble_second_is_expected(kind, link->address) || trouble_is_at_proxy(kind))
+        return WIRE_ONE_PORT | WIRE_ONE_PORT_MEANT;
+    return WIRE_ONE_PORT;
 }
 
 void ports_on_hello(const struct node *node, struct link *link, uint32_t capabilities)

@@ -28,6 +28,8 @@ static void answer(struct node *node, transport_link asker, enum wire_reached fi
 
 static enum wire_reached reached_of(enum trouble trouble)
 {
+    if (trouble_is_at_proxy(trouble)) /* that says nothing about the requester's port */
+        return REACHED_NOT_TRIED;
     switch (trouble) {
     case TROUBLE_NONE:
         return REACHED;
@@ -117,11 +119,10 @@ void reach_probe_turn(struct node *node)
     if (!is_over(node, link))
         return;
     probe->runs = false;
-    if (trouble_is_of_proxy(link->trouble[link->up ? PORT_XPUB : PORT_ROUTER].kind)) {
-        /* A failure behind a proxy says nothing about the requester's ports. */
-        answer(node, probe->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
-    } else if (link->up) {
+    if (link->up) {
         answer(node, probe->asker, REACHED, reached_of(link->trouble[PORT_XPUB].kind));
+    } else if (trouble_is_of_proxy(link->trouble[PORT_ROUTER].kind)) {
+        answer(node, probe->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
     } else {
         const enum trouble trouble = link->trouble[PORT_ROUTER].kind;
         const enum wire_reached why = link->denied || !is_its_own_place(node, link)

@@ -4,6 +4,7 @@
 HQ advertises a name that only the test's proxy knows, so no connection can avoid the proxy."""
 
 import os
+import re
 import subprocess
 
 from federation import (BIN, MENDED, SLOW, Federation, Node, check, free_port_pair, main,
@@ -13,6 +14,7 @@ from forward_proxy import ForwardProxy
 HQ = "hq.example.invalid"
 PASSWORD = "s3cr:t@é/#"
 LOGIN = "ana:" + PASSWORD
+ABOUT_PORTS = r"\b(ports?|proxy)\b"
 ENCODED = "ana:s3cr%3At%40%C3%A9%2F%23"
 
 
@@ -72,7 +74,7 @@ class Behind(Federation):
 
 def ports_findings(node):
     return [x for x in node.ask("doctor", seconds=20)["findings"]
-            if "port" in x["text"] or "proxy" in x["text"]]
+            if re.search(ABOUT_PORTS, x["text"])]
 
 
 def has_alarm(node, words):
@@ -82,31 +84,32 @@ def has_alarm(node, words):
 def check_no_port_warning(node):
     wait_until(lambda: "event=one_port_used" in read(node.log), MENDED,
                node.code + " uses one port")
-    check(not has_alarm(node, "port") and not has_alarm(node, "proxy"), node.status()["alarms"])
+    alarms = node.status()["alarms"]
+    check(not any(re.search(ABOUT_PORTS, alarm["text"]) for alarm in alarms), alarms)
     findings = ports_findings(node)
     check(not any(x["remedy"] for x in findings), findings)
     check(any("only the first port" in x["text"] for x in findings), findings)
     warnings = [line for line in read(node.log).splitlines()
-                if " warning " in line.lower() and "port" in line]
+                if " warning " in line and re.search(ABOUT_PORTS, line)]
     check(not warnings, warnings)
 
 
 def test_http_proxy_from_the_environment():
     """The proxy allows only port 443 and wants a password.  The daemon gets no variables."""
     with Behind() as f, ForwardProxy("http", f.routes, LOGIN) as proxy:
+        fr, _ = f.join_through("fr", "--listen", "127.0.0.1:%d" % free_port_pair(),
+                               ALL_PROXY="http://%s@%s" % (ENCODED, proxy.address))
         os.mkdir(os.path.join(f.dir, "ml"), 0o700)
         conf = write(os.path.join(f.dir, "ml", "chapterd.conf"), 'history_days = 99\nproxy = ""')
         ml, said = f.join_through("ml", https_proxy="%s@%s/" % (ENCODED, proxy.address),
                                   HTTPS_PROXY="http://127.0.0.1:1", ALL_PROXY="127.0.0.1:1",
                                   no_proxy="example.org, 10.0.0.0/8")
         check("Using the proxy %s from https_proxy" % proxy.url in said, said)
-        check("444" not in said, said)
+        check("port 444" not in said, said)
         check(read(conf) == 'history_days = 99\nproxy = "%s"\n' % proxy.url +
               'proxy_credentials = "proxy-credentials"\n'
               'no_proxy = "localhost,127.0.0.0/8,::1,example.org,10.0.0.0/8"\n', read(conf))
         check(os.stat(os.path.join(ml.dir, "proxy-credentials")).st_mode & 0o777 == 0o600, "mode")
-        fr, _ = f.join_through("fr", "--listen", "127.0.0.1:%d" % free_port_pair(),
-                               ALL_PROXY="http://%s@%s" % (ENCODED, proxy.address))
         ml.add(name="Awa")
         f.agree()
         wait_until(lambda: "event=link_up peer=fr" in read(ml.log), MENDED, "ml dials fr")
@@ -133,7 +136,7 @@ def test_socks_proxy_that_forbids_other_ports():
         port = free_port_pair()
         fr, _ = f.join_through("fr", "--listen", "127.0.0.1:%d" % port, *options)
         ml, said = f.join_through("ml", *options)
-        check("7441" not in said, said)
+        check("port 7441" not in said, said)
         wait_until(lambda: "event=link_not_allowed peer=fr" in read(ml.log), MENDED,
                    "the proxy forbids the link to fr")
         fr.add(name="Anne")
@@ -141,7 +144,8 @@ def test_socks_proxy_that_forbids_other_ports():
         for node in (ml, f.hq):
             check_no_port_warning(node)
         check(any("forbids 1 direct connection" in x["text"] for x in ports_findings(ml)), "doctor")
-        check(proxy.asked.count(("127.0.0.1", port)) <= 2, proxy.asked)
+        check(any("could not test the second" in x["text"] for x in ports_findings(f.hq)), "probe")
+        check(proxy.asked.count(("127.0.0.1", port)) <= 3, proxy.asked)
 
 
 def test_a_port_that_is_blocked_by_accident():

@@ -29,6 +29,9 @@ static void test_a_long_outage_costs_few_attempts(void **state)
     assert_in_range(attempts_in_a_day(BACKOFF_REFUSED, BACKOFF_NEEDED), 288, 330);
     assert_in_range(attempts_in_a_day(BACKOFF_AWAY, BACKOFF_SECOND_PORT), 288, 350);
     assert_in_range(attempts_in_a_day(BACKOFF_AWAY, BACKOFF_SPARE), 96, 115);
+    assert_in_range(attempts_in_a_day(BACKOFF_FORBIDDEN, BACKOFF_NEEDED), 24, 50);
+    assert_in_range(attempts_in_a_day(BACKOFF_FORBIDDEN, BACKOFF_SECOND_PORT), 24, 50);
+    assert_in_range(attempts_in_a_day(BACKOFF_FORBIDDEN, BACKOFF_SPARE), 24, 50);
 }
 
 static void test_a_short_outage_ends_promptly(void **state)

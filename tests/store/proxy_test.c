@@ -327,33 +327,12 @@ static void test_answers_are_bounded(void **state)
     assert_int_equal(exchange(request, slice_of_text(""), true).trouble, TROUBLE_PROXY_INVALID);
 }
 
-/* A control reply has room for 255 bytes of each. */
-static void test_explanations_fit(void **state)
-{
-    char text[TROUBLE_TEXT_SIZE];
-    char remedy[TROUBLE_TEXT_SIZE];
-
-    (void)state;
-    for (int kind = TROUBLE_PROXY_FILE; kind <= TROUBLE_PROXY_CUT; kind++)
-        for (int joining = 0; joining < 2; joining++) {
-            const struct trouble_place place = { "hq", "hq.example.org:7440",
-                                                 "http://proxy.example.org:3128", false,
-                                                 joining != 0 };
-
-            trouble_explain((enum trouble)kind, &place, text, remedy);
-            assert_non_null(strstr(text, place.at));
-            assert_in_range(strlen(text), 1, 255 - strlen("HQ's address was not changed: "));
-            assert_in_range(strlen(remedy), 1, 255);
-        }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_addresses),        cmocka_unit_test(test_no_proxy),
-        cmocka_unit_test(test_credentials),      cmocka_unit_test(test_answers),
-        cmocka_unit_test(test_requests),         cmocka_unit_test(test_answers_are_bounded),
-        cmocka_unit_test(test_explanations_fit),
+        cmocka_unit_test(test_addresses),   cmocka_unit_test(test_no_proxy),
+        cmocka_unit_test(test_credentials), cmocka_unit_test(test_answers),
+        cmocka_unit_test(test_requests),    cmocka_unit_test(test_answers_are_bounded),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

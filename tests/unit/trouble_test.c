@@ -66,12 +66,48 @@ static void test_no_trouble(void **state)
     assert_string_equal(remedy, "");
 }
 
+/* A control reply has room for 255 bytes of each. */
+static void test_texts_about_proxies_fit(void **state)
+{
+    char text[TROUBLE_TEXT_SIZE];
+    char remedy[TROUBLE_TEXT_SIZE];
+
+    (void)state;
+    for (int kind = TROUBLE_PROXY_FILE; kind <= TROUBLE_PROXY_CUT; kind++)
+        for (int joining = 0; joining < 2; joining++) {
+            const struct trouble_place place = { "hq", "hq.example.org:7440",
+                                                 "http://proxy.example.org:3128", false,
+                                                 joining != 0 };
+
+            trouble_explain((enum trouble)kind, &place, text, remedy);
+            assert_non_null(strstr(text, place.at));
+            assert_in_range(strlen(text), 1, 255 - strlen("HQ's address was not changed: "));
+            assert_in_range(strlen(remedy), 1, 255);
+        }
+}
+
+static void test_port_443_is_special(void **state)
+{
+    const struct trouble_place place = { .peer = "hq", .address = "hq:443", .at = "" };
+    char text[TROUBLE_TEXT_SIZE];
+
+    (void)state;
+    assert_true(trouble_second_is_expected(TROUBLE_SILENT, "[2001:db8::1]:443"));
+    assert_true(trouble_second_is_expected(TROUBLE_PROXY_FORBIDS, "hq:7440"));
+    assert_false(trouble_second_is_expected(TROUBLE_PROXY_TARGET, "hq:4430"));
+    assert_false(trouble_second_is_expected(TROUBLE_SILENT, ""));
+    explain(TROUBLE_PROXY_FORBIDS, place, text);
+    assert_string_equal(text, "the proxy forbids connections to hq, port 443");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_words),
         cmocka_unit_test(test_each_has_its_own_words),
         cmocka_unit_test(test_no_trouble),
+        cmocka_unit_test(test_texts_about_proxies_fit),
+        cmocka_unit_test(test_port_443_is_special),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

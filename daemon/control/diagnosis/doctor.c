@@ -316,11 +316,12 @@ static void look_from_outside(struct diagnosis *diagnosis)
     peer = node->feeds->peers[probe->asked]->code;
     if (outcome->port[0] != REACHED) {
         tell_unreached(diagnosis, peer, outcome->port[0]);
-    } else if (outcome->port[1] != REACHED &&
-               trouble_second_is_expected(TROUBLE_ONE_PORT, node->self->advertise)) {
-        tell(diagnosis, "outside", "",
-             "%s can reach this node at %s. Port 444 is closed, which is normal.", peer,
-             node->self->advertise);
+    } else if (outcome->port[1] == REACHED_NOT_TRIED ||
+               (outcome->port[1] != REACHED &&
+                trouble_second_is_expected(TROUBLE_ONE_PORT, node->self->advertise))) {
+        tell(diagnosis, "outside", "", "%s can reach this node at %s, but %s the second port",
+             peer, node->self->advertise,
+             outcome->port[1] == REACHED_NOT_TRIED ? "could not test" : "does not need");
     } else if (outcome->port[1] != REACHED) {
         const struct trouble_place place = {
             .peer = peer, .address = node->self->advertise, .at = "", .second = true
