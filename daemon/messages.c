@@ -19,6 +19,7 @@
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/watch.h"
+#include "daemon/sync/summary.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -97,6 +98,7 @@ static const struct {
     { WIRE_EVENT, events_on_message, PUBLISHED },
     { WIRE_BEAT, beats_on_message, PUBLISHED },
     { WIRE_VECTOR, hello_on_vector, PUBLISHED },
+    { WIRE_SUMMARY, summary_on_message, RARE },
     { WIRE_WANT, serve_on_want, LINK_ONLY },
     { WIRE_CHANGES, on_changes, LINK_ONLY },
     { WIRE_CREDIT, serve_on_credit, LINK_ONLY },

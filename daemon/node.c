@@ -48,10 +48,13 @@
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/push.h"
+#include "daemon/sync/quiet.h"
 #include "daemon/sync/reach_probe.h"
 #include "daemon/sync/serve.h"
 #include "daemon/sync/staging.h"
 #include "daemon/sync/watch.h"
+#include "daemon/sync/summary.h"
+#include "daemon/sync/vector.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
@@ -272,7 +275,7 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
-    X(follow_up) X(made_backup) X(push) X(last_backup)                                         \
+    X(follow_up) X(made_backup) X(push) X(last_backup) X(quiet) X(summary)                     \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)
 /* clang-format on */
 
@@ -524,6 +527,8 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     int64_t due = more || node->pending_work->tick_due ? now : node->pending_work->tick_at_ms;
 
     due = earliest(due, hello_next_ms(node));
+    due = earliest(due, quiet_next_ms(node));
+    due = earliest(due, summary_next_ms(node));
     due = earliest(due, today_next_ms(node));
     due = earliest(due, hints_next_ms(node));
     due = earliest(due, broadcast_tree_next_ms(node));
@@ -596,8 +601,10 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
         offers_turn(node);
         batch_begin_feed(node);
         hints_turn(node);
+        quiet_turn(node);
         broadcast_tree_turn(node);
         hello_turn(node);
+        summary_turn(node);
         delivery_turn(node);
         link_log_turn(node);
         reach_probe_turn(node);

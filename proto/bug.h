@@ -58,6 +58,12 @@
     X(BEAT_NOT_FLOODED, "heartbeats are not forwarded")                                        \
     X(NO_ECHO, "heartbeats do not echo HQ's heartbeat")                                        \
     X(STALE_SHOWN_CURRENT, "a stale feed is shown as current")                                 \
+    X(SUMMARY_AGE_IGNORED, "the ages in HQ's summary are ignored")                             \
+    X(SUMMARY_DATED_ON_ARRIVAL, "a delayed summary counts as new")                             \
+    X(SUMMARY_FROM_ANYONE, "a chapter's summary confirms feeds")                               \
+    X(SUMMARY_NOT_BOUND, "a summary confirms heads that it is not about")                      \
+    X(NEVER_LOSES_HQ, "links between chapters stay quiet without HQ")                          \
+    X(HELLO_BEGINS_ROUND, "HQ answers a hello with a heartbeat to all chapters")               \
     X(VECTOR_IGNORED, "differing version vectors do not trigger a hello")                      \
     X(HELLO_ANSWERED_ALWAYS, "a reply to a hello is answered too")                             \
     X(HQ_TIER_PUBLISHED, "an event is forwarded with tier hq")                                 \

@@ -37,7 +37,8 @@ enum wire_type {
     WIRE_TRIAL = 20,
     WIRE_TRIED = 21,
     WIRE_AWAITED = 22,
-    WIRE_TYPE_LAST = WIRE_AWAITED
+    WIRE_SUMMARY = 23,
+    WIRE_TYPE_LAST = WIRE_SUMMARY
 };
 
 /* A list that is still encoded.  Its elements are read one by one from reader. */
@@ -53,8 +54,10 @@ struct wire_list {
  * version. */
 #define WIRE_ONE_PORT 1u         /* the sender cannot subscribe to the receiver */
 #define WIRE_TRIES 2u            /* the sender answers reachability probes (WIRE_TRIAL) */
+#define WIRE_SUMMARIES 4u /* the sender exchanges summaries instead of vectors */
 #define WIRE_DAYS 16u            /* the sender supports count dates */
 #define WIRE_VOUCHES 32u         /* HQ sends heartbeats only while no count date is due */
+#define WIRE_BRIEF 64u /* this hello lists only HQ and the link's two ends */
 #define WIRE_ONE_PORT_MEANT 128u /* with WIRE_ONE_PORT: that is no fault */
 #define WIRE_UNPACKS 256u        /* the sender accepts compressed changes */
 #define WIRE_HINTS 512u          /* the sender sends hints and relies on them */
@@ -255,6 +258,29 @@ struct wire_awaited {
     uint64_t seq;
 };
 
+/* [23, flags, clock, beat envelope or nil, hash, [entries], [[age, bits], ...]]
+ * The hash of the sender's version vector, and the entries that changed since its last summary
+ * on this link.  HQ's summary also says which feeds are current.  Unknown flags are ignored. */
+#define WIRE_FETCHING 1u    /* the sender is fetching changes */
+#define WIRE_NEEDS_BEATS 2u /* the sender needs the chapters' signed heartbeats */
+#define WIRE_GROUPS_MAX 4
+#define WIRE_BITS_SIZE ((ORIGINS_MAX + 7) / 8)
+#define WIRE_STAMP_MAX (UINT64_C(1) << 62)
+struct wire_summary {
+    uint64_t flags;
+    uint64_t stamp_ms; /* when it was sent, by the chapter's clock; 0 if not stated */
+    struct slice beat; /* the sender's new heartbeat, or SLICE_NONE */
+    uint8_t hash[HASH_SIZE];
+    struct wire_list entries;
+    size_t group_count;
+    /* Feeds that were current at most age_ms before the summary was sent.  Bit i % 8 of byte
+     * i / 8 stands for entry i of the sender's version vector. */
+    struct wire_group {
+        uint64_t age_ms;
+        struct slice bits;
+    } groups[WIRE_GROUPS_MAX];
+};
+
 /* Return the type of a message, or 0 if it has none.  Reads nothing else. */
 unsigned wire_type_of(struct slice message);
 
@@ -292,6 +318,7 @@ enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZ
 enum status wire_read_trial(struct slice message) MUST_CHECK;
 enum status wire_read_tried(struct slice message, struct wire_tried *out) MUST_CHECK;
 enum status wire_read_awaited(struct slice message, struct wire_awaited *out) MUST_CHECK;
+enum status wire_read_summary(struct slice message, struct wire_summary *out) MUST_CHECK;
 
 /* Get the next element, or return false at the end.  The whole list was validated when the
  * message was read.  Sequence numbers are known to ascend, but ids may still be duplicated. */
@@ -331,6 +358,9 @@ void wire_write_address(struct mp_writer *writer, const char *address);
 void wire_write_trial(struct mp_writer *writer);
 void wire_write_tried(struct mp_writer *writer, const struct wire_tried *tried);
 void wire_write_awaited(struct mp_writer *writer, const struct wire_awaited *awaited);
+void wire_write_summary_begin(struct mp_writer *writer, const struct wire_summary *summary,
+                              size_t entries);
+void wire_write_summary_end(struct mp_writer *writer, const struct wire_summary *summary);
 void wire_write_cleared_begin(struct mp_writer *writer, size_t entries);
 void wire_write_cleared_entry(struct mp_writer *writer, const struct wire_cleared_entry *entry);
 

@@ -550,3 +550,27 @@ enum status wire_read_address(struct slice message, char out_address[ADDRESS_SIZ
     memcpy(out_address, address, sizeof address);
     return OK;
 }
+
+enum status wire_read_summary(struct slice message, struct wire_summary *out)
+{
+    struct mp_reader reader;
+    struct wire_summary summary;
+
+    memset(&summary, 0, sizeof summary);
+    begin(&reader, message, WIRE_SUMMARY, 7);
+    summary.flags = mp_read_uint(&reader, UINT64_MAX);
+    summary.stamp_ms = mp_read_uint(&reader, WIRE_STAMP_MAX);
+    if (!mp_take_nil(&reader))
+        summary.beat = read_envelope(&reader, SIGNED_BEAT_SIZE_MAX);
+    mp_read_bin_exact(&reader, summary.hash, HASH_SIZE);
+    summary.entries = read_entries_list(&reader);
+    summary.group_count = mp_read_array(&reader, WIRE_GROUPS_MAX);
+    for (size_t i = 0; i < summary.group_count; i++) {
+        mp_read_array_exact(&reader, 2);
+        summary.groups[i].age_ms = mp_read_uint(&reader, BEAT_FRESH_MS);
+        summary.groups[i].bits = mp_read_bin(&reader, WIRE_BITS_SIZE);
+    }
+    if (mp_reader_finish(&reader) == OK)
+        *out = summary;
+    return mp_reader_finish(&reader);
+}

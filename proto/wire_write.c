@@ -258,3 +258,24 @@ void wire_write_address(struct mp_writer *writer, const char *address)
     begin(writer, WIRE_ADDRESS, 2);
     mp_write_text(writer, address);
 }
+
+void wire_write_summary_begin(struct mp_writer *writer, const struct wire_summary *summary,
+                              size_t entries)
+{
+    begin(writer, WIRE_SUMMARY, 7);
+    mp_write_uint(writer, summary->flags);
+    mp_write_uint(writer, summary->stamp_ms);
+    bin_or_nil(writer, summary->beat);
+    mp_write_bin(writer, summary->hash, HASH_SIZE);
+    mp_write_array(writer, entries);
+}
+
+void wire_write_summary_end(struct mp_writer *writer, const struct wire_summary *summary)
+{
+    mp_write_array(writer, summary->group_count);
+    for (size_t i = 0; i < summary->group_count; i++) {
+        mp_write_array(writer, 2);
+        mp_write_uint(writer, summary->groups[i].age_ms);
+        mp_write_bin(writer, summary->groups[i].bits.data, summary->groups[i].bits.size);
+    }
+}

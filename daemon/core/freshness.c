@@ -61,6 +61,23 @@ static int64_t fresh_left(int64_t age_ms)
     return age_ms >= 0 && age_ms < BEAT_FRESH_MS ? BEAT_FRESH_MS - age_ms : 0;
 }
 
+/* R15.12: A confirmation of another history says nothing about the one that is held here. */
+static int64_t confirmed_left(const struct replica_feed *feed, int64_t now_ms)
+{
+    const struct confirmation *confirmed = &feed->confirmed;
+
+    if (confirmed->head.seq == 0 ||
+        feed_contradicts(&feed->feed, confirmed->head.epoch, confirmed->head.seq,
+                         confirmed->hash) != NULL)
+        return 0;
+    return fresh_left(now_ms - confirmed->at_ms);
+}
+
+static int64_t later(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
 int64_t freshness_left_ms(const struct replica_feed *feed, const struct hq_beats *beats,
                           bool is_hq, int64_t now_ms, bool *out_proven)
 {
@@ -68,12 +85,14 @@ int64_t freshness_left_ms(const struct replica_feed *feed, const struct hq_beats
     /* HQ knows every heartbeat that it sent, so it needs an exact match. */
     const int64_t echoed = fresh_left((is_hq ? freshness_hq_age : age_at_most)(
         beats, feed->beat.hq_boot, feed->beat.hq_counter, now_ms));
+    const int64_t proven =
+        later(feed->beat.boot != 0 ? echoed : 0, confirmed_left(feed, now_ms));
 
     *out_proven = true;
     if (strcmp(feed->feed.origin, "hq") == 0)
         return arrived;
-    if (feed->beat.boot != 0 && echoed != 0)
-        return echoed;
+    if (proven != 0)
+        return proven;
     *out_proven = false;
     return !is_hq && !freshness_hq_heard(beats, now_ms) ? arrived : 0;
 }
@@ -98,12 +117,26 @@ enum feed_state freshness_state(const struct replica_feed *feed, const struct hq
     /* Use only signed positions. A peer's claim does not prove that there are more changes. */
     if (replica_claim_newer(&feed->tier[TIER_FEDERATION].proven, mine))
         return STATE_BEHIND;
-    if (feed->beat.boot == 0)
-        return STATE_STALE;
+    if (replica_claim_newer(&feed->confirmed.head, mine) && confirmed_left(feed, now_ms) > 0)
+        return STATE_BEHIND;
     if (feed_compare(feed->beat.epoch, feed->beat.seq, mine->epoch, mine->seq) > 0)
         return STATE_BEHIND;
     /* While HQ is offline, the arrival of a heartbeat is enough. The status reports this. */
     if (freshness_left_ms(feed, beats, is_hq, now_ms, &proven) > 0)
         return STATE_CURRENT;
     return BUG(STALE_SHOWN_CURRENT) ? STATE_CURRENT : STATE_STALE;
+}
+
+int64_t freshness_heard_ms(const struct replica_feed *feed)
+{
+    return later(feed->beat.boot != 0 ? feed->beat_at_ms : 0,
+                 feed->confirmed.head.seq != 0 ? feed->confirmed.at_ms : 0);
+}
+
+/* HQ reports the answers to one round in the next, so a confirmation arrives a round late. */
+int64_t freshness_due_ms(const struct replica_feed *feed)
+{
+    return later(feed->beat.boot != 0 ? feed->beat_at_ms + BEAT_INTERVAL_MS : 0,
+                 feed->confirmed.head.seq != 0 ? feed->confirmed.at_ms + 2 * BEAT_INTERVAL_MS
+                                               : 0);
 }

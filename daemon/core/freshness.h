@@ -3,7 +3,8 @@
  *
  * Each chapter signs regular heartbeats that name its newest change. A heartbeat also refers to
  * the latest heartbeat of headquarters (HQ), which proves that it is recent without comparing
- * wall clocks. sync/beats.c records HQ's heartbeats here, and status reports, member counts and
+ * wall clocks. A chapter normally sees no other chapter's heartbeats, and relies on HQ's
+ * confirmation instead. sync/beats.c and sync/summary.c record both here, and status reports, member counts and
  * transfers ask for the result. The functions are pure. */
 #ifndef CHAPTERD_FRESHNESS_H
 #define CHAPTERD_FRESHNESS_H
@@ -15,7 +16,7 @@ const char *freshness_state_name(enum feed_state state);
 
 /* A ring buffer of HQ's heartbeats, each with the monotonic time at which it first arrived or,
  * at HQ, was sent (R15.8). */
-#define HQ_BEATS_KEPT 64
+#define HQ_BEATS_KEPT 128
 struct hq_beats {
     struct {
         uint64_t boot, counter;
@@ -33,11 +34,15 @@ int64_t freshness_hq_age(const struct hq_beats *beats, uint64_t boot, uint64_t c
 bool freshness_hq_heard(const struct hq_beats *beats, int64_t now_ms);
 
 /* Return how long another origin's feed stays current without a further heartbeat, or 0 if it
- * is not current. *out_proven is true if the result rests on an echo or on HQ's own heartbeat,
+ * is not current. *out_proven is true if the result rests on an echo or on HQ's own word,
  * and false if it rests only on the time of arrival. */
 int64_t freshness_left_ms(const struct replica_feed *feed, const struct hq_beats *beats,
                           bool is_hq, int64_t now_ms, bool *out_proven);
 enum feed_state freshness_state(const struct replica_feed *feed, const struct hq_beats *beats,
                                 bool is_hq, int64_t now_ms);
+/* Return when the feed's origin was last known to be running, or 0 if it never was. */
+int64_t freshness_heard_ms(const struct replica_feed *feed);
+/* Return when the next news of a running origin is due, or 0 if there has been none. */
+int64_t freshness_due_ms(const struct replica_feed *feed);
 
 #endif

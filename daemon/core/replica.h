@@ -94,6 +94,12 @@ struct replica_feed {
     /* Used by freshness.h. */
     struct beat beat; /* the newest heartbeat by (boot, counter); boot is 0 if none */
     int64_t beat_at_ms;
+    /* HQ's word that the origin had no later head than this one at that time (R15.12). */
+    struct confirmation {
+        struct replica_claim head; /* seq is 0 if there is none */
+        uint8_t hash[HASH_SIZE];
+        int64_t at_ms;
+    } confirmed;
 };
 
 struct replica {

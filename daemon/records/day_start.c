@@ -36,11 +36,13 @@ void day_start_note_drained(struct node *node)
 
 /* Date the heartbeat to when the queue was last empty. It may have waited in a socket since
  * then, while this process was suspended. */
-void day_start_note_beat(struct node *node, const struct beat *beat)
+void day_start_note_beat(struct node *node, const struct beat *beat, int64_t delay_ms)
 {
     struct day_start *day_start = node->day_start;
 
     day_start->beat.at_ms = day_start->drained_ms;
+    if (clock_boot_ms() - delay_ms < day_start->beat.at_ms)
+        day_start->beat.at_ms = clock_boot_ms() - delay_ms;
     day_start->beat.epoch = beat->epoch;
     day_start->beat.seq = beat->seq;
     memcpy(day_start->beat.hash, beat->head_hash, HASH_SIZE);

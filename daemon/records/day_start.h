@@ -43,7 +43,8 @@ void day_start_note_drained(struct node *node);
 enum status day_start_turn(struct node *node) MUST_CHECK;
 /* Record that no tally is due up to that date. */
 enum status day_start_pass(struct node *node, int32_t date) MUST_CHECK;
-void day_start_note_beat(struct node *node, const struct beat *beat);
+/* Record a heartbeat that HQ itself delivered. It may have been delayed by delay_ms. */
+void day_start_note_beat(struct node *node, const struct beat *beat, int64_t delay_ms);
 /* Mark a count as running or finished. While it runs, members do not change, regardless of any
  * news from HQ. */
 void day_start_set_counting(struct node *node, bool counting);

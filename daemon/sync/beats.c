@@ -7,6 +7,7 @@
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/peer_limits.h"
+#include "daemon/sync/quiet.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -26,25 +27,59 @@
 /* Without this delay, a chapter's timer would expire just as HQ's next heartbeat arrives, and
  * the chapter would send two. */
 #define WAIT_FOR_HQ_MS 1000
-#define EPOCH_SHIFT 32 /* the epoch's position in `boot` */
+#define NEWS_AFTER_MS 250 /* lets feeds that become current together share a summary */
+#define EPOCH_SHIFT 32    /* the epoch's position in `boot` */
 #define STARTS_MAX (UINT64_C(1) << 31)
 
-static void send_beat_bytes(struct node *node, const char *origin, struct slice envelope)
+/* --- this node's heartbeats --------------------------------------------------------------- */
+
+/* R15.3: Publish a heartbeat. Chapters choose by their subscriptions what they get from each
+ * other. At HQ they subscribe to every origin, so HQ has to choose for them. */
+static void publish(struct node *node, const char *origin, struct slice message, bool to_all)
+{
+    if (node->self->is_hq)
+        links_publish_to_older(node, origin, message);
+    else
+        turn_publish(node, origin, message);
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+
+        if (!(node->self->is_hq ? link->summaries : link->one_port))
+            continue;
+        if (to_all || !link->summaries || quiet_peer_needs_beats(link))
+            turn_send(node, link->handle, message);
+    }
+}
+
+/* Check whether this node's heartbeat goes over the link as a message of its own. */
+static bool needs_own_beat(const struct node *node, const struct link *link)
+{
+    if (!link->summaries) /* R15.9: A peer that has just connected may not have subscribed yet. */
+        return link->dialled ? link->greeted : link->beat_due;
+    if (quiet_is_round_link(node, link))
+        return false;
+    /* A peer that has not lost HQ subscribes to nothing, but passes the heartbeat on to HQ. */
+    return link->dialled ? !quiet_is_link(node, link)
+                         : node->quiet->hq_lost && !quiet_peer_needs_beats(link);
+}
+
+static void spread_own(struct node *node, struct slice envelope)
 {
     struct mp_writer *writer = turn_writer(node);
 
     wire_write_beat(writer, envelope);
-    links_publish(node, origin, mp_writer_bytes(writer));
-    if (strcmp(origin, node->self->code) != 0)
-        return;
+    if (node->self->is_hq)
+        links_publish_to_older(node, node->self->code, mp_writer_bytes(writer));
+    else
+        publish(node, node->self->code, mp_writer_bytes(writer), false);
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        /* R15.9: A peer that has just connected may not have subscribed yet. */
-        if (link->dialled ? link->up : link->beat_due)
+        if (needs_own_beat(node, link))
             turn_send(node, link->handle, mp_writer_bytes(writer));
         link->beat_due = false;
     }
+    node->beats->greet_at_ms = 0;
 }
 
 /* Include the epoch, because copies of a directory have the same count of starts but begin
@@ -54,23 +89,18 @@ static uint64_t boot_of(uint64_t epoch, uint64_t starts)
     return (epoch << EPOCH_SHIFT) + starts;
 }
 
-/* R15.1 */
-void beats_send_own(struct node *node)
+/* R15.1: Sign a heartbeat into beats->newest. Return false if this node may not send one. */
+static bool sign_own(struct node *node, struct beat *out_beat)
 {
-    struct node_feed *own = feeds_own(node);
-    const struct feed_mark *mark = &own->replica.feed.tier[TIER_FEDERATION];
-    const int64_t now = turn_now(node);
+    const struct feed_mark *mark = feeds_own_mark(node);
     struct beat beat = { .epoch = mark->epoch, .seq = mark->seq };
 
-    node->pending_work->beat_at_ms =
-        now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
-    node->pending_work->last_beat_ms = now;
     if (mark->seq == 0 || !node->self->boot_counted || node->signing->recovering ||
-        own->replica.feed.freeze != FREEZE_NONE)
-        return;
+        feeds_own(node)->replica.feed.freeze != FREEZE_NONE)
+        return false;
     /* R23.5 */
     if (day_start_is_due(node) && day_start_vouches(node) && !BUG(BEAT_BEFORE_OPENING))
-        return;
+        return false;
     memcpy(beat.federation, node->self->federation, HASH_SIZE);
     memcpy(beat.origin, node->self->code, CODE_SIZE);
     memcpy(beat.head_hash, mark->hash, HASH_SIZE);
@@ -79,15 +109,72 @@ void beats_send_own(struct node *node)
     if (node->self->is_hq) {
         node->beats->hq_seen_boot = beat.boot;
         node->beats->hq_seen_counter = beat.counter;
-        freshness_note_hq(&node->feeds->hq_beats, beat.boot, beat.counter, now);
+        freshness_note_hq(&node->feeds->hq_beats, beat.boot, beat.counter, turn_now(node));
     }
     beat.hq_boot = BUG(NO_ECHO) ? 0 : node->beats->hq_seen_boot;
     beat.hq_counter = BUG(NO_ECHO) ? 0 : node->beats->hq_seen_counter;
-    beat_sign(&beat, &node->self->identity.sign, &own->beat);
-    own->replica.beat = beat;
-    own->replica.beat_at_ms = now;
-    send_beat_bytes(node, node->self->code, slice_of(own->beat.bytes, own->beat.size));
+    beat_sign(&beat, &node->self->identity.sign, &node->beats->newest);
+    *out_beat = beat;
+    return true;
 }
+
+void beats_send_own(struct node *node)
+{
+    struct node_feed *own = feeds_own(node);
+    const int64_t now = turn_now(node);
+    const bool has_beat = sign_own(node, &own->replica.beat);
+
+    node->pending_work->beat_at_ms =
+        now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
+    node->pending_work->last_beat_ms = now;
+    for (size_t i = 0; i < node->links->count; i++) {
+        struct link *link = &node->links->list[i];
+
+        if (!quiet_is_round_link(node, link))
+            continue;
+        link->summary.due = true; /* a sign of life, even without a heartbeat */
+        link->summary.with_beat = has_beat;
+    }
+    if (!has_beat)
+        return;
+    own->beat = node->beats->newest;
+    own->replica.beat_at_ms = now;
+    spread_own(node, slice_of(own->beat.bytes, own->beat.size));
+}
+
+/* R15.9: An older node needs every chapter's answer to a heartbeat that it has seen. */
+void beats_greet(struct node *node, struct link *link)
+{
+    const int64_t soonest = node->beats->greeted_ms + OWN_BEAT_SPACING_MS;
+
+    link->beat_due = true;
+    if (!link->summaries || BUG(HELLO_BEGINS_ROUND))
+        pending_work_beat(node, OWN_BEAT_SPACING_MS);
+    else
+        node->beats->greet_at_ms = soonest > turn_now(node) ? soonest : turn_now(node);
+}
+
+/* Sign a new heartbeat, because the round's would seem newer than it is (R15.8, R23.7). */
+void beats_send_greeting(struct node *node)
+{
+    struct beat beat;
+
+    node->beats->greet_at_ms = 0;
+    node->beats->greeted_ms = turn_now(node);
+    if (!sign_own(node, &beat))
+        return;
+    for (size_t i = 0; i < node->links->count; i++) {
+        struct link *link = &node->links->list[i];
+
+        if (!link->beat_due || !link->summaries)
+            continue;
+        link->beat_due = false;
+        link->summary.due = true;
+        link->summary.with_beat = true;
+    }
+}
+
+/* --- other nodes' heartbeats -------------------------------------------------------------- */
 
 /* R15.2: Compare the epoch first, because a restored directory has counted fewer starts. */
 static bool beat_is_newer(const struct beat *beat, const struct beat *than)
@@ -143,13 +230,13 @@ static bool is_news_of_me(const struct node *node, const struct beat *beat)
 }
 
 /* R15.9 */
-static void note_hq_beat(struct node *node, const struct beat *beat)
+static void note_hq_beat(struct node *node, const struct beat *beat, int64_t at_ms)
 {
     const bool restarted = beat->boot != node->beats->hq_seen_boot;
 
     node->beats->hq_seen_boot = beat->boot;
     node->beats->hq_seen_counter = beat->counter;
-    freshness_note_hq(&node->feeds->hq_beats, beat->boot, beat->counter, turn_now(node));
+    freshness_note_hq(&node->feeds->hq_beats, beat->boot, beat->counter, at_ms);
     pending_work_beat(node, restarted ? OWN_BEAT_SPACING_MS : ANSWER_HQ_AFTER_MS);
 }
 
@@ -243,9 +330,74 @@ void beats_take_all_waiting(struct node *node)
 
 /* --- heartbeats that are verified at once ------------------------------------------------- */
 
-/* R15.2, R15.3 */
+bool beats_is_ahead(const struct node_feed *feed)
+{
+    const struct replica_claim named = { feed->replica.beat.epoch, feed->replica.beat.seq };
+
+    return replica_claim_newer(&named, &feed->replica.feed.tier[TIER_FEDERATION]);
+}
+
+struct slice beats_newest(struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+
+    beats_take_waiting(node, index);
+    return feed->beat.size != 0 ? slice_of(feed->beat.bytes, feed->beat.size) : SLICE_NONE;
+}
+
+struct slice beats_recent(struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+    const struct slice envelope = beats_newest(node, index);
+
+    return turn_now(node) - feed->replica.beat_at_ms < BEAT_FRESH_MS || beats_is_ahead(feed)
+               ? envelope
+               : SLICE_NONE;
+}
+
+/* HQ: Check whether the chapters would keep the feed current until the next round. */
+static bool lasts_a_round(const struct node *node, const struct node_feed *feed)
+{
+    bool proven;
+
+    return freshness_left_ms(&feed->replica, &node->feeds->hq_beats, true, turn_now(node),
+                             &proven) > BEAT_INTERVAL_MS + ANSWER_HQ_AFTER_MS;
+}
+
+/* Keep a verified heartbeat of another node, and pass it on. */
+static void accept_beat(struct node *node, uint32_t peer, uint32_t index,
+                        const struct beat *beat, struct slice envelope, int64_t at_ms)
+{
+    struct node_feed *feed = node->feeds->list[index];
+    const bool repeats =
+        beat->epoch == feed->replica.beat.epoch && beat->seq == feed->replica.beat.seq;
+    const bool was_fading = node->self->is_hq && !lasts_a_round(node, feed);
+    struct mp_writer *writer;
+
+    keep(feed, peer, beat, envelope, at_ms);
+    if (was_fading && lasts_a_round(node, feed)) {
+        node->pending_work->freshness_changed = true;
+        pending_work_vector(node, NEWS_AFTER_MS);
+    }
+    if (!repeats || beats_is_ahead(feed))
+        feeds_tell(node, &(struct replica_input){ .kind = INPUT_HEARD,
+                                                  .feed = index,
+                                                  .tiers = TIERS_FEDERATION,
+                                                  .epoch = beat->epoch,
+                                                  .seq = beat->seq });
+    if (strcmp(beat->origin, "hq") == 0)
+        note_hq_beat(node, beat, at_ms);
+    if (BUG(BEAT_NOT_FLOODED))
+        return;
+    writer = turn_writer(node);
+    wire_write_beat(writer, envelope);
+    /* A summary cannot prove that a head exists which even HQ lacks. */
+    publish(node, beat->origin, mp_writer_bytes(writer), !repeats && beats_is_ahead(feed));
+}
+
+/* R15.2 */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
-                struct slice envelope)
+                struct slice envelope, int64_t at_ms)
 {
     const uint32_t index = feeds_find(node, beat->origin);
     struct node_feed *feed;
@@ -265,20 +417,10 @@ void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
         return;
     if (!check_signature(node, peer, feed, beat, envelope))
         return;
-    if (feed->replica.own) {
+    if (feed->replica.own)
         note_own_beat(node, beat);
-        return;
-    }
-    keep(feed, peer, beat, envelope, turn_now(node));
-    feeds_tell(node, &(struct replica_input){ .kind = INPUT_HEARD,
-                                              .feed = index,
-                                              .tiers = TIERS_FEDERATION,
-                                              .epoch = beat->epoch,
-                                              .seq = beat->seq });
-    if (strcmp(beat->origin, "hq") == 0)
-        note_hq_beat(node, beat);
-    if (!BUG(BEAT_NOT_FLOODED))
-        send_beat_bytes(node, beat->origin, envelope);
+    else
+        accept_beat(node, peer, index, beat, envelope, at_ms);
 }
 
 void beats_show(struct node *node, const struct link *link, uint32_t index)
@@ -322,33 +464,52 @@ static bool is_newest(const struct node_feed *feed, struct slice envelope)
     return slice_equal(envelope, slice_of(feed->beat.bytes, feed->beat.size));
 }
 
-void beats_on_message(struct node *node, struct link *link, struct slice message)
+/* R15.13: The other chapters learn of a chapter that has lost HQ through HQ's summary. */
+static void show_hq(struct node *node, const struct link *link, uint32_t index)
 {
-    struct wire_beat wire;
+    const struct link *hq = node->quiet->hears_hq ? links_to_hq(node) : NULL;
+
+    if (hq != NULL && hq != link &&
+        (quiet_peer_needs_beats(link) || !node->broadcast_tree->of[index].pruned))
+        beats_show(node, hq, index);
+}
+
+void beats_take(struct node *node, struct link *link, struct slice envelope, int64_t at_ms)
+{
     struct beat beat;
     const struct feed_mark *other;
     uint32_t index;
 
-    if (wire_read_beat(message, &wire) != OK || beat_read(wire.beat, &beat) != OK) {
+    if (beat_read(envelope, &beat) != OK) {
         node->turn->counters.messages_malformed++;
         return;
     }
     index = feeds_find(node, beat.origin);
-    if (index == NO_PEER || let_wait(node, link, index, &beat, wire.beat))
+    if (index == NO_PEER || let_wait(node, link, index, &beat, envelope))
         return;
-    beats_note(node, link->peer, &beat, wire.beat);
+    beats_note(node, link->peer, &beat, envelope, at_ms);
     show_newer(node, link, index, &beat);
-    if (is_newest(node->feeds->list[index], wire.beat)) {
+    if (is_newest(node->feeds->list[index], envelope)) {
         broadcast_tree_note_beat(node, link, index,
                                  node->feeds->list[index]->replica.beat_at_ms);
-        if (node->self->is_hq && strcmp(node->feeds->peers[link->peer]->code, beat.origin) == 0)
-            show_on_other_links(node, link, index);
+        if (strcmp(node->feeds->peers[link->peer]->code, beat.origin) == 0)
+            (node->self->is_hq ? show_on_other_links : show_hq)(node, link, index);
         /* R23.7: Use only direct heartbeats. One that is forwarded or in a hello may be of any
          * age. */
         if (link->greeted && strcmp(beat.origin, "hq") == 0 && links_is_to_hq(node, link))
-            day_start_note_beat(node, &beat);
+            day_start_note_beat(node, &beat, turn_now(node) - at_ms);
     }
     /* R14.5: Send this node's head, so that the holder of the other head detects the fork. */
     if ((other = feed_beat_conflict(&node->feeds->list[index]->replica.feed, &beat)) != NULL)
         evidence_show_head(node, link, index, other);
+}
+
+void beats_on_message(struct node *node, struct link *link, struct slice message)
+{
+    struct wire_beat wire;
+
+    if (wire_read_beat(message, &wire) == OK)
+        beats_take(node, link, wire.beat, turn_now(node));
+    else
+        node->turn->counters.messages_malformed++;
 }

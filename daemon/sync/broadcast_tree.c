@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* broadcast_tree.c - Choose which origins to subscribe to on each link.
  *
- * An origin's parent is HQ for as long as HQ forwards its heartbeats. Otherwise it has no
+ * An origin's parent is HQ for as long as HQ forwards or confirms its heartbeats. Otherwise it has no
  * parent, and every link subscribes to it. Plumtree would choose the peer that delivers first.
  * But all chapters dial HQ, so no tree is flatter than the one rooted there. That tree also has
  * no cycles to fix, and no other peer can make itself a parent by being fast. */
 #include "daemon/sync/broadcast_tree.h"
+#include "daemon/sync/quiet.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
@@ -22,7 +23,15 @@ void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32
                               int64_t first_ms)
 {
     if (links_is_to_hq(node, link) && index != node->feeds->own)
-        node->broadcast_tree->of[index].until_ms = first_ms + BEAT_OVERDUE_MS;
+        node->broadcast_tree->of[index].until_ms =
+            first_ms + (link->summaries ? ROUND_OVERDUE_MS : BEAT_OVERDUE_MS);
+}
+
+void broadcast_tree_note_summary(struct node *node, uint32_t index, bool answered)
+{
+    if (index != node->feeds->own)
+        node->broadcast_tree->of[index].until_ms =
+            answered ? turn_now(node) + ROUND_OVERDUE_MS : 0;
 }
 
 void broadcast_tree_graft(struct node *node, uint32_t index)
@@ -62,13 +71,15 @@ static bool choose(struct node *node)
     const int64_t now = turn_now(node);
     const int64_t soonest = broadcast_tree->hello_sent_ms + HELLO_RETRY_MS;
     const bool hq = reaches_hq(node);
+    /* After a start, do not subscribe to every origin only to cancel it a moment later. */
+    const bool starting = !node->quiet->decided;
     bool changed = broadcast_tree->feed_count != node->feeds->replica.feed_count;
 
     broadcast_tree->feed_count = node->feeds->replica.feed_count;
     for (size_t i = 0; i < broadcast_tree->feed_count; i++) {
         if (!hq)
             broadcast_tree->of[i].until_ms = 0;
-        if (broadcast_tree->of[i].pruned == (now < broadcast_tree->of[i].until_ms))
+        if (broadcast_tree->of[i].pruned == (starting || now < broadcast_tree->of[i].until_ms))
             continue;
         changed = true;
         broadcast_tree->of[i].pruned = !broadcast_tree->of[i].pruned;
@@ -134,7 +145,8 @@ int64_t broadcast_tree_next_ms(const struct node *node)
     int64_t due = broadcast_tree->hello_at_ms != 0 ? broadcast_tree->hello_at_ms : INT64_MAX;
 
     for (size_t i = 0; i < broadcast_tree->feed_count; i++)
-        if (broadcast_tree->of[i].pruned && broadcast_tree->of[i].until_ms < due)
+        if (broadcast_tree->of[i].pruned && node->quiet->decided &&
+            broadcast_tree->of[i].until_ms < due)
             due = broadcast_tree->of[i].until_ms;
     return due;
 }

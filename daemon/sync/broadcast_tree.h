@@ -2,7 +2,7 @@
 /* broadcast_tree.h - Prune subscriptions, so that a chapter receives each broadcast only once.
  *
  * Nodes forward each other's broadcasts, so the same message could arrive on every connection.
- * As long as headquarters (HQ) keeps relaying another chapter's heartbeats, this node receives
+ * As long as headquarters (HQ) keeps relaying or confirming another chapter's heartbeats, this node receives
  * that chapter's broadcasts only through HQ, which is then called the "parent". If HQ stops
  * relaying, the node subscribes on every connection again (PROTOCOL.md, R11.2). The event loop
  * calls broadcast_tree_turn() to update the subscriptions.
@@ -28,7 +28,9 @@ struct broadcast_tree {
  * is the time of its first arrival, because a repeated heartbeat is no fresher. */
 void broadcast_tree_note_beat(struct node *node, const struct link *link, uint32_t index,
                               int64_t first_ms);
-/* Subscribe to the feed on every link until HQ forwards another heartbeat. Call this when part
+/* Note whether HQ's summary says that the feed's origin answered the last round. */
+void broadcast_tree_note_summary(struct node *node, uint32_t index, bool answered);
+/* Subscribe to the feed on every link until HQ reports another heartbeat. Call this when part
  * of the feed failed to arrive. */
 void broadcast_tree_graft(struct node *node, uint32_t index);
 /* Note that the feed's changes from that peer were applied. Return the topic to forward them

@@ -9,6 +9,9 @@
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/ports.h"
+#include "daemon/sync/quiet.h"
+#include "daemon/sync/summary.h"
+#include "daemon/sync/vector.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
@@ -26,9 +29,90 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define OWN_BEAT_SPACING_MS 1000
 #define DOUBT_AHEAD_MS 3000 /* a hello's lead over the heartbeat, which takes another path */
 #define TROUBLE_LOG_MS 60000
+
+/* --- sending hellos ----------------------------------------------------------------------- */
+
+enum hello_kind {
+    HELLO_ASKS = 0,
+    HELLO_REPLY = 1,
+    HELLO_BRIEF = 2 /* R10.9; ignored if the peer is known not to exchange summaries */
+};
+
+static bool is_in_brief(const struct node *node, const struct link *link, const char *origin)
+{
+    return strcmp(origin, "hq") == 0 || strcmp(origin, node->self->code) == 0 ||
+           (link->peer != NO_PEER && strcmp(origin, node->feeds->peers[link->peer]->code) == 0);
+}
+
+/* R10.9: A peer always gets its own heartbeat, which would reveal that it was rolled back. */
+static struct slice beat_for(struct node *node, const struct link *link, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+
+    if ((link->greeted && !link->summaries) ||
+        (link->peer != NO_PEER &&
+         strcmp(feed->replica.feed.origin, node->feeds->peers[link->peer]->code) == 0))
+        return beats_newest(node, index);
+    return quiet_peer_needs_beats(link) || beats_is_ahead(feed) ? beats_recent(node, index)
+                                                                : SLICE_NONE;
+}
+
+static uint32_t capabilities_for(struct node *node, struct link *link)
+{
+    uint32_t capabilities = WIRE_TRIES | WIRE_SUMMARIES | WIRE_DAYS | WIRE_HINTS;
+
+    capabilities |= ports_capabilities(link);
+    if (link->vouched)
+        link->doubt_known_ms = turn_now(node) + DOUBT_AHEAD_MS;
+    link->vouched = day_start_vouches(node);
+    if (link->vouched)
+        capabilities |= WIRE_VOUCHES;
+    if (node->self->config.packs)
+        capabilities |= WIRE_UNPACKS;
+    return capabilities | today_stated() << WIRE_CLOCK_SHIFT;
+}
+
+static void send_hello(struct node *node, struct link *link, unsigned kind)
+{
+    const bool brief = (kind & HELLO_BRIEF) && (link->summaries || !link->greeted);
+    const struct vector *vector = vector_of(node);
+    struct wire_hello hello = { .version = PROTOCOL_VERSION,
+                                .capabilities = capabilities_for(node, link),
+                                .software = CHAPTERD_VERSION_NUMBER,
+                                .reply = (kind & HELLO_REPLY) != 0 };
+    struct mp_writer *writer = turn_writer(node);
+    size_t count = 0;
+
+    memcpy(hello.federation, node->self->federation, HASH_SIZE);
+    memcpy(hello.code, node->self->code, CODE_SIZE);
+    if (brief)
+        hello.capabilities |= WIRE_BRIEF;
+    for (size_t i = 0; i < vector->count; i++)
+        count += !brief || is_in_brief(node, link, vector->entries[i].origin);
+    wire_write_hello_begin(writer, &hello, count);
+    for (size_t i = 0; i < vector->count; i++) {
+        struct wire_hello_entry entry = vector->entries[i];
+
+        if (brief && !is_in_brief(node, link, entry.origin))
+            continue;
+        entry.beat = beat_for(node, link, vector->feeds[i]);
+        wire_write_entry(writer, &entry);
+    }
+    turn_send(node, link->handle, mp_writer_bytes(writer));
+    closure_send(node, link);
+    if (brief)
+        return;
+    link->hello_due_ms = 0;
+    link->hello_sent_ms = turn_now(node);
+    link->summary.sent_ms = turn_now(node);
+}
+
+void hello_send(struct node *node, struct link *link)
+{
+    send_hello(node, link, HELLO_ASKS);
+}
 
 /* --- links -------------------------------------------------------------------------------- */
 
@@ -43,8 +127,11 @@ void hello_on_link_up(struct node *node, const struct transport_message *message
     link->since_ms = turn_now(node);
     memset(link->trouble, 0, sizeof link->trouble);
     node->pending_work->dial_due = true;
+    link->greeted = false;
+    link->summaries = false;
+    pending_work_vector(node, VECTOR_INTERVAL_MS);
     hq_keys_greet(node, link);
-    hello_send(node, link);
+    send_hello(node, link, HELLO_BRIEF);
 }
 
 void hello_on_link_down(struct node *node, const struct transport_message *message)
@@ -57,6 +144,8 @@ void hello_on_link_down(struct node *node, const struct transport_message *messa
         link->since_ms = turn_now(node);
     link->up = false;
     link->greeted = false;
+    link->summaries = false;
+    link->hello_due_ms = 0;
     link->denied = message->kind == TRANSPORT_DENIED;
     link->trouble[PORT_XPUB].kind = TROUBLE_NONE;
     node->pending_work->dial_due = true;
@@ -119,107 +208,32 @@ void hello_on_trouble(struct node *node, const struct transport_message *message
         log_trouble(node, link, message->port);
     }
     if (message->port == PORT_XPUB && link->up)
-        hello_send(node, link); /* tell the peer whether this node can subscribe */
+        send_hello(node, link, HELLO_BRIEF); /* say whether this node can subscribe */
 }
 
-/* --- the version vector ------------------------------------------------------------------- */
+/* --- version vectors, for peers that exchange no summaries -------------------------------- */
 
-/* List the indices of the feeds that have a head, sorted by origin. */
-static size_t ordered_feeds(struct node *node, uint32_t out_order[ORIGINS_MAX])
-{
-    const size_t all = feeds_order(node, out_order);
-    size_t count = 0;
-
-    for (size_t i = 0; i < all; i++)
-        if (node->feeds->list[out_order[i]]->replica.feed.tier[TIER_FEDERATION].seq != 0)
-            out_order[count++] = out_order[i];
-    return count;
-}
-
-static void entry_of(const struct node_feed *feed, struct wire_hello_entry *out_entry)
-{
-    const struct feed_mark *federation = &feed->replica.feed.tier[TIER_FEDERATION];
-    const struct feed_mark *hq = &feed->replica.feed.tier[TIER_HQ];
-
-    memset(out_entry, 0, sizeof *out_entry);
-    memcpy(out_entry->origin, feed->replica.feed.origin, CODE_SIZE);
-    out_entry->epoch = federation->epoch;
-    out_entry->seq = federation->seq;
-    memcpy(out_entry->hash, federation->hash, HASH_SIZE);
-    out_entry->hq_epoch = hq->epoch;
-    out_entry->hq_seq = hq->seq;
-    out_entry->beat = slice_of(feed->beat.bytes, feed->beat.size);
-    if (feed->beat.size == 0)
-        out_entry->beat = SLICE_NONE;
-}
-
-static const uint8_t *vector_hash(struct node *node)
-{
-    if (!node->pending_work->vector_known) {
-        static struct wire_hello_entry entries[ORIGINS_MAX];
-        uint32_t order[ORIGINS_MAX];
-        const size_t count = ordered_feeds(node, order);
-
-        for (size_t i = 0; i < count; i++)
-            entry_of(node->feeds->list[order[i]], &entries[i]);
-        wire_vector_hash(entries, count, node->vector->hash);
-        node->pending_work->vector_known = true;
-    }
-    return node->vector->hash;
-}
-
-static void send_hello(struct node *node, struct link *link, bool reply)
-{
-    struct mp_writer *writer = turn_writer(node);
-    struct wire_hello hello = { .version = PROTOCOL_VERSION,
-                                .capabilities = WIRE_TRIES | WIRE_DAYS | WIRE_HINTS,
-                                .software = CHAPTERD_VERSION_NUMBER,
-                                .reply = reply };
-    uint32_t order[ORIGINS_MAX];
-    const size_t count = ordered_feeds(node, order);
-
-    memcpy(hello.federation, node->self->federation, HASH_SIZE);
-    memcpy(hello.code, node->self->code, CODE_SIZE);
-    hello.capabilities |= ports_capabilities(link);
-    if (link->vouched)
-        link->doubt_known_ms = turn_now(node) + DOUBT_AHEAD_MS;
-    link->vouched = day_start_vouches(node);
-    if (link->vouched)
-        hello.capabilities |= WIRE_VOUCHES;
-    if (node->self->config.packs)
-        hello.capabilities |= WIRE_UNPACKS;
-    hello.capabilities |= today_stated() << WIRE_CLOCK_SHIFT;
-    beats_take_all_waiting(node);
-    wire_write_hello_begin(writer, &hello, count);
-    for (size_t i = 0; i < count; i++) {
-        struct wire_hello_entry entry;
-
-        entry_of(node->feeds->list[order[i]], &entry);
-        wire_write_entry(writer, &entry);
-    }
-    turn_send(node, link->handle, mp_writer_bytes(writer));
-    closure_send(node, link);
-    link->hello_due_ms = 0;
-    link->hello_sent_ms = turn_now(node);
-}
-
-void hello_send(struct node *node, struct link *link)
-{
-    send_hello(node, link, false);
-}
-
+/* Send it directly, because an older peer hangs up if that connection is silent for 15 s. */
 static void send_vector(struct node *node)
 {
     struct mp_writer *writer = turn_writer(node);
+    bool needed = node->self->listen[0] != '\0'; /* also to expire incoming links */
 
-    wire_write_vector(writer, vector_hash(node));
-    links_flood(node, "", mp_writer_bytes(writer), LINKS_DIALLED);
+    wire_write_vector(writer, vector_of(node)->hash);
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+
+        if (link->greeted && !link->summaries)
+            turn_send(node, link->handle, mp_writer_bytes(writer));
+        needed |= link->up && !link->summaries;
+    }
     /* Retry unanswered hellos. Equal version vectors would never trigger another one. */
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].dialled && node->links->list[i].up &&
-            !node->links->list[i].greeted)
-            hello_send(node, &node->links->list[i]);
-    node->pending_work->vector_at_ms = turn_now(node) + VECTOR_INTERVAL_MS;
+            !node->links->list[i].greeted &&
+            turn_now(node) - node->links->list[i].since_ms >= HELLO_RETRY_MS)
+            send_hello(node, &node->links->list[i], HELLO_BRIEF);
+    node->pending_work->vector_at_ms = needed ? turn_now(node) + VECTOR_INTERVAL_MS : INT64_MAX;
 }
 
 void hello_on_vector(struct node *node, struct link *link, struct slice message)
@@ -231,15 +245,10 @@ void hello_on_vector(struct node *node, struct link *link, struct slice message)
         node->turn->counters.messages_malformed++;
         return;
     }
+    if (link->dialled && !link->greeted)
+        return; /* the answer to this node's hello is still to come */
     memcpy(link->vector, vector.hash, HASH_SIZE);
-    if (memcmp(vector.hash, vector_hash(node), HASH_SIZE) == 0) {
-        for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-            const struct feed_mark *mark =
-                &node->feeds->list[i]->replica.feed.tier[TIER_FEDERATION];
-
-            node->feeds->peers[link->peer]->claim[i][TIER_FEDERATION] =
-                (struct replica_claim){ mark->epoch, mark->seq };
-        }
+    if (vector_match(node, link)) {
         link->hello_due_ms = 0;
     } else if (link->hello_due_ms == 0 && !BUG(VECTOR_IGNORED)) {
         link->hello_due_ms =
@@ -249,90 +258,7 @@ void hello_on_vector(struct node *node, struct link *link, struct slice message)
     }
 }
 
-/* --- hello -------------------------------------------------------------------------------- */
-
-static void on_own_entry(struct node *node, const struct link *link,
-                         const struct wire_hello_entry *entry)
-{
-    struct node_feed *own = feeds_own(node);
-    const struct feed_mark *other =
-        feed_contradicts(&own->replica.feed, entry->epoch, entry->seq, entry->hash);
-
-    node->feeds->peers[link->peer]->claim[node->feeds->own][TIER_FEDERATION] =
-        (struct replica_claim){ entry->epoch, entry->seq };
-    node->feeds->peers[link->peer]->claim[node->feeds->own][TIER_HQ] =
-        (struct replica_claim){ entry->hq_epoch, entry->hq_seq };
-    if (other != NULL)
-        evidence_show_head(node, link, node->feeds->own, other);
-    if (!node->signing->recovering)
-        return;
-    /* This node may fetch its feed back from that peer, but the hq tier only from HQ. */
-    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
-        feeds_tell(node, &(struct replica_input){
-                             .kind = INPUT_CLAIM,
-                             .peer = link->peer,
-                             .feed = node->feeds->own,
-                             .tiers = 1u << tier,
-                             .epoch = tier == TIER_HQ ? entry->hq_epoch : entry->epoch,
-                             .seq = tier == TIER_HQ ? entry->hq_seq : entry->seq });
-}
-
-/* R10.4: A chapter that does not know its own newest head has lost data. Send it the proof
- * before it reuses those sequence numbers. */
-static void show_its_own_head(struct node *node, const struct link *link, uint32_t index,
-                              const struct wire_hello_entry *entry)
-{
-    const struct feed_mark *marks = node->feeds->list[index]->replica.feed.tier;
-    const struct feed_mark *mark = &marks[TIER_FEDERATION];
-    const struct beat *beat = &node->feeds->list[index]->replica.beat;
-
-    if (strcmp(node->feeds->peers[link->peer]->code, entry->origin) != 0)
-        return;
-    /* At HQ, the hq tier may be ahead of the federation tier. */
-    if (feed_compare(marks[TIER_HQ].epoch, marks[TIER_HQ].seq, mark->epoch, mark->seq) > 0)
-        mark = &marks[TIER_HQ];
-    if (feed_compare(mark->epoch, mark->seq, entry->epoch, entry->seq) > 0)
-        evidence_show_head(node, link, index, mark);
-    if (feed_compare(beat->epoch, beat->seq, entry->epoch, entry->seq) > 0)
-        beats_show(node, link, index);
-}
-
-/* R10.1 to R10.4 */
-static void on_entry(struct node *node, const struct link *link,
-                     const struct wire_hello_entry *entry, bool first)
-{
-    const uint32_t index = feeds_find(node, entry->origin);
-    const struct feed_mark *other;
-    struct replica_input claim = {
-        .kind = INPUT_CLAIM, .peer = link->peer, .feed = index, .first = first
-    };
-    struct beat beat;
-
-    if (index == NO_PEER)
-        return;
-    if (entry->beat.size != 0 && beat_read(entry->beat, &beat) == OK &&
-        strcmp(beat.origin, entry->origin) == 0)
-        beats_note(node, link->peer, &beat, entry->beat);
-    if (node->feeds->list[index]->replica.own) {
-        on_own_entry(node, link, entry);
-        return;
-    }
-    other = feed_contradicts(&node->feeds->list[index]->replica.feed, entry->epoch, entry->seq,
-                             entry->hash);
-    if (other != NULL && entry->seq != 0)
-        evidence_show_head(node, link, index, other);
-    show_its_own_head(node, link, index, entry);
-    claim.tiers = TIERS_FEDERATION;
-    claim.epoch = entry->epoch;
-    claim.seq = entry->seq;
-    feeds_tell(node, &claim);
-    if (node->self->is_hq && strcmp(node->feeds->peers[link->peer]->code, entry->origin) == 0) {
-        claim.tiers = TIERS_HQ;
-        claim.epoch = entry->hq_epoch;
-        claim.seq = entry->hq_seq;
-        feeds_tell(node, &claim);
-    }
-}
+/* --- receiving hellos --------------------------------------------------------------------- */
 
 /* Check whether the peer claims a newer head of this node's feed. If so, this node signs
  * nothing until the proof arrives or SIGN_WAIT_MS has passed. */
@@ -362,34 +288,38 @@ static bool read_hello(struct node *node, const struct link *link, struct slice 
     return true;
 }
 
-static void take_entries(struct node *node, const struct link *link, struct wire_hello *hello,
+static void take_entries(struct node *node, const struct link *link, struct wire_hello hello,
                          bool first)
 {
     struct wire_hello_entry entry;
     uint32_t index;
     bool named_itself = false;
 
-    while (wire_next_entry(&hello->entries, &entry)) {
-        named_itself |= strcmp(entry.origin, hello->code) == 0;
-        on_entry(node, link, &entry, first);
+    while (wire_next_entry(&hello.entries, &entry)) {
+        named_itself |= strcmp(entry.origin, hello.code) == 0;
+        vector_take_entry(node, link, &entry, first);
     }
-    if (named_itself || (index = feeds_find(node, hello->code)) == NO_PEER)
+    if (named_itself || (index = feeds_find(node, hello.code)) == NO_PEER)
         return;
     /* A hello with no entry for the peer's own feed means position (0, 0). */
     memset(&entry, 0, sizeof entry);
-    memcpy(entry.origin, hello->code, CODE_SIZE);
-    show_its_own_head(node, link, index, &entry);
+    memcpy(entry.origin, hello.code, CODE_SIZE);
+    vector_show_own_head(node, link, index, &entry);
 }
 
 bool hello_take(struct node *node, struct link *link, struct slice message, bool *out_first)
 {
     struct wire_hello hello;
+    bool brief;
 
     if (!read_hello(node, link, message, &hello))
         return false;
     node->turn->counters.hellos++;
     *out_first = !link->greeted;
+    brief = (hello.capabilities & WIRE_BRIEF) != 0;
     link->greeted = true;
+    link->summaries = (hello.capabilities & WIRE_SUMMARIES) != 0;
+    node->links->contacts[link->peer].older = !link->summaries;
     link->unpacks = (hello.capabilities & WIRE_UNPACKS) != 0;
     link->hints = (hello.capabilities & WIRE_HINTS) != 0;
     ports_on_hello(node, link, hello.capabilities);
@@ -403,19 +333,18 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
      * because the first message may have been lost. */
     if (!*out_first || !link->dialled || !hello.reply)
         hq_keys_greet(node, link);
-    take_entries(node, link, &hello, *out_first);
-    if (!hello.reply || BUG(HELLO_ANSWERED_ALWAYS))
-        send_hello(node, link, true);
+    take_entries(node, link, hello, *out_first || (link->summaries && !link->summary.listed));
+    if (link->summaries)
+        summary_note_hello(node, link, &hello, *out_first);
+    /* An older peer has had only a brief hello on a link that this node dialled. */
+    if (!hello.reply || (*out_first && !link->summaries) || BUG(HELLO_ANSWERED_ALWAYS))
+        send_hello(node, link, HELLO_REPLY | (brief ? HELLO_BRIEF : 0));
     if (!claims_more_of_me(node, link))
         node->signing->hello_done = true;
     evidence_show(node, link);
     evidence_show_lone_heads(node, link);
-    /* R15.9: A heartbeat from HQ makes all chapters send theirs, so the new peer soon has fresh
-     * ones. */
-    if (node->self->is_hq && !hello.reply) {
-        link->beat_due = true;
-        pending_work_beat(node, OWN_BEAT_SPACING_MS);
-    }
+    if (node->self->is_hq && !hello.reply)
+        beats_greet(node, link);
     return true;
 }
 
@@ -423,8 +352,9 @@ bool hello_take(struct node *node, struct link *link, struct slice message, bool
 
 /* R23.5: Before HQ sends a heartbeat, every peer must know whether HQ vouches for its clock.
  * While a count date is overdue, a heartbeat could wrongly deny it. Repeat the hello each time
- * in that case, since one may be lost. Return false if the heartbeat must wait. */
-static bool tell_doubt(struct node *node)
+ * in that case, since one may be lost. Return false if the heartbeat must wait. Unless
+ * to_all is set, the heartbeat is only for the links that have just greeted HQ. */
+static bool tell_doubt(struct node *node, bool to_all)
 {
     const bool vouches = day_start_vouches(node);
     const bool overdue = !vouches && day_start_coming(node) <= today_by_clock();
@@ -433,9 +363,10 @@ static bool tell_doubt(struct node *node)
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        if (!link->greeted || (link->vouched == vouches && !overdue))
+        if (!link->greeted || !(to_all || link->beat_due) ||
+            (link->vouched == vouches && !overdue))
             continue;
-        send_hello(node, link, true);
+        send_hello(node, link, HELLO_REPLY | HELLO_BRIEF);
         known &= !overdue || turn_now(node) >= link->doubt_known_ms;
     }
     return known;
@@ -448,8 +379,33 @@ static void compare_clocks(struct node *node)
         struct link *link = &node->links->list[i];
 
         if (link->greeted && today_is_unsettled(node, link->peer))
-            hello_send(node, link);
+            send_hello(node, link, HELLO_BRIEF);
     }
+}
+
+static void send_beats(struct node *node)
+{
+    const int64_t now = turn_now(node);
+
+    if (now >= node->pending_work->beat_at_ms && node->self->is_hq && !tell_doubt(node, true))
+        node->pending_work->beat_at_ms = now + DOUBT_AHEAD_MS;
+    if (now >= node->pending_work->beat_at_ms)
+        beats_send_own(node);
+    if (node->beats->greet_at_ms == 0 || now < node->beats->greet_at_ms)
+        return;
+    if (tell_doubt(node, false))
+        beats_send_greeting(node);
+    else
+        node->beats->greet_at_ms = now + DOUBT_AHEAD_MS;
+}
+
+/* R11.2: Hints do not carry heartbeats, so ask for those that HQ has failed to deliver. An HQ
+ * that sends summaries delivers none, and its chapters ask each other by R15.13 instead. */
+static bool must_ask_for_beats(const struct node *node, const struct link *link)
+{
+    if (!node->pending_work->hellos_due || !link->up || link->topics != TOPICS_WITHOUT_PARENT)
+        return false;
+    return !link->summaries || quiet_hq_is_older(node);
 }
 
 void hello_turn(struct node *node)
@@ -462,24 +418,22 @@ void hello_turn(struct node *node)
         dial_follow(node);
     if (today_take_ask(node))
         compare_clocks(node);
-    if (now >= node->pending_work->beat_at_ms && node->self->is_hq && !tell_doubt(node))
-        node->pending_work->beat_at_ms = now + DOUBT_AHEAD_MS;
-    if (now >= node->pending_work->beat_at_ms)
-        beats_send_own(node);
+    send_beats(node);
     if (now >= node->pending_work->vector_at_ms) {
         send_vector(node);
+        summary_send_news(node);
         links_expire(node, now);
     }
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
-        if (node->pending_work->hellos_due && link->up && link->topics == TOPICS_WITHOUT_PARENT)
+        if (must_ask_for_beats(node, link))
             hello_send(node, link);
         if (link->hello_due_ms == 0 || now < link->hello_due_ms)
             continue;
         link->hello_due_ms = 0;
-        if (memcmp(link->vector, vector_hash(node), HASH_SIZE) != 0)
-            send_hello(node, link, false);
+        if (link->summaries ? summary_needs_hello(node, link) : !vector_match(node, link))
+            hello_send(node, link);
     }
     node->pending_work->hellos_due = false;
 }
@@ -490,6 +444,8 @@ int64_t hello_next_ms(const struct node *node)
                       ? node->pending_work->beat_at_ms
                       : node->pending_work->vector_at_ms;
 
+    if (node->beats->greet_at_ms != 0 && node->beats->greet_at_ms < due)
+        due = node->beats->greet_at_ms;
     if (node->pending_work->cut_at_ms != 0 && node->pending_work->cut_at_ms < due)
         due = node->pending_work->cut_at_ms;
     for (size_t i = 0; i < node->links->count; i++)

@@ -2,10 +2,10 @@
 /* hello.h - Tell peers which changes this node has, and learn which changes they have.
  *
  * A hello message carries a version vector, which is the node's newest position in each
- * chapter's changes. Nodes exchange hellos when they connect. After that they periodically send
- * only a hash of the version vector, and exchange hellos again if the hashes differ
- * (anti-entropy). node.c and messages.c pass in connection changes and messages, and
- * hello_turn() runs the timers, including the one for heartbeats. */
+ * chapter's changes. Nodes exchange brief hellos when they connect. After that they send
+ * summaries (summary.h), or only a hash of the version vector to older nodes. They exchange full
+ * hellos if the hashes differ (anti-entropy). node.c and messages.c pass in connection changes
+ * and messages, and hello_turn() runs the timers, including the one for heartbeats. */
 #ifndef CHAPTERD_SYNC_HELLO_H
 #define CHAPTERD_SYNC_HELLO_H
 
@@ -16,16 +16,12 @@ struct link;
 struct node;
 struct transport_message;
 
-struct vector {
-    uint8_t hash[HASH_SIZE];
-};
-
 void hello_on_link_up(struct node *node, const struct transport_message *message);
 void hello_on_link_down(struct node *node, const struct transport_message *message);
 void hello_on_trouble(struct node *node, const struct transport_message *message);
 void hello_turn(struct node *node);
 int64_t hello_next_ms(const struct node *node);
-/* Send a hello that asks for the peer's hello in reply. */
+/* Send a full hello that asks for the peer's hello in reply. */
 void hello_send(struct node *node, struct link *link);
 void hello_on_vector(struct node *node, struct link *link, struct slice message);
 /* Process a hello. Return false if it is dropped. *out_first says whether it is the first on

@@ -143,8 +143,7 @@ void feeds_advanced(struct node *node, uint32_t index)
     node->pending_work->hint[index] = true;
     if (node->pending_work->hints_at_ms == 0)
         node->pending_work->hints_at_ms = now + HINT_AFTER_HEAD_MS;
-    if (node->pending_work->vector_at_ms > now + VECTOR_AFTER_CHANGE_MS)
-        node->pending_work->vector_at_ms = now + VECTOR_AFTER_CHANGE_MS;
+    pending_work_vector(node, VECTOR_AFTER_CHANGE_MS);
     if (node->feeds->list[index]->replica.own &&
         node->pending_work->beat_at_ms > now + BEAT_AFTER_HEAD_MS)
         node->pending_work->beat_at_ms = now + BEAT_AFTER_HEAD_MS;

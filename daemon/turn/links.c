@@ -7,8 +7,9 @@
 
 #include <string.h>
 
-/* A peer that dialled this node sends a message at least every VECTOR_INTERVAL_MS. */
-#define IN_LINK_SILENT_MS 35000
+/* An incoming link is dropped when two messages in a row are overdue by this much. */
+#define OVERDUE_MS 15000
+#define PINGS_BYTES_MAX 1024 /* between two checks, from an older peer */
 
 struct link *links_find(struct node *node, transport_link handle)
 {
@@ -32,6 +33,7 @@ static struct link *oldest_in_link(struct node *node)
 void links_note_seen(struct node *node, struct link *link)
 {
     link->last_seen_ms = turn_now(node);
+    link->received = 0;
     node->links->contacts[link->peer].seen_ms = link->last_seen_ms;
 }
 
@@ -103,6 +105,37 @@ void links_drop(struct node *node, struct link *link, enum links_reason reason)
     links_peer_maybe_down(node, peer, reason);
 }
 
+static int64_t interval_of(const struct link *link)
+{
+    return link->summaries ? link->interval_ms : VECTOR_INTERVAL_MS;
+}
+
+static int64_t silent_since(const struct link *link)
+{
+    const int64_t since_ms =
+        link->patience_ms > link->since_ms ? link->patience_ms : link->since_ms;
+
+    return link->last_seen_ms > since_ms ? link->last_seen_ms : since_ms;
+}
+
+int64_t links_silent_ms(const struct node *node, const struct link *link)
+{
+    return turn_now(node) - silent_since(link) - (interval_of(link) - VECTOR_INTERVAL_MS);
+}
+
+/* A link is not silent while a long message is arriving over a slow connection. */
+static void note_bytes(struct node *node, struct link *link, int64_t now)
+{
+    struct transport_traffic traffic;
+
+    if (now - link->last_seen_ms < interval_of(link) ||
+        !transport_traffic(node->turn->transport, link->handle, false, &traffic))
+        return;
+    if (link->received != 0 && traffic.received > link->received + PINGS_BYTES_MAX)
+        link->patience_ms = now;
+    link->received = traffic.received;
+}
+
 void links_expire(struct node *node, int64_t now)
 {
     for (size_t i = 0; i < node->links->count;) {
@@ -112,7 +145,8 @@ void links_expire(struct node *node, int64_t now)
             i++;
             continue;
         }
-        if (now - link->last_seen_ms >= IN_LINK_SILENT_MS)
+        note_bytes(node, link, now);
+        if (now - silent_since(link) >= 2 * interval_of(link) + OVERDUE_MS)
             links_drop(node, link, LINKS_SILENT);
         else if (transport_is_gone(node->turn->transport, link->handle))
             links_drop(node, link, LINKS_CLOSED);
@@ -157,6 +191,15 @@ bool links_is_to_hq(const struct node *node, const struct link *link)
     return link->peer != NO_PEER && strcmp(node->feeds->peers[link->peer]->code, "hq") == 0;
 }
 
+struct link *links_to_hq(const struct node *node)
+{
+    for (size_t i = 0; i < node->links->count; i++)
+        if (node->links->list[i].greeted && links_is_to_hq(node, &node->links->list[i]) &&
+            node->links->list[i].dialled)
+            return &node->links->list[i];
+    return NULL;
+}
+
 bool links_any_up(const struct node *node)
 {
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++)
@@ -170,6 +213,23 @@ void links_publish(struct node *node, const char *topic, struct slice message)
     turn_publish(node, topic, message);
     for (size_t i = 0; i < node->links->count; i++)
         if (node->links->list[i].one_port)
+            turn_send(node, node->links->list[i].handle, message);
+}
+
+/* A topic cannot tell the two kinds of subscriber apart. If there are both, send directly. */
+void links_publish_to_older(struct node *node, const char *topic, struct slice message)
+{
+    bool mixed = false;
+
+    for (size_t i = 0; i < node->links->count && !mixed; i++)
+        mixed = !node->links->list[i].dialled && node->links->list[i].summaries;
+    if (!mixed) {
+        links_publish(node, topic, message);
+        return;
+    }
+    for (size_t i = 0; i < node->links->count; i++)
+        if (!node->links->list[i].dialled && node->links->list[i].greeted &&
+            !node->links->list[i].summaries)
             turn_send(node, node->links->list[i].handle, message);
 }
 

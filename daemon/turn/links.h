@@ -34,6 +34,22 @@ struct link_push {
     bool owed[ORIGINS_MAX]; /* by feed: an event was left out since the last hint */
 };
 
+/* The state of a link whose two ends exchange summaries (R10.8). */
+struct link_summary {
+    bool due;         /* send a summary in this turn */
+    bool with_beat;   /* that summary carries this node's newest heartbeat */
+    bool share_beats; /* it also carries the other chapters' recent heartbeats */
+    bool listed; /* the peer's whole version vector has been known since the link came up */
+    bool agreed; /* the peer's last summary had this node's hash */
+    unsigned sent_flags, peer_flags;
+    int64_t sent_ms;    /* entries that changed before this time have been sent */
+    int64_t changed_ms; /* when the peer's hash last changed */
+    int64_t checked_ms; /* when the hashes last agreed or a full hello arrived */
+    int64_t pause_ms;   /* between full hellos, for as long as the hashes differ */
+    /* HQ: the chapter's clock was at least clock_boot_ms() + offset_ms at offset_at_ms. */
+    int64_t offset_ms, offset_at_ms;
+};
+
 struct link {
     transport_link handle;
     bool dialled;
@@ -57,6 +73,11 @@ struct link {
     bool one_port_meant; /* that is intended (sync/ports.h) */
     bool unpacks;        /* the peer's hello says that it accepts compressed changes */
     bool hints;          /* both ends send hints */
+    bool summaries; /* both ends send summaries */
+    struct link_summary summary;
+    int64_t interval_ms;       /* the longest pause between the peer's messages */
+    int64_t patience_ms; /* silence counts from this time at the earliest */
+    uint64_t received; /* bytes at the last check during a silence; 0: none yet */
     enum link_topics topics;
     struct link_trouble trouble[2]; /* for a dialled link; indexed by enum transport_port */
     struct link_push push;
@@ -77,6 +98,7 @@ struct contact {
     int64_t seen_ms;          /* when its last message arrived */
     uint32_t software;        /* the version in its latest hello */
     bool tries;               /* from that hello: it answers reachability probes */
+    bool older;               /* from that hello: it exchanges no summaries */
     bool knows_days, vouches; /* from that hello: WIRE_DAYS, WIRE_VOUCHES */
 };
 
@@ -100,6 +122,9 @@ void links_note_seen(struct node *node, struct link *link);
  * Return NULL if there is no slot. */
 struct link *links_meet(struct node *node, const struct transport_message *message,
                         uint32_t peer);
+/* Return how long the link has been silent. On a link that is meant to pause for longer than
+ * VECTOR_INTERVAL_MS, the additional pause does not count. */
+int64_t links_silent_ms(const struct node *node, const struct link *link);
 /* Drop the incoming links that are closed or have been silent for too long. */
 void links_expire(struct node *node, int64_t now);
 /* Remove a closed link from the table. Another link moves into its slot. */
@@ -108,6 +133,8 @@ void links_drop(struct node *node, struct link *link, enum links_reason reason);
 void links_drop_incoming(struct node *node, uint32_t peer);
 /* Publish a message to all subscribers, and send it directly to peers that cannot subscribe. */
 void links_publish(struct node *node, const char *topic, struct slice message);
+/* Like links_publish(), for the peers that exchange no summaries. */
+void links_publish_to_older(struct node *node, const char *topic, struct slice message);
 /* Check whether links_publish() would reach any peer. */
 bool links_have_subscriber(const struct node *node, const char *topic);
 enum links_set { LINKS_DIALLED, LINKS_ALL };
@@ -116,6 +143,8 @@ enum links_set { LINKS_DIALLED, LINKS_ALL };
  * had a hello. */
 void links_flood(struct node *node, const char *topic, struct slice message, enum links_set to);
 bool links_is_to_hq(const struct node *node, const struct link *link);
+/* Return the link on which HQ has greeted this node, or NULL. */
+struct link *links_to_hq(const struct node *node);
 bool links_any_up(const struct node *node);
 
 #endif

@@ -26,6 +26,12 @@ void pending_work_beat(struct node *node, int64_t spacing_ms)
         node->pending_work->beat_at_ms = due;
 }
 
+void pending_work_vector(struct node *node, int64_t after_ms)
+{
+    if (turn_now(node) + after_ms < node->pending_work->vector_at_ms)
+        node->pending_work->vector_at_ms = turn_now(node) + after_ms;
+}
+
 void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers)
 {
     node->pending_work->recount[feed] |= tiers;

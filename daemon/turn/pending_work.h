@@ -20,6 +20,7 @@ struct pending_work {
     bool roster_changed; /* HQ's feed advanced, so reload the roster after the commit */
     int64_t beat_at_ms;  /* when to send this node's next heartbeat */
     int64_t last_beat_ms;
+    bool freshness_changed; /* HQ: a feed became current, so do not wait for the next round */
     int64_t hints_at_ms;    /* 0: none are due */
     bool hint[ORIGINS_MAX]; /* by feed: it has advanced since the last hint */
     bool hellos_due;        /* send hellos on the links that subscribe to only some origins */
@@ -45,6 +46,8 @@ void pending_work_compact(struct node *node);
 /* Schedule this node's next heartbeat for spacing_ms after its last one, unless it is due
  * sooner. */
 void pending_work_beat(struct node *node, int64_t spacing_ms);
+/* Send the version vector within after_ms. */
+void pending_work_vector(struct node *node, int64_t after_ms);
 /* Schedule a recount of the local rows of a feed in these tiers. */
 void pending_work_recount(struct node *node, uint32_t feed, unsigned tiers);
 

@@ -54,6 +54,8 @@ struct link_log;
 struct reach_probe;
 struct turn;
 struct vector;
+struct quiet;
+struct summary;
 struct walks;
 struct watch;
 
@@ -79,6 +81,8 @@ struct node {
     struct day_start *day_start;
     struct beats *beats;
     struct vector *vector;
+    struct quiet *quiet;
+    struct summary *summary;
     struct broadcast_tree *broadcast_tree;
     struct hints *hints;
     struct push *push;

@@ -159,6 +159,20 @@ static inline bool again_write_hello(struct slice message, struct mp_writer *wri
     return true;
 }
 
+static inline bool again_write_summary(struct slice message, struct mp_writer *writer)
+{
+    struct wire_hello_entry entry;
+    struct wire_summary summary;
+
+    if (wire_read_summary(message, &summary) != OK)
+        return false;
+    wire_write_summary_begin(writer, &summary, summary.entries.count);
+    while (wire_next_entry(&summary.entries, &entry))
+        wire_write_entry(writer, &entry);
+    wire_write_summary_end(writer, &summary);
+    return true;
+}
+
 static inline bool again_write_event(struct slice message, struct mp_writer *writer)
 {
     struct wire_event event;
@@ -226,6 +240,8 @@ static inline bool again_write_message(struct slice message, struct mp_writer *w
     switch (wire_type_of(message)) {
     case WIRE_HELLO:
         return again_write_hello(message, writer);
+    case WIRE_SUMMARY:
+        return again_write_summary(message, writer);
     case WIRE_EVENT:
         return again_write_event(message, writer);
     case WIRE_BEAT:

@@ -43,8 +43,8 @@ static void test_ring_of_beats(void **state)
         freshness_note_hq(&beats, 1, i, NOW + (int64_t)i);
     assert_int_equal(beats.count, HQ_BEATS_KEPT);
     for (uint64_t i = 1; i <= HQ_BEATS_KEPT + 3; i++)
-        assert_int_equal(freshness_hq_age(&beats, 1, i, NOW + 100),
-                         i <= 3 ? -1 : 100 - (int64_t)i);
+        assert_int_equal(freshness_hq_age(&beats, 1, i, NOW + 1000),
+                         i <= 3 ? -1 : 1000 - (int64_t)i);
 }
 
 /* A feed at (1, 5), whose newest beat came at NOW and echoes HQ's (3, 7). */

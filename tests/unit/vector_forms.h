@@ -235,6 +235,26 @@ static inline void make_vector_message(struct vector *vector)
     end_bytes(vector, &writer);
 }
 
+static inline void make_summary(struct vector *vector)
+{
+    static const uint8_t first_feed = 1;
+    struct wire_summary summary = { .stamp_ms = 7000000,
+                                    .group_count = 1,
+                                    .groups = { { 30000, { &first_feed, 1 } } } };
+    struct wire_hello_entry entries[2];
+    struct mp_writer writer;
+
+    sample_entries(sample_get(), entries);
+    wire_vector_hash(entries, 2, summary.hash);
+    summary.beat = entries[1].beat;
+    entries[0].beat = SLICE_NONE;
+    begin_bytes(vector, &writer);
+    wire_write_summary_begin(&writer, &summary, 1);
+    wire_write_entry(&writer, &entries[0]);
+    wire_write_summary_end(&writer, &summary);
+    end_bytes(vector, &writer);
+}
+
 static inline void make_want(struct vector *vector)
 {
     struct wire_want want = { .request = REQUEST,

@@ -212,6 +212,13 @@ FORM("awaited", "wire",
      "# 22, awaited, of HQ to fr: a database at HQ has followed fr's horizon up to 3 only.",
      make_awaited, check_message, LABELS("message", "type: awaited", "name", "seq"))
 
+FORM("summary", "wire",
+     "# 23, summary, from HQ: its heartbeat and the hash of vector.hex.  The feed of fr has\n"
+     "# changed since the last summary, and was current 30 s ago.",
+     make_summary, check_message,
+     LABELS("message", "type: summary", "flags", "stamp", "heartbeat", "hash", "entries",
+            ENTRY_LABELS, "groups", "group", "age", "bits"))
+
 FORM("cleared", "wire",
      "# 17, cleared, of HQ to fr: the files of hq and of lu hold nothing of what was removed "
      "from\n"

@@ -215,9 +215,9 @@ static uint64_t heard_s(const struct node *node, const char *code)
     const struct replica_feed *held =
         feed == NO_PEER ? NULL : &node->feeds->list[feed]->replica;
 
-    if (held == NULL || held->beat.boot == 0)
+    if (held == NULL || freshness_heard_ms(held) == 0)
         return 0;
-    return (uint64_t)((clock_wall_ms() - (turn_now(node) - held->beat_at_ms)) / 1000);
+    return (uint64_t)((clock_wall_ms() - (turn_now(node) - freshness_heard_ms(held))) / 1000);
 }
 
 static void write_removed(struct request *request, const struct line *line,

@@ -290,7 +290,8 @@ static int64_t silent_since(const struct subject *subject)
 
     if (lost_ms != 0 && subject->heard_ms <= lost_ms)
         return lost_ms;
-    if (subject->now_ms - subject->heard_ms > BEAT_QUIET_MS)
+    if (subject->now_ms + BEAT_INTERVAL_MS - freshness_due_ms(&subject->feed->replica) >
+        BEAT_QUIET_MS)
         return subject->heard_ms != 0 ? subject->heard_ms : subject->node->self->started_ms;
     return 0;
 }
@@ -439,7 +440,7 @@ static void subject_init(struct node *node, uint32_t index, struct subject *out)
     out->mine = &feed->replica.feed.tier[TIER_FEDERATION];
     out->state = in_sync_state(node, feed);
     out->now_ms = turn_now(node);
-    out->heard_ms = feed->replica.beat.boot != 0 ? feed->replica.beat_at_ms : 0;
+    out->heard_ms = freshness_heard_ms(&feed->replica);
     path_direct(node, out->code, &out->direct);
 }
 

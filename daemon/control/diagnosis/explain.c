@@ -69,10 +69,11 @@ static void write_heard(struct mp_writer *writer, const struct node *node,
                         const struct node_feed *feed)
 {
     mp_write_text(writer, "heard_seconds");
-    if (feed->replica.beat.boot == 0)
+    if (freshness_heard_ms(&feed->replica) == 0)
         mp_write_nil(writer);
     else
-        mp_write_uint(writer, (uint64_t)(turn_now(node) - feed->replica.beat_at_ms) / 1000);
+        mp_write_uint(writer,
+                      (uint64_t)(turn_now(node) - freshness_heard_ms(&feed->replica)) / 1000);
 }
 
 /* Write why the relevant connection is down.  That is the connection to the chapter, or the one

@@ -52,9 +52,10 @@ void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
 void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
                              const struct node_feed *feed)
 {
-    const int64_t age_ms = turn_now(node) - feed->replica.beat_at_ms;
+    const int64_t heard_ms = freshness_heard_ms(&feed->replica);
+    const int64_t age_ms = turn_now(node) - heard_ms;
 
-    if (feed->replica.beat.boot == 0)
+    if (heard_ms == 0)
         mp_write_nil(writer);
     else
         value_write_time(writer, (uint64_t)((clock_wall_ms() - age_ms) / 1000));
@@ -73,7 +74,7 @@ bool in_sync_met_anybody(const struct node *node)
 
 int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed)
 {
-    const int64_t beat_ms = feed->replica.beat.boot != 0 ? feed->replica.beat_at_ms : 0;
+    const int64_t beat_ms = freshness_due_ms(&feed->replica) - BEAT_INTERVAL_MS;
 
     return beat_ms > node->self->started_ms ? beat_ms : node->self->started_ms;
 }

@@ -16,10 +16,7 @@
 
 static bool path_is_silent(const struct node *node, const struct link *link)
 {
-    const int64_t said_ms =
-        link->last_seen_ms > link->since_ms ? link->last_seen_ms : link->since_ms;
-
-    return turn_now(node) - said_ms > LINK_QUIET_MS;
+    return links_silent_ms(node, link) > LINK_QUIET_MS;
 }
 
 static const char *link_state(const struct node *node, const struct link *link)

@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* quiet.h - Keep the links between chapters quiet for as long as HQ's summaries arrive.
+ *
+ * A chapter that hears headquarters (HQ) needs nothing from the other chapters but hints. Once
+ * it has lost HQ, it needs their signed heartbeats, and says so in its summaries (R15.13).
+ * node_turn() calls quiet_turn() before the timers that depend on the result. */
+#ifndef CHAPTERD_SYNC_QUIET_H
+#define CHAPTERD_SYNC_QUIET_H
+
+#include "daemon/turn/links.h"
+
+#define QUIET_INTERVAL_MS 300000 /* between the summaries on a quiet link */
+/* HQ's confirmations last for two rounds, so this leaves time to change over to heartbeats. */
+#define ROUND_OVERDUE_MS (BEAT_INTERVAL_MS + 10000)
+
+struct quiet {
+    bool hears_hq;          /* HQ's summaries arrive, with its heartbeats */
+    bool hq_lost;           /* they have failed to, or HQ sends none */
+    bool decided;           /* since startup, HQ has confirmed feeds or has been lost */
+    bool needs_beats;       /* this chapter, or one that dials it, needs signed heartbeats */
+    int64_t heard_until_ms; /* when HQ's next round is overdue */
+    int64_t missed_ms;      /* since when peers are up although HQ is not heard; 0: not so */
+};
+
+/* Check whether the link carries rounds, which means that it is to or from HQ and that both
+ * ends send summaries. */
+bool quiet_is_round_link(const struct node *node, const struct link *link);
+/* Check whether the link joins two chapters that send summaries and have not lost HQ. */
+bool quiet_is_link(const struct node *node, const struct link *link);
+bool quiet_peer_needs_beats(const struct link *link);
+/* Check whether HQ's latest hello said that it sends no summaries. */
+bool quiet_hq_is_older(const struct node *node);
+/* Note that a summary brought a heartbeat which HQ sent no earlier than at_ms. */
+void quiet_note_round(struct node *node, int64_t at_ms);
+/* Note that a summary from HQ has said which feeds are current. */
+void quiet_note_confirmations(struct node *node);
+void quiet_turn(struct node *node);
+int64_t quiet_next_ms(const struct node *node);
+
+#endif
