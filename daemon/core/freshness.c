@@ -119,7 +119,8 @@ enum feed_state freshness_state(const struct replica_feed *feed, const struct hq
         return STATE_BEHIND;
     if (replica_claim_newer(&feed->confirmed.head, mine) && confirmed_left(feed, now_ms) > 0)
         return STATE_BEHIND;
-    if (feed_compare(feed->beat.epoch, feed->beat.seq, mine->epoch, mine->seq) > 0)
+    if (feed->beat.boot != 0 &&
+        feed_compare(feed->beat.epoch, feed->beat.seq, mine->epoch, mine->seq) > 0)
         return STATE_BEHIND;
     /* While HQ is offline, the arrival of a heartbeat is enough. The status reports this. */
     if (freshness_left_ms(feed, beats, is_hq, now_ms, &proven) > 0)

@@ -396,8 +396,8 @@ static void accept_beat(struct node *node, uint32_t peer, uint32_t index,
 }
 
 /* R15.2 */
-void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
-                struct slice envelope, int64_t at_ms)
+static void check_beat(struct node *node, uint32_t peer, const struct beat *beat,
+                       struct slice envelope, int64_t at_ms)
 {
     const uint32_t index = feeds_find(node, beat->origin);
     struct node_feed *feed;
@@ -421,6 +421,12 @@ void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
         note_own_beat(node, beat);
     else
         accept_beat(node, peer, index, beat, envelope, at_ms);
+}
+
+void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
+                struct slice envelope)
+{
+    check_beat(node, peer, beat, envelope, turn_now(node));
 }
 
 void beats_show(struct node *node, const struct link *link, uint32_t index)
@@ -487,7 +493,7 @@ void beats_take(struct node *node, struct link *link, struct slice envelope, int
     index = feeds_find(node, beat.origin);
     if (index == NO_PEER || let_wait(node, link, index, &beat, envelope))
         return;
-    beats_note(node, link->peer, &beat, envelope, at_ms);
+    check_beat(node, link->peer, &beat, envelope, at_ms);
     show_newer(node, link, index, &beat);
     if (is_newest(node->feeds->list[index], envelope)) {
         broadcast_tree_note_beat(node, link, index,

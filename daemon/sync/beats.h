@@ -46,7 +46,7 @@ void beats_on_message(struct node *node, struct link *link, struct slice message
 void beats_take(struct node *node, struct link *link, struct slice envelope, int64_t at_ms);
 /* Process a heartbeat that the peer delivered in any way, such as inside a hello. */
 void beats_note(struct node *node, uint32_t peer, const struct beat *beat,
-                struct slice envelope, int64_t at_ms);
+                struct slice envelope);
 /* Verify the feed's deferred heartbeat. Call this before using or reporting the freshness of
  * another chapter's feed. */
 void beats_take_waiting(struct node *node, uint32_t index);

@@ -47,11 +47,12 @@ static bool is_in_brief(const struct node *node, const struct link *link, const 
 }
 
 /* R10.9: A peer always gets its own heartbeat, which would reveal that it was rolled back. */
-static struct slice beat_for(struct node *node, const struct link *link, uint32_t index)
+static struct slice beat_for(struct node *node, const struct link *link, uint32_t index,
+                             bool brief)
 {
     const struct node_feed *feed = node->feeds->list[index];
 
-    if ((link->greeted && !link->summaries) ||
+    if ((!brief && !link->summaries) ||
         (link->peer != NO_PEER &&
          strcmp(feed->replica.feed.origin, node->feeds->peers[link->peer]->code) == 0))
         return beats_newest(node, index);
@@ -97,7 +98,7 @@ static void send_hello(struct node *node, struct link *link, unsigned kind)
 
         if (brief && !is_in_brief(node, link, entry.origin))
             continue;
-        entry.beat = beat_for(node, link, vector->feeds[i]);
+        entry.beat = beat_for(node, link, vector->feeds[i], brief);
         wire_write_entry(writer, &entry);
     }
     turn_send(node, link->handle, mp_writer_bytes(writer));

@@ -150,7 +150,7 @@ void vector_take_entry(struct node *node, const struct link *link,
         return;
     if (entry->beat.size != 0 && beat_read(entry->beat, &beat) == OK &&
         strcmp(beat.origin, entry->origin) == 0)
-        beats_note(node, link->peer, &beat, entry->beat, turn_now(node));
+        beats_note(node, link->peer, &beat, entry->beat);
     if (node->feeds->list[index]->replica.own) {
         on_own_entry(node, link, entry);
         return;

@@ -202,6 +202,40 @@ static void test_states_of_ended_feeds(void **state)
     assert_int_equal(state_of(&feed), STATE_BEHIND);
 }
 
+/* R15.12: HQ's word is enough without any heartbeat, but only for the head that it names. */
+static void test_confirmations(void **state)
+{
+    const struct hq_beats beats = { .count = 0 };
+    struct replica_feed feed = feed_of("fr");
+    bool proven = false;
+
+    (void)state;
+    assert_int_equal(freshness_heard_ms(&feed), NOW);
+    assert_int_equal(freshness_due_ms(&feed), NOW + BEAT_INTERVAL_MS);
+    memset(&feed.beat, 0, sizeof feed.beat);
+    assert_int_equal(freshness_heard_ms(&feed), 0);
+    assert_int_equal(freshness_due_ms(&feed), 0);
+    feed.confirmed = (struct confirmation){ .head = { 1, 5 }, .at_ms = NOW - 30000 };
+    assert_int_equal(freshness_heard_ms(&feed), NOW - 30000);
+    assert_int_equal(freshness_due_ms(&feed), NOW + 30000);
+    assert_int_equal(freshness_left_ms(&feed, &beats, false, NOW, &proven), 60000);
+    assert_true(proven);
+    assert_int_equal(freshness_state(&feed, &beats, false, NOW + 59999), STATE_CURRENT);
+    assert_int_equal(freshness_state(&feed, &beats, false, NOW + 60000), STATE_STALE);
+
+    feed.confirmed.head.seq = 4;
+    assert_int_equal(freshness_state(&feed, &beats, false, NOW), STATE_CURRENT);
+    feed.confirmed.head.seq = 6;
+    assert_int_equal(freshness_state(&feed, &beats, false, NOW), STATE_BEHIND);
+    assert_int_equal(freshness_state(&feed, &beats, false, NOW + 60000), STATE_STALE);
+
+    /* HQ holds another head with the same sequence number. */
+    feed.confirmed.head.seq = 5;
+    feed.confirmed.hash[0] = 1;
+    feed.feed.heads[feed.feed.head_count++] = feed.feed.tier[TIER_FEDERATION];
+    assert_int_equal(freshness_state(&feed, &beats, false, NOW), STATE_STALE);
+}
+
 static void test_names(void **state)
 {
     (void)state;
@@ -222,6 +256,7 @@ int main(void)
         cmocka_unit_test(test_feed_of_hq),
         cmocka_unit_test(test_states),
         cmocka_unit_test(test_states_of_ended_feeds),
+        cmocka_unit_test(test_confirmations),
         cmocka_unit_test(test_names),
     };
 

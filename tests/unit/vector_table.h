@@ -216,8 +216,9 @@ FORM("summary", "wire",
      "# 23, summary, from HQ: its heartbeat and the hash of vector.hex.  The feed of fr has\n"
      "# changed since the last summary, and was current 30 s ago.",
      make_summary, check_message,
-     LABELS("message", "type: summary", "flags", "stamp", "heartbeat", "hash", "entries",
-            ENTRY_LABELS, "groups", "group", "age", "bits"))
+     LABELS("message", "type: summary", "flags", "stamp", ">beat", BEAT_LABELS, "hash",
+            "entries", "entry", "origin", "epoch", "seq", "head hash", "hq_epoch", "hq_seq",
+            "beat", "groups", "group", "age", "bits"))
 
 FORM("cleared", "wire",
      "# 17, cleared, of HQ to fr: the files of hq and of lu hold nothing of what was removed "
