@@ -54,10 +54,10 @@ struct wire_list {
  * version. */
 #define WIRE_ONE_PORT 1u         /* the sender cannot subscribe to the receiver */
 #define WIRE_TRIES 2u            /* the sender answers reachability probes (WIRE_TRIAL) */
-#define WIRE_SUMMARIES 4u /* the sender exchanges summaries instead of vectors */
+#define WIRE_SUMMARIES 4u        /* the sender exchanges summaries instead of vectors */
 #define WIRE_DAYS 16u            /* the sender supports count dates */
 #define WIRE_VOUCHES 32u         /* HQ sends heartbeats only while no count date is due */
-#define WIRE_BRIEF 64u /* this hello lists only HQ and the link's two ends */
+#define WIRE_BRIEF 64u           /* this hello lists only HQ and the link's two ends */
 #define WIRE_ONE_PORT_MEANT 128u /* with WIRE_ONE_PORT: that is no fault */
 #define WIRE_UNPACKS 256u        /* the sender accepts compressed changes */
 #define WIRE_HINTS 512u          /* the sender sends hints and relies on them */

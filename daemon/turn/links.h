@@ -73,11 +73,11 @@ struct link {
     bool one_port_meant; /* that is intended (sync/ports.h) */
     bool unpacks;        /* the peer's hello says that it accepts compressed changes */
     bool hints;          /* both ends send hints */
-    bool summaries; /* both ends send summaries */
+    bool summaries;      /* both ends send summaries */
     struct link_summary summary;
-    int64_t interval_ms;       /* the longest pause between the peer's messages */
+    int64_t interval_ms; /* the longest pause between the peer's messages */
     int64_t patience_ms; /* silence counts from this time at the earliest */
-    uint64_t received; /* bytes at the last check during a silence; 0: none yet */
+    uint64_t received;   /* bytes at the last check during a silence; 0: none yet */
     enum link_topics topics;
     struct link_trouble trouble[2]; /* for a dialled link; indexed by enum transport_port */
     struct link_push push;
