@@ -43,6 +43,12 @@ void pace_add(struct pace *pace, uint64_t bytes, int64_t ms, bool saturated)
     }
 }
 
+void pace_set(struct pace *pace, uint64_t bytes, int64_t ms)
+{
+    *pace = (struct pace){ .samples = SAMPLES_MIN, .round_trip_ms = pace->round_trip_ms };
+    pace_add(pace, bytes, ms, true);
+}
+
 uint64_t pace_measured(const struct pace *pace)
 {
     if (pace->samples < SAMPLES_MIN || pace->ms < MEASURED_MS_MIN)

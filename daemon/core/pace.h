@@ -24,6 +24,8 @@ struct pace {
 /* Record that the connection carried `bytes` in `ms`. `saturated` says that more was waiting
  * all that time. Otherwise the sample only shows that the connection is at least that fast. */
 void pace_add(struct pace *pace, uint64_t bytes, int64_t ms, bool saturated);
+/* Replace all samples with one long one. */
+void pace_set(struct pace *pace, uint64_t bytes, int64_t ms);
 /* Return the measured speed in bytes per second, or 0 if there are too few samples. */
 uint64_t pace_measured(const struct pace *pace);
 /* Return the measured speed, or else a cautious guess from the round trip. Never return 0. */

@@ -515,6 +515,9 @@ static void hand_over_if_outrun(struct replica *replica, uint32_t index, int tie
                               rows_from(replica, index, tier, i)))
             continue;
         end_pull(replica, &feed->pull[tier]);
+        /* From now on, judge the source by what it delivered and not by its round trip. */
+        pace_set(&replica->peers[state->source.peer - 1]->pace, state->source.bytes,
+                 state->source.spent_ms);
         /* Only the origin has the hq tier, so its answer goes on for the sake of that tier. */
         if (state->source.tiers == TIERS_BOTH)
             feed->tier[TIER_HQ].source = state->source;

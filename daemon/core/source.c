@@ -7,6 +7,7 @@
 /* A rival must be this many times as fast. It then makes up for the source's whole work in that
  * fraction of the time, and peers that share one slow line do not displace each other. */
 #define RIVAL_FACTOR 8
+#define RIVAL_SPEED_MIN 1000           /* an old measurement must not rule a peer out forever */
 #define SPARE_BYTES (2u * 1024 * 1024) /* for large rows, and other answers on the same link */
 #define ROWS_MAX UINT32_MAX            /* a claim may be any number */
 
@@ -31,11 +32,13 @@ bool source_had_turn(const struct source *source, uint32_t handovers)
 
 bool source_is_outrun(const struct source *source, const struct pace *rival, uint64_t rows)
 {
-    const uint64_t could = pace_speed(rival) * (uint64_t)(source->spent_ms / 1000);
+    const uint64_t speed =
+        pace_speed(rival) > RIVAL_SPEED_MIN ? pace_speed(rival) : RIVAL_SPEED_MIN;
+    const uint64_t could = speed * (uint64_t)(source->spent_ms / 1000);
     const uint64_t whole = (rows < ROWS_MAX ? rows : ROWS_MAX) * SOURCE_ROW_BYTES;
 
     /* The second test catches a source that looks fast because it sends padding. */
-    return could > RIVAL_FACTOR * source->bytes || could > RIVAL_FACTOR * whole + SPARE_BYTES;
+    return could > RIVAL_FACTOR * source->bytes || could > 2 * whole + SPARE_BYTES;
 }
 
 bool source_is_awaited(const struct source *source)
