@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "daemon/core/census.h"
+#include "daemon/sync/compress.h"
 #include "daemon/sync/serve.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -540,16 +541,29 @@ static void check_want(struct sim_node *sim, int to, struct slice message)
 }
 
 /* Starts are counted: no beat is older than one before. */
-static void check_own_beat(struct sim_node *sim, const struct beat *beat)
+static void check_own_beat(struct sim_node *sim, struct slice envelope)
 {
     const struct beat *last = &sim->beat;
-    const int order = feed_compare(beat->boot, beat->counter, last->boot, last->counter);
+    struct beat beat;
+    int order;
 
-    check_durable(sim, beat->origin, beat->epoch, beat->seq);
+    if (beat_read(envelope, &beat) != OK || strcmp(beat.origin, sim->code) != 0)
+        return;
+    order = feed_compare(beat.boot, beat.counter, last->boot, last->counter);
+    check_durable(sim, beat.origin, beat.epoch, beat.seq);
     if (!sim->clone && !world.restored[sim - world.nodes] &&
-        (beat->epoch < last->epoch || (beat->epoch == last->epoch && order < 0)))
+        (beat.epoch < last->epoch || (beat.epoch == last->epoch && order < 0)))
         sim_fail("%s sends a beat that is older than its last", sim->code);
-    sim->beat = *beat;
+    sim->beat = beat;
+}
+
+static void check_compressed(const struct sim_node *sim, int to, struct slice message)
+{
+    CLEANUP(compress_buffer_done) struct compress_buffer chunk = { 0 };
+
+    sim_must(compress_expand(message, &chunk), "a compressed chunk");
+    if (!sim_failed())
+        check_chunk(sim, to, slice_of(chunk.data, chunk.size));
 }
 
 void sim_check_sent(int from, int to, struct slice message)
@@ -557,8 +571,8 @@ void sim_check_sent(int from, int to, struct slice message)
     struct sim_node *sim = &world.nodes[from];
     struct wire_event event;
     struct wire_beat wire;
+    struct wire_summary summary;
     struct head head;
-    struct beat beat;
 
     switch (wire_type_of(message)) {
     case WIRE_EVENT:
@@ -570,9 +584,14 @@ void sim_check_sent(int from, int to, struct slice message)
         check_durable(sim, head.origin, head.epoch, head.seq);
         break;
     case WIRE_BEAT:
-        if (wire_read_beat(message, &wire) == OK && beat_read(wire.beat, &beat) == OK &&
-            strcmp(beat.origin, sim->code) == 0)
-            check_own_beat(sim, &beat);
+        if (wire_read_beat(message, &wire) == OK)
+            check_own_beat(sim, wire.beat);
+        break;
+    case WIRE_SUMMARY:
+        if (wire_read_summary(message, &summary) != OK)
+            sim_fail("%s sends a malformed summary", sim->code);
+        else
+            check_own_beat(sim, summary.beat);
         break;
     case WIRE_CHANGES:
         check_chunk(sim, to, message);
@@ -581,6 +600,8 @@ void sim_check_sent(int from, int to, struct slice message)
         check_want(sim, to, message);
         break;
     default:
+        if (compress_is_frame(message))
+            check_compressed(sim, to, message);
         break;
     }
 }

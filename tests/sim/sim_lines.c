@@ -11,8 +11,7 @@
 #define EAGER_KEEP_ALIVE_MS 35000 /* on the SUB connection */
 #define QUIET_KEEP_ALIVE_MS 55000 /* on one of the two connections */
 #define SLOW_LATENCY_MS 300
-#define TRICKLE_SIZE 16
-#define TRICKLE_EVERY_US 1000000
+#define TRICKLE_EVERY_MS 1000
 
 static struct sim_connection *connection_of(const struct sim_packet *packet)
 {
@@ -76,8 +75,9 @@ void sim_line_count_keep_alives(int64_t for_ms)
 /* --- departure ---------------------------------------------------------------------------- */
 
 /* Return when the line has carried these bytes, after those that it was given before. */
-static int64_t reserve(int index, enum sim_direction direction, int64_t from_us, size_t size)
+static int64_t reserve(int index, enum sim_direction direction, size_t size)
 {
+    const int64_t from_us = world.now_ms * 1000;
     struct sim_line *line = &world.nodes[index].line;
     int64_t *free_at_us = &line->free_at_us[direction];
 
@@ -89,21 +89,29 @@ static int64_t reserve(int index, enum sim_direction direction, int64_t from_us,
     return *free_at_us;
 }
 
+static size_t smaller(size_t a, size_t b)
+{
+    return a < b ? a : b;
+}
+
+/* A trickle takes too little of a line to hold up the other streams. */
 static void begin_segment(struct sim_packet *packet)
 {
-    struct sim_stream *stream = stream_of(packet);
-    const bool trickled = packet->trickled && !world.healing;
-    const size_t most = trickled ? TRICKLE_SIZE : SEGMENT_SIZE;
-    const int64_t from_us = world.now_ms * 1000 + (trickled ? TRICKLE_EVERY_US : 0);
-    int64_t up_us;
-    int64_t down_us;
+    static const size_t trickle_sizes[] = { 16, 200, 400 };
 
-    packet->segment = packet->uncounted < most ? packet->uncounted : most;
-    up_us = reserve(sender_of(packet), SIM_UP, from_us, packet->segment);
-    down_us = reserve(packet->to, SIM_DOWN, from_us, packet->segment);
-    packet->at_ms = (up_us > down_us ? up_us : down_us) / 1000;
+    if (packet->trickled && !world.healing) {
+        packet->segment = smaller(packet->uncounted, trickle_sizes[world.plan.seed % 3]);
+        packet->at_ms = world.now_ms + TRICKLE_EVERY_MS;
+    } else {
+        const size_t size = smaller(packet->uncounted, SEGMENT_SIZE);
+        const int64_t up_us = reserve(sender_of(packet), SIM_UP, size);
+        const int64_t down_us = reserve(packet->to, SIM_DOWN, size);
+
+        packet->segment = size;
+        packet->at_ms = (up_us > down_us ? up_us : down_us) / 1000;
+    }
     packet->departing = true;
-    stream->busy = true;
+    stream_of(packet)->busy = true;
     sim_packet_queue(packet);
 }
 

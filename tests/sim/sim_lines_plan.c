@@ -69,6 +69,7 @@ static void begin_trial(struct drawing *drawing, int nodes)
     plan->seed = seed;
     plan->listening = listening;
     plan->nodes = nodes;
+    plan->compress = 1;
     plan->faults = 1ull << FAULT_SILENT;
     for (int i = 0; i < nodes; i++)
         add(drawing, SETTLED_MS / 2, ACTION_WRITE, i, 0, below(drawing, UINT32_MAX));
@@ -94,6 +95,8 @@ static void draw_transfer(struct drawing *drawing)
     add(drawing, SETTLED_MS + 100, ACTION_IMPORT, origin, 0, 500 + below(drawing, 2500));
     if (kind != 0 && kind != 2)
         add(drawing, SETTLED_MS, ACTION_STOP, !origin, 0, 3000);
+    if (kind == 3 && below(drawing, 2) == 0) /* after an erasure, only a snapshot will do */
+        add(drawing, SETTLED_MS + 200, ACTION_ERASE, origin, 0, below(drawing, UINT32_MAX));
     if (kind == 4) { /* at first, only a chapter that trickles has the import */
         add_liar(drawing->plan, FAULT_TRICKLE);
         add(drawing, SETTLED_MS + 2000, ACTION_STOP, 0, 0, 8000);

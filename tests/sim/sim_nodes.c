@@ -107,6 +107,7 @@ void sim_start(int index)
         .log_size = sim_log_size(index),
         .chunk_changes_max = world.plan.chunk_changes,
         .delta_one_turn_max = world.plan.one_turn,
+        .packs = world.plan.compress != 0,
         .rows_per_slice = world.plan.slice_rows,
     };
     enum status status;

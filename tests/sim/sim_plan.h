@@ -182,6 +182,7 @@ struct sim_plan {
     uint32_t rate;      /* percent of packets that meet each fault of the network */
     uint32_t hwm;       /* packets under way in one stream, 0: any number */
     uint32_t chunk_changes, one_turn, slice_rows; /* limits of the nodes, 0: the real ones */
+    uint32_t compress;                            /* 1: the nodes compress their answers */
     size_t action_count;
     struct sim_action actions[SIM_ACTIONS_MAX];
 };

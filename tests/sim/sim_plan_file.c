@@ -17,6 +17,8 @@ void sim_plan_write(const struct sim_plan *plan, FILE *file)
             (unsigned long long)plan->seed, plan->nodes, (unsigned long long)plan->listening,
             plan->liar, (long long)plan->load_ms, plan->rate, plan->hwm);
     fprintf(file, "limits %u %u %u\n", plan->chunk_changes, plan->one_turn, plan->slice_rows);
+    if (plan->compress != 0)
+        fprintf(file, "compress %u\n", plan->compress);
     for (int fault = 0; fault < FAULT_COUNT; fault++)
         if (plan->faults >> fault & 1)
             fprintf(file, "fault %s\n", sim_fault_names[fault]);
@@ -84,6 +86,7 @@ static bool read_line(const char *line, struct sim_plan *plan)
     return sscanf(line, "nodes %d", &plan->nodes) == 1 ||
            sscanf(line, "liar %d", &plan->liar) == 1 ||
            sscanf(line, "rate %u", &plan->rate) == 1 ||
+           sscanf(line, "compress %u", &plan->compress) == 1 ||
            sscanf(line, "hwm %u", &plan->hwm) == 1 ||
            sscanf(line, "limits %u %u %u", &plan->chunk_changes, &plan->one_turn,
                   &plan->slice_rows) == 3 ||

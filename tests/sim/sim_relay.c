@@ -17,7 +17,7 @@ static struct {
 
 static bool proves_freshness(struct slice message)
 {
-    return wire_type_of(message) == WIRE_BEAT;
+    return wire_type_of(message) == WIRE_BEAT || wire_type_of(message) == WIRE_SUMMARY;
 }
 
 void sim_relay_keep(const struct sim_packet *packet)
