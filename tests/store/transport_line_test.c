@@ -262,8 +262,9 @@ static void test_keepalives_are_cheap_and_timely(void **state)
     int probes = 7 * DAY_S / keepalive_s(&peer->connection);
 
     (void)state;
-    dialled->transfer_until_ms = 1; /* the connection is no longer new */
-    step();
+    /* Pretend that the connection is no longer new. */
+    STEP_UNTIL(dialled->watchdog.transfer_until_ms == 0,
+               dialled->watchdog.transfer_until_ms = dialled->watchdog.look_at_ms = 1);
     assert_true(keepalive_s(&dialled->dealer.connection) > ROUND_S);
     assert_true(ROUND_S + timeout_s(&dialled->dealer) < 90);
     assert_true(timeout_s(&dialled->sub) < 90);
@@ -279,6 +280,20 @@ static void test_keepalives_are_cheap_and_timely(void **state)
     STEP_UNTIL(line.fr->count[TRANSPORT_PEER] > 0, (void)0);
     assert_true(keepalive_s(&dialled->dealer.connection) < 10);
     assert_true(timeout_s(&dialled->dealer) < 30);
+}
+
+static void test_a_full_queue_gets_more_time(void **state)
+{
+    static uint8_t bytes[MESSAGE_SIZE_MAX];
+    struct dialled *dialled = dialled_find(line.fr->transport, line.link);
+
+    (void)state;
+    (void)await_both();
+    line.step_size[PORT_ROUTER] = 0;
+    for (int i = 0; i < 16; i++)
+        assert_int_equal(
+            transport_send(line.fr->transport, line.link, slice_of(bytes, sizeof bytes)), OK);
+    STEP_UNTIL(timeout_s(&dialled->dealer) >= 120, dialled->watchdog.look_at_ms = 0);
 }
 
 static void test_an_idle_listener_sleeps(void **state)
@@ -324,6 +339,7 @@ int main(void)
         LINE(test_one_long_message_is_a_sign_of_life),
         LINE(test_a_slow_handshake_is_no_trouble),
         LINE(test_keepalives_are_cheap_and_timely),
+        LINE(test_a_full_queue_gets_more_time),
         LINE(test_an_idle_listener_sleeps),
         LINE(test_a_link_that_is_needed_again_is_dialed_at_once),
     };

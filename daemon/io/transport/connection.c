@@ -95,6 +95,7 @@ bool connection_state(const struct connection *connection, struct connection_sta
                                                .acknowledged = info.tcpi_bytes_acked,
                                                .unsent = (uint64_t)unsent,
                                                .round_trip_ms = info.tcpi_rtt / 1000 };
+    out->held_up = unsent > 0 && info.tcpi_unacked == 0;
     out->data_age_ms = info.tcpi_last_data_recv;
     out->ack_age_ms = info.tcpi_last_ack_recv;
     return true;

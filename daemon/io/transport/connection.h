@@ -35,6 +35,7 @@ bool connection_is_open(const struct connection *connection);
 int connection_hold(const struct connection *connection);
 struct connection_state {
     struct transport_traffic traffic;
+    bool held_up;        /* data waits because the peer, or a proxy, has no room for it */
     int64_t data_age_ms; /* since the last byte arrived, or else since the connection opened */
     int64_t ack_age_ms;  /* since the peer's machine last acknowledged anything */
 };

@@ -149,20 +149,6 @@ int64_t dial_watch_handshake(struct dial *dial, const char *address, int64_t now
     return dial->look_at_ms;
 }
 
-int64_t dial_heard_ms(struct transport *transport, const struct dial *dial, int64_t now_ms)
-{
-    struct connection_state state;
-
-    if (!dial->up)
-        return 0;
-    socket_mark_dirty(transport, dial->socket);
-    /* The peer cannot send while this node is behind with reading. The monitor reports a
-     * connection that has closed. */
-    if (dial_has_messages(dial) || !connection_state(&dial->connection, &state))
-        return now_ms;
-    return now_ms - state.data_age_ms;
-}
-
 /* The TCP connection failed. The elapsed time reveals a timeout, and a search (reach.h) finds
  * any other cause. */
 static void not_connected(struct dial *dial, const char *address)

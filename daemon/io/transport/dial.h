@@ -50,8 +50,6 @@ void dial_pause(struct dial *dial, enum backoff_cause cause);
 void dial_hurry(struct dial *dial, int64_t now_ms);
 /* Note trouble if a handshake has stalled. Return when to call this again. */
 int64_t dial_watch_handshake(struct dial *dial, const char *address, int64_t now_ms);
-/* Return when the connection last received a byte, or 0 if it is not up. */
-int64_t dial_heard_ms(struct transport *transport, const struct dial *dial, int64_t now_ms);
 /* Read one event from the monitor. Return false if there is none. */
 bool dial_next_event(struct dial *dial, unsigned *out_event);
 bool dial_has_messages(const struct dial *dial);

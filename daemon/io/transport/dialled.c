@@ -5,7 +5,6 @@
  * DEALER searches for an address again (reach.h), which includes resolving the host's name. */
 #include "daemon/io/transport/dialled.h"
 
-#include "daemon/io/transport/keepalive.h"
 #include "daemon/io/transport/proxy.h"
 #include "daemon/io/transport/socket.h"
 #include "daemon/io/transport/state.h"
@@ -22,9 +21,6 @@
 #define SUB_GRACE_MS_MAX 15000
 #define TICK_MS 20 /* the precision of the kernel's times */
 #define SLOW_HANDSHAKE_MS 1000
-#define WATCHED_SILENCE_MS_MAX 90000
-#define TRANSFER_SIZE_MIN 1024 /* no message of an idle link is this large */
-#define TRANSFER_MS 40000
 
 #define TROUBLE_EVENTS                                                                         \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
@@ -69,21 +65,6 @@ static void await_sub(struct dialled *dialled, int64_t now_ms)
     dialled->sub_tried_ms = now_ms;
 }
 
-static enum keepalive keepalive_of(const struct dialled *dialled, const struct dial *dial)
-{
-    if (dial == &dialled->dealer && dialled->transfer_until_ms != 0)
-        return KEEPALIVE_TRANSFER;
-    if (dialled->silence_ms == 0 || dialled->silence_ms > WATCHED_SILENCE_MS_MAX)
-        return KEEPALIVE_QUIET;
-    return dial == &dialled->dealer ? KEEPALIVE_BUSY : KEEPALIVE_WATCHED;
-}
-
-static void keep_alive(const struct dialled *dialled, const struct dial *dial)
-{
-    if (dial->connected)
-        keepalive_set(&dial->connection, keepalive_of(dialled, dial));
-}
-
 static void connected(struct transport *transport, struct dialled *dialled, struct dial *dial,
                       int64_t now_ms)
 {
@@ -92,9 +73,7 @@ static void connected(struct transport *transport, struct dialled *dialled, stru
     dial->connected = true;
     dial->connected_ms = now_ms;
     dial->look_at_ms = now_ms;
-    if (dial != sub)
-        dialled->transfer_until_ms = now_ms + TRANSFER_MS;
-    keep_alive(dialled, dial);
+    watchdog_connected(dialled, dial, now_ms);
     if (dial == sub && !dialled->one_port)
         dial->trouble = TROUBLE_NONE;
     /* Let both handshakes run side by side, unless the last one has failed. */
@@ -133,7 +112,7 @@ static void succeeded(struct transport *transport, struct dialled *dialled, stru
         return;
     }
     dialled->turn = 0;
-    dialled->heard_ms = now_ms;
+    dialled->watchdog.heard_ms = now_ms;
     dialled->lag_ms = now_ms - dial->opened_ms;
     dial->patient = sub->patient = dialled->lag_ms >= SLOW_HANDSHAKE_MS;
     await_sub(dialled, now_ms);
@@ -193,52 +172,6 @@ void dialled_watch(struct transport *transport, struct dialled *dialled, struct 
         }
         judge(dialled, now_ms);
     }
-}
-
-/* --- silence ------------------------------------------------------------------------------ */
-
-/* Reconnect a link whose connections are both silent. A SUB alone may be silent for days, so
- * only its keep-alives show that it has died. Return the time of the next look. */
-static int64_t watch_silence(struct transport *transport, struct dialled *dialled,
-                             int64_t now_ms)
-{
-    if (dialled->silence_ms == 0 || !dialled->dealer.up)
-        return INT64_MAX;
-    if (now_ms - dialled->heard_ms >= dialled->silence_ms) {
-        const int64_t dealer_ms = dial_heard_ms(transport, &dialled->dealer, now_ms);
-        const int64_t sub_ms = dial_heard_ms(transport, &dialled->sub, now_ms);
-
-        dialled->heard_ms = dealer_ms > sub_ms ? dealer_ms : sub_ms;
-    }
-    if (now_ms - dialled->heard_ms < dialled->silence_ms)
-        return dialled->heard_ms + dialled->silence_ms;
-    failed(transport, dialled, &dialled->dealer, ZMQ_EVENT_DISCONNECTED);
-    if (dialled->sub.up)
-        dial_close(transport, &dialled->sub, 0);
-    return INT64_MAX;
-}
-
-void dialled_carried(struct dialled *dialled, size_t size)
-{
-    const bool begins = dialled->transfer_until_ms == 0;
-
-    if (size < TRANSFER_SIZE_MIN)
-        return;
-    dialled->transfer_until_ms = zclock_mono() + TRANSFER_MS;
-    if (begins)
-        keep_alive(dialled, &dialled->dealer);
-}
-
-/* Return to the cheaper keep-alives after a transfer. Return when to call this again. */
-static int64_t watch_transfer(struct dialled *dialled, int64_t now_ms)
-{
-    if (dialled->transfer_until_ms == 0)
-        return INT64_MAX;
-    if (now_ms < dialled->transfer_until_ms)
-        return dialled->transfer_until_ms;
-    dialled->transfer_until_ms = 0;
-    keep_alive(dialled, &dialled->dealer);
-    return INT64_MAX;
 }
 
 /* Decide whether the SUB's trouble means that the second port is blocked. A port that does not
@@ -363,8 +296,12 @@ int64_t dialled_timers(struct transport *transport, int64_t now_ms)
     for (size_t i = 0; i < transport->dialled_count; i++) {
         struct dialled *dialled = transport->dialled[i];
 
-        next_ms = earlier(next_ms, watch_transfer(dialled, now_ms));
-        next_ms = earlier(next_ms, watch_silence(transport, dialled, now_ms));
+        if (watchdog_is_silent(transport, dialled, now_ms)) {
+            failed(transport, dialled, &dialled->dealer, ZMQ_EVENT_DISCONNECTED);
+            if (dialled->sub.up)
+                dial_close(transport, &dialled->sub, 0);
+        }
+        next_ms = earlier(next_ms, watchdog_timer(dialled, now_ms));
         next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->dealer, now_ms));
         next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->sub, now_ms));
         next_ms = earlier(next_ms, weigh_sub_trouble(dialled, now_ms));
@@ -497,7 +434,7 @@ enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE
         proxy_name(dialled->proxy, sizeof dialled->proxy);
     else if (reach_is_numeric(host))
         memcpy(dialled->address, host, strlen(host) + 1);
-    dialled->silence_ms = TRANSPORT_SILENCE_MS;
+    dialled->watchdog.silence_ms = TRANSPORT_SILENCE_MS;
     dialled->dealer.type = ZMQ_DEALER;
     dialled->dealer.port = port;
     dialled->sub.type = ZMQ_SUB;
@@ -539,12 +476,7 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
     }
     dialled->dealer.need = spare ? BACKOFF_SPARE : BACKOFF_NEEDED;
     dialled->sub.need = spare ? BACKOFF_SPARE : BACKOFF_SECOND_PORT;
-    if (silence_ms == dialled->silence_ms)
-        return;
-    dialled->silence_ms = silence_ms;
-    dialled->heard_ms = now_ms;
-    keep_alive(dialled, &dialled->dealer);
-    keep_alive(dialled, &dialled->sub);
+    watchdog_expect(dialled, silence_ms, now_ms);
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

@@ -8,6 +8,7 @@
 #define CHAPTERD_TRANSPORT_DIALLED_H
 
 #include "daemon/io/transport/dial.h"
+#include "daemon/io/transport/watchdog.h"
 
 /* The trouble that was last reported for one socket of a link. */
 struct told {
@@ -26,19 +27,17 @@ struct dialled {
     struct dial dealer;
     struct dial sub;
     struct topics topics;
-    int64_t grace_at_ms;       /* after this time, the link counts as up even without the SUB */
-    int64_t lost_ms;           /* when the DEALER last lost an established connection */
-    int64_t silence_ms;        /* see transport_expect() */
-    int64_t transfer_until_ms; /* when KEEPALIVE_TRANSFER ends; 0 if it does not apply */
-    int64_t lag_ms;            /* how long the DEALER's last handshake took */
-    int64_t sub_tried_ms;      /* since when the SUB has been trying while the DEALER is up */
-    int64_t heard_ms;          /* the link was not silent at this time */
-    bool one_port;             /* the SUB's trouble is confirmed to be its own */
-    bool up;                   /* derived from the state of both sockets */
-    bool up_told;              /* the state that transport_receive() last reported */
-    bool bounced;        /* the link went down since that report, even if it is up again */
-    bool denied;         /* a rejected handshake has yet to be reported */
-    struct told told[2]; /* indexed by enum transport_port */
+    struct watchdog watchdog;
+    int64_t grace_at_ms;  /* after this time, the link counts as up even without the SUB */
+    int64_t lost_ms;      /* when the DEALER last lost an established connection */
+    int64_t lag_ms;       /* how long the DEALER's last handshake took */
+    int64_t sub_tried_ms; /* since when the SUB has been trying while the DEALER is up */
+    bool one_port;        /* the SUB's trouble is confirmed to be its own */
+    bool up;              /* derived from the state of both sockets */
+    bool up_told;         /* the state that transport_receive() last reported */
+    bool bounced;         /* the link went down since that report, even if it is up again */
+    bool denied;          /* a rejected handshake has yet to be reported */
+    struct told told[2];  /* indexed by enum transport_port */
 };
 enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE],
                          const char *host, uint16_t port, transport_link *out_link) MUST_CHECK;
@@ -49,8 +48,6 @@ void dialled_close(struct transport *transport, struct dialled *dialled, int lin
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms);
 /* Process the monitor events of one of the link's sockets. */
 void dialled_watch(struct transport *transport, struct dialled *dialled, struct dial *dial);
-/* Note that the DEALER has sent or received a message of that size. */
-void dialled_carried(struct dialled *dialled, size_t size);
 /* Start the reconnections that are due. Return the time of the next deadline, or INT64_MAX if
  * there is none. */
 int64_t dialled_timers(struct transport *transport, int64_t now_ms);

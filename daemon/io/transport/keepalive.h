@@ -4,7 +4,7 @@
  * ZeroMQ's own pings are not used. They wait behind queued data, time out during one long
  * message, and are sent however busy the connection is. TCP sends a keep-alive only on an idle
  * connection, and counts any acknowledged byte as a sign of life. It cannot see that the peer's
- * process has stopped, so dialled.c also watches for silence. */
+ * process has stopped, so watchdog.c also watches for silence. */
 #ifndef CHAPTERD_TRANSPORT_KEEPALIVE_H
 #define CHAPTERD_TRANSPORT_KEEPALIVE_H
 

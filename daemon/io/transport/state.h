@@ -5,7 +5,7 @@
  *
  *   1. link, status, socket, backoff, queue
  *   2. connection, keepalive, accept_limit
- *   3. peers, dialled, guard, zap, listen, control
+ *   3. peers, dialled, watchdog, guard, zap, listen, control
  *   4. sources
  *   5. open, receive, send */
 #ifndef CHAPTERD_TRANSPORT_STATE_H

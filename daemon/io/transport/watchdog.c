@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* watchdog.c - Choose a dialled link's keep-alives, and measure its silence in the kernel. */
+#include "daemon/io/transport/watchdog.h"
+
+#include "daemon/io/transport/dialled.h"
+#include "daemon/io/transport/keepalive.h"
+#include "daemon/io/transport/socket.h"
+
+#include <czmq.h>
+
+#define WATCHED_SILENCE_MS_MAX 90000
+#define TRANSFER_SIZE_MIN 1024 /* the messages of an idle link are smaller */
+#define TRANSFER_MS 40000
+#define TRANSFER_LOOK_MS 10000
+
+/* --- keep-alives -------------------------------------------------------------------------- */
+
+static enum keepalive keepalive_of(const struct watchdog *watchdog, const struct dial *dial)
+{
+    const bool direct = dial->type == ZMQ_DEALER;
+
+    /* TCP's timeout also ends a connection whose reader is alive but makes no room. A proxy
+     * before a slow line makes room only rarely. */
+    if (direct && watchdog->transfer_until_ms != 0)
+        return watchdog->held_up ? KEEPALIVE_QUIET : KEEPALIVE_TRANSFER;
+    if (watchdog->silence_ms == 0 || watchdog->silence_ms > WATCHED_SILENCE_MS_MAX)
+        return KEEPALIVE_QUIET;
+    return direct ? KEEPALIVE_BUSY : KEEPALIVE_WATCHED;
+}
+
+static void keep_alive(const struct dialled *dialled, const struct dial *dial)
+{
+    if (dial->connected)
+        keepalive_set(&dial->connection, keepalive_of(&dialled->watchdog, dial));
+}
+
+static void begin_transfer(struct watchdog *watchdog, int64_t now_ms)
+{
+    watchdog->transfer_until_ms = now_ms + TRANSFER_MS;
+    watchdog->look_at_ms = now_ms + TRANSFER_LOOK_MS;
+    watchdog->held_up = false;
+}
+
+void watchdog_connected(struct dialled *dialled, const struct dial *dial, int64_t now_ms)
+{
+    if (dial == &dialled->dealer)
+        begin_transfer(&dialled->watchdog, now_ms);
+    keep_alive(dialled, dial);
+}
+
+void watchdog_carried(struct dialled *dialled, size_t size)
+{
+    if (size < TRANSFER_SIZE_MIN)
+        return;
+    if (dialled->watchdog.transfer_until_ms == 0)
+        watchdog_connected(dialled, &dialled->dealer, zclock_mono());
+    else
+        dialled->watchdog.transfer_until_ms = zclock_mono() + TRANSFER_MS;
+}
+
+static void look_at_transfer(struct dialled *dialled, int64_t now_ms)
+{
+    struct watchdog *watchdog = &dialled->watchdog;
+    struct connection_state state = { 0 };
+    const bool open =
+        dialled->dealer.connected && connection_state(&dialled->dealer.connection, &state);
+
+    watchdog->look_at_ms = now_ms + TRANSFER_LOOK_MS;
+    watchdog->held_up = state.held_up;
+    if (state.held_up || state.traffic.unsent >= TRANSFER_SIZE_MIN)
+        watchdog->transfer_until_ms = now_ms + TRANSFER_MS;
+    if (!open || now_ms >= watchdog->transfer_until_ms)
+        watchdog->transfer_until_ms = 0;
+    keep_alive(dialled, &dialled->dealer);
+}
+
+/* --- silence ------------------------------------------------------------------------------ */
+
+void watchdog_expect(struct dialled *dialled, int64_t silence_ms, int64_t now_ms)
+{
+    if (silence_ms == dialled->watchdog.silence_ms)
+        return;
+    dialled->watchdog.silence_ms = silence_ms;
+    dialled->watchdog.heard_ms = now_ms;
+    keep_alive(dialled, &dialled->dealer);
+    keep_alive(dialled, &dialled->sub);
+}
+
+/* Return when the connection last received a byte, or 0 if it is not up. */
+static int64_t heard_ms(struct transport *transport, const struct dial *dial, int64_t now_ms)
+{
+    struct connection_state state;
+
+    if (!dial->up)
+        return 0;
+    socket_mark_dirty(transport, dial->socket);
+    /* The peer cannot send while this node is behind with reading. The monitor reports a
+     * connection that has closed. */
+    if (dial_has_messages(dial) || !connection_state(&dial->connection, &state))
+        return now_ms;
+    return now_ms - state.data_age_ms;
+}
+
+static int64_t silence_due_ms(const struct dialled *dialled)
+{
+    const struct watchdog *watchdog = &dialled->watchdog;
+
+    return watchdog->silence_ms == 0 || !dialled->dealer.up
+               ? INT64_MAX
+               : watchdog->heard_ms + watchdog->silence_ms;
+}
+
+bool watchdog_is_silent(struct transport *transport, struct dialled *dialled, int64_t now_ms)
+{
+    if (now_ms >= silence_due_ms(dialled)) {
+        const int64_t dealer_ms = heard_ms(transport, &dialled->dealer, now_ms);
+        const int64_t sub_ms = heard_ms(transport, &dialled->sub, now_ms);
+
+        dialled->watchdog.heard_ms = dealer_ms > sub_ms ? dealer_ms : sub_ms;
+    }
+    return now_ms >= silence_due_ms(dialled);
+}
+
+int64_t watchdog_timer(struct dialled *dialled, int64_t now_ms)
+{
+    const struct watchdog *watchdog = &dialled->watchdog;
+    const int64_t due_ms = silence_due_ms(dialled);
+
+    if (watchdog->transfer_until_ms != 0 && now_ms >= watchdog->look_at_ms)
+        look_at_transfer(dialled, now_ms);
+    return watchdog->transfer_until_ms != 0 && watchdog->look_at_ms < due_ms
+               ? watchdog->look_at_ms
+               : due_ms;
+}
