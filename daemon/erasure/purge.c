@@ -25,7 +25,9 @@
 #define COMPACT_BUSY_MS 500     /* retry when other work must finish first */
 #define COMPACT_FAILED_MS 60000 /* retry after a failure, such as a full disk */
 #define SAY_AGAIN_MS 60000      /* repeat confirmations, which may have been lost */
-#define COMPACT_SHARE 20        /* spend at most a twentieth of the time compacting */
+#define SAY_OFTEN_TIMES 10      /* after that many repeats without news, repeat seldom */
+#define SAY_SELDOM_MS 3600000
+#define COMPACT_SHARE 20 /* spend at most a twentieth of the time compacting */
 
 /* --- what is held ------------------------------------------------------------------------- */
 
@@ -193,7 +195,9 @@ static void tell_hq(struct node *node)
     const uint32_t hq = feeds_find_peer(node, "hq");
     struct link *link = hq == NO_PEER ? NULL : links_to_peer(node, hq);
 
-    node->compaction->say_at_ms = turn_now(node) + SAY_AGAIN_MS;
+    node->compaction->say_at_ms =
+        turn_now(node) +
+        (node->compaction->said++ < SAY_OFTEN_TIMES ? SAY_AGAIN_MS : SAY_SELDOM_MS);
     if (link != NULL)
         tell(node, link, node->self->code, "");
 }
@@ -209,6 +213,7 @@ static void tell_origin(struct node *node, const char *origin)
 
 void purge_tell_all(struct node *node)
 {
+    node->compaction->said = 0;
     if (!node->self->is_hq)
         tell_hq(node);
     for (size_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++)

@@ -21,6 +21,7 @@ struct compaction {
     uint64_t bytes_before;
     int64_t last_ms;             /* duration of the last compaction */
     int64_t say_at_ms;           /* when a chapter next repeats its confirmations */
+    uint64_t said;               /* how often it has sent them since they last changed */
     struct wire_awaited awaited; /* the database that HQ waits for; no name if none */
 };
 

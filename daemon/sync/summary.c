@@ -100,13 +100,17 @@ static void list_current(struct node *node, uint8_t bits[WIRE_GROUPS_MAX][WIRE_B
                                      slice_of(bits[i], (vector->count + 7) / 8) };
 }
 
+static bool is_fetching(const struct node *node)
+{
+    return node->feeds->replica.pulls + node->feeds->replica.lingering != 0;
+}
+
 static unsigned flags_for(const struct node *node, const struct link *link)
 {
     const bool needs_beats =
         quiet_is_round_link(node, link) ? node->quiet->needs_beats : node->quiet->hq_lost;
 
-    return (node->feeds->replica.pulls != 0 ? WIRE_FETCHING : 0) |
-           (needs_beats ? WIRE_NEEDS_BEATS : 0);
+    return (is_fetching(node) ? WIRE_FETCHING : 0) | (needs_beats ? WIRE_NEEDS_BEATS : 0);
 }
 
 /* Get an entry of this node's vector. Return false if the peer has no need of it. */
@@ -250,8 +254,7 @@ static int64_t hello_at_ms(struct node *node, const struct link *link)
 
     if (!state->listed) /* the dialling node goes first, so that they do not both ask */
         return link->dialled ? soonest : later(soonest, link->since_ms + VECTOR_INTERVAL_MS);
-    if (node->feeds->replica.pulls != 0 || (state->peer_flags & WIRE_FETCHING) ||
-        settled > latest)
+    if (is_fetching(node) || (state->peer_flags & WIRE_FETCHING) || settled > latest)
         return latest;
     return later(soonest, settled + (link->dialled ? 0 : HELLO_RETRY_MS));
 }
@@ -267,9 +270,8 @@ bool summary_needs_hello(struct node *node, struct link *link)
     }
     if ((at_ms = hello_at_ms(node, link)) > now) {
         /* A fetch may end without any message from this peer. */
-        link->hello_due_ms = node->feeds->replica.pulls != 0 && at_ms > now + HELLO_RETRY_MS
-                                 ? now + HELLO_RETRY_MS
-                                 : at_ms;
+        link->hello_due_ms =
+            is_fetching(node) && at_ms > now + HELLO_RETRY_MS ? now + HELLO_RETRY_MS : at_ms;
         return false;
     }
     if (link->hello_sent_ms != 0)
