@@ -13,7 +13,7 @@ function(script_as_array name out)
     string(REGEX REPLACE "(..)" "'\\\\x\\1'," bytes ${digits})
     set(${out} "(const char[]){${bytes}0}" PARENT_SCOPE)
 endfunction()
-foreach(version 1 2 3)
+foreach(version 1 2 3 4)
     script_as_array(${version} array)
     string(APPEND versions "${array},\n")
 endforeach()
@@ -26,10 +26,12 @@ static const char *const rights = @rights@;
 
 file(GLOB sources CONFIGURE_DEPENDS *.c)
 add_executable(chapterd-pg ${sources})
-target_link_libraries(chapterd-pg PRIVATE client PkgConfig::PQ)
+find_package(Threads REQUIRED)
+target_link_libraries(chapterd-pg PRIVATE client PkgConfig::PQ Threads::Threads)
 target_link_options(chapterd-pg PRIVATE LINKER:--as-needed) # no spreadsheets, no HTTP
 set_target_properties(chapterd-pg PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 install(TARGETS chapterd-pg COMPONENT pg)
+install(PROGRAMS sync-mailman DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd-pg COMPONENT pg)
 chapterd_manual(client/doc/chapterd-pg.8.md COMPONENT pg)
 configure_file(chapterd-pg.service.in chapterd-pg.service @ONLY)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-pg.service DESTINATION lib/systemd/system

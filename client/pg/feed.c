@@ -10,6 +10,7 @@
 #include <stdlib.h>
 
 #include "client/pg/batch.h"
+#include "client/pg/complete.h"
 #include "client/pg/derived.h"
 #include "client/pg/node.h"
 #include "client/pg/row.h"
@@ -35,6 +36,7 @@ struct feed {
     const char *chapter;
     unsigned tiers;
     bool reload;
+    bool shrinks; /* the database has a tier that the node lacks */
     struct list lists[TIERS_PUBLISHED];
     struct digest_sum sums[TIERS_PUBLISHED];
     struct batch_entry *entries; /* BATCH_MAX */
@@ -188,6 +190,7 @@ static bool read_positions(struct pg *pg, struct feed *feed)
         (void)snprintf(feed->lists[tier].position, POSITION_SIZE, "%" PRIu64 ".%" PRIu64 ".%s",
                        place.head.epoch, place.head.seq, hash);
     }
+    feed->shrinks = (held & ~feed->tiers) != 0;
     feed->reload |= held != feed->tiers;
     return rows != NULL;
 }
@@ -252,8 +255,15 @@ static bool write_positions(struct pg *pg, struct feed *feed)
            sql_copy(pg, "chapterd.position (" PLACE_COLUMNS ", sum)", &rows);
 }
 
+static bool write_completeness(struct pg *pg, const struct feed *feed, enum feed_mode mode)
+{
+    if (mode == FEED_LAST)
+        return complete_set(pg, "");
+    return !feed->shrinks || complete_set(pg, "Rows that the node lacks were deleted.");
+}
+
 static bool follow_once(struct pg *pg, const char *chapter, const struct feed_places *node,
-                        bool reload)
+                        enum feed_mode mode, bool reload)
 {
     struct feed feed = { .chapter = chapter, .reload = reload };
     bool ok;
@@ -266,22 +276,25 @@ static bool follow_once(struct pg *pg, const char *chapter, const struct feed_pl
     if ((feed.entries = malloc(BATCH_MAX * sizeof *feed.entries)) == NULL)
         return pg_no_memory(pg);
     ok = sql_end(pg, schema_begin(pg) && read_positions(pg, &feed) && begin_lists(pg, &feed) &&
-                         write_lists(pg, &feed) && write_positions(pg, &feed));
+                         write_lists(pg, &feed) && write_positions(pg, &feed) &&
+                         write_completeness(pg, &feed, mode));
     feed_done(&feed);
     return ok;
 }
 
 bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *node,
-                 bool reload)
+                 enum feed_mode mode)
 {
-    if (follow_once(pg, chapter, node, reload))
+    const bool reload = mode == FEED_RELOAD;
+
+    if (follow_once(pg, chapter, node, mode, reload))
         return true;
     if (pg->failure == FAILURE_MOVED)
-        return follow_once(pg, chapter, node, reload);
+        return follow_once(pg, chapter, node, mode, reload);
     if (pg->failure != FAILURE_DAMAGED || reload)
         return false;
     pg_log(pg, "reloading %s: %s", chapter, pg->error);
-    return follow_once(pg, chapter, node, true);
+    return follow_once(pg, chapter, node, mode, true);
 }
 
 bool feed_confirm(struct pg *pg, const struct heads *positions)

@@ -10,11 +10,16 @@
 
 #include "client/pg/heads.h"
 
+enum feed_mode {
+    FEED_UPDATE,
+    FEED_RELOAD, /* reload all rows, which also happens if they turn out to be damaged */
+    FEED_LAST    /* update, and mark the database as complete in the same transaction */
+};
+
 /* Update one feed.  node says which tiers the node holds.  If it holds none, all of the
- * chapter's rows are deleted.  With `reload`, all rows are reloaded.  That also happens
- * automatically if they turn out to be damaged. */
+ * chapter's rows are deleted. */
 bool feed_follow(struct pg *pg, const char *chapter, const struct feed_places *node,
-                 bool reload);
+                 enum feed_mode mode);
 /* Report the horizons of these positions to the node.  Erasures wait for this confirmation. */
 bool feed_confirm(struct pg *pg, const struct heads *positions);
 

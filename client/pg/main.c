@@ -9,6 +9,7 @@
 
 #include "chapterd/version.h"
 #include "client/output/log_stream.h"
+#include "client/pg/activity.h"
 #include "client/pg/commands.h"
 #include "client/pg/sql.h"
 #include "proto/words.h"
@@ -147,7 +148,8 @@ int main(int argc, char **argv)
         chapterd_set_timeout(pg.client, NODE_TIMEOUT_MS);
     if (call.command == RUN)
         log_stream_begin(pg.options.form == OUTPUT_JSON);
-    code = perform(&pg, &call);
+    code = activity_watch(&pg) ? perform(&pg, &call) : pg_report(&pg);
+    activity_stop();
     sql_disconnect(&pg);
     chapterd_close(pg.client);
     return fflush(stdout) == 0 ? (int)code : EXIT_FAILED;

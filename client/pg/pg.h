@@ -15,13 +15,16 @@
 #include "proto/wire.h"
 
 #define PG_TEXT_SIZE 512
+#define PG_REPEAT_MS 300000 /* how often the log repeats a problem that lasts */
 
 enum failure {
     FAILURE_OTHER,
     FAILURE_NODE_AWAY,
-    FAILURE_SETUP,   /* only the operator can fix it */
-    FAILURE_DAMAGED, /* a feed's rows do not match its position, so reload it */
-    FAILURE_MOVED    /* the node abandoned a list of changes, so request it again */
+    FAILURE_READ_ONLY, /* the server may have become a standby, so connect again */
+    FAILURE_LOCKED,    /* a statement gave up waiting for a lock */
+    FAILURE_SETUP,     /* only the operator can fix it */
+    FAILURE_DAMAGED,   /* a feed's rows do not match its position, so reload it */
+    FAILURE_MOVED      /* the node abandoned a list of changes, so request it again */
 };
 
 struct pg {
@@ -30,7 +33,12 @@ struct pg {
     char node[CODE_SIZE]; /* node and federation are set by heads_of_node() */
     char federation[2 * HASH_SIZE + 1];
     PGconn *connection;
-    unsigned schema;               /* the schema's version, as schema.c read it last */
+    _Atomic int server_pid; /* this and the next field are also read by activity.c's thread */
+    _Atomic int64_t busy_since_ms; /* when the current statement began; 0 if there is none */
+    /* The schema's version and two columns of the table `about`, as schema.c read them last. */
+    unsigned schema;
+    char incomplete[PG_TEXT_SIZE];
+    char problem[PG_TEXT_SIZE];
     char name[DATABASE_NAME_SIZE]; /* the name under which the node registers the database */
     char address[ADDRESS_SIZE];
     enum failure failure;

@@ -6,6 +6,7 @@
 
 #include "client/output/json.h"
 #include "client/pg/commands.h"
+#include "client/pg/complete.h"
 #include "client/pg/feed.h"
 #include "client/pg/node.h"
 #include "client/pg/row.h"
@@ -24,12 +25,18 @@
 #define PAUSE_MS_MAX 5000
 #define RESTS_MAX 32 /* if more feeds fail, the cause is probably a general one */
 
+/* The failure that was logged last. */
+struct told {
+    char error[PG_TEXT_SIZE];
+    int64_t repeat_ms;
+};
+
 /* A feed that has failed and is waiting for its retry. */
 struct rest {
     char chapter[CODE_SIZE];
     int64_t pause_ms;
     int64_t due_ms;
-    char told[PG_TEXT_SIZE];
+    struct told told;
 };
 
 struct run {
@@ -40,8 +47,8 @@ struct run {
     struct heads heard;
     int64_t heard_due_ms;
     bool has_begun;
-    bool in_step;            /* as last reported in the log */
-    char told[PG_TEXT_SIZE]; /* the failure that was logged last */
+    bool in_step; /* as last reported in the log */
+    struct told told;
 };
 
 static void run_done(struct run *run)
@@ -121,11 +128,64 @@ static int64_t longer(int64_t pause_ms)
     return 2 * pause_ms < PAUSE_MS_MAX ? 2 * pause_ms : PAUSE_MS_MAX;
 }
 
-static void report_once(const struct pg *pg, char told[PG_TEXT_SIZE])
+/* Log a failure if it is new, and again from time to time while it lasts. */
+static void report(const struct pg *pg, struct told *told)
 {
-    if (strcmp(told, pg->error) != 0)
-        (void)pg_report(pg);
-    memcpy(told, pg->error, PG_TEXT_SIZE);
+    if (strcmp(told->error, pg->error) == 0 && pg_now_ms() < told->repeat_ms)
+        return;
+    (void)pg_report(pg);
+    memcpy(told->error, pg->error, PG_TEXT_SIZE);
+    told->repeat_ms = pg_now_ms() + PG_REPEAT_MS;
+}
+
+/* Store the current failure for `chapterd-pg status`, or clear it. */
+static bool note_problem(struct pg *pg, const struct run *run)
+{
+    const char *problem = run->told.error[0] == '\0' && run->rest_count != 0
+                              ? run->rests[0].told.error
+                              : run->told.error;
+    /* A message that was cut short may end within a character, which the server would reject. */
+    json_auto_t *valid = json_string(problem);
+
+    if (valid == NULL)
+        problem = "see the log of chapterd-pg";
+    if (pg->schema < SCHEMA_WITH_STATE || strcmp(problem, pg->problem) == 0)
+        return true;
+    if (!sql_end(pg, schema_begin(pg) &&
+                         sql_do(pg, "UPDATE chapterd.about SET problem = nullif($1, '')",
+                                WITH(problem))))
+        return false;
+    (void)snprintf(pg->problem, sizeof pg->problem, "%s", problem);
+    return true;
+}
+
+static bool store_incomplete(struct pg *pg, const char *reason)
+{
+    if (strcmp(reason, pg->incomplete) == 0)
+        return true;
+    if (!sql_end(pg, schema_begin(pg) && complete_set(pg, reason)))
+        return false;
+    (void)snprintf(pg->incomplete, sizeof pg->incomplete, "%s", reason);
+    return true;
+}
+
+/* Find out whether an incomplete database will be complete once it has the node's heads. */
+static bool can_complete(struct pg *pg, struct run *run, bool *out_can)
+{
+    char lacking[PG_TEXT_SIZE];
+
+    *out_can = false;
+    if (pg->schema < SCHEMA_WITH_STATE ||
+        (pg->incomplete[0] == '\0' && run->positions.count != 0))
+        return true;
+    if (!complete_ask_node(pg, lacking))
+        return false;
+    if (lacking[0] != '\0' && strcmp(lacking, pg->incomplete) != 0)
+        pg_log(pg, "the views in %s do not answer yet. %s", pg->name, lacking);
+    *out_can = lacking[0] == '\0';
+    /* The heads must be at least as new as the node's answer. */
+    return store_incomplete(pg, *out_can ? COMPLETE_LOADING : lacking) &&
+           heads_of_node(pg, 0, &run->node);
 }
 
 static struct rest rest_of(const struct run *run, const char *chapter)
@@ -165,7 +225,7 @@ static bool may_follow(struct pg *pg, const struct run *run, const char *chapter
 }
 
 /* Update every feed that differs.  A feed that fails does not hold up the others. */
-static bool follow_all(struct pg *pg, struct run *run)
+static bool follow_all(struct pg *pg, struct run *run, bool completes)
 {
     struct rest rests[RESTS_MAX];
     size_t count = 0;
@@ -173,16 +233,20 @@ static bool follow_all(struct pg *pg, struct run *run)
 
     for (const char *chapter = "";
          (chapter = next_different(run, &run->positions, chapter)) != NULL;) {
+        const bool last =
+            completes && count == 0 && next_different(run, &run->positions, chapter) == NULL;
         struct rest rest = rest_of(run, chapter);
 
         if (pg_now_ms() >= rest.due_ms) {
             if (may_follow(pg, run, chapter) &&
-                feed_follow(pg, chapter, heads_find(&run->node, chapter), false))
+                feed_follow(pg, chapter, heads_find(&run->node, chapter),
+                            last ? FEED_LAST : FEED_UPDATE))
                 continue;
-            if (pg->failure == FAILURE_NODE_AWAY || PQstatus(pg->connection) != CONNECTION_OK)
+            if (pg->failure == FAILURE_NODE_AWAY || pg->failure == FAILURE_READ_ONLY ||
+                PQstatus(pg->connection) != CONNECTION_OK)
                 return false;
             if (count < RESTS_MAX)
-                report_once(pg, rest.told);
+                report(pg, &rest.told);
             rest.due_ms = pg_now_ms() + rest.pause_ms;
             rest.pause_ms = longer(rest.pause_ms);
         }
@@ -232,6 +296,7 @@ static bool connect_and_lead(struct pg *pg, struct run *run)
 
 static bool one_round(struct pg *pg, struct run *run)
 {
+    bool completes = false;
     int64_t begun_ms;
 
     if (PQstatus(pg->connection) != CONNECTION_OK && !connect_and_lead(pg, run))
@@ -241,14 +306,21 @@ static bool one_round(struct pg *pg, struct run *run)
     begun_ms = pg_now_ms();
     /* Register with the node before the database holds any member.  This also tells the node if
      * the database was restored to an older state. */
-    if (!schema_check(pg) || !note_heard(pg, run) || !confirm(pg, run))
+    if (!schema_check(pg) || !note_problem(pg, run) || !note_heard(pg, run) ||
+        !confirm(pg, run) || !can_complete(pg, run, &completes))
         return false;
     run->has_begun = true;
     if (!run->in_step && run->rest_count == 0)
         tell_behind(pg, run);
-    if (next_different(run, &run->positions, "") == NULL)
+    if (next_different(run, &run->positions, "") == NULL) {
         run->rest_count = 0;
-    else if (!follow_all(pg, run) || !confirm(pg, run))
+        if (completes && !store_incomplete(pg, ""))
+            return false;
+    } else if (!follow_all(pg, run, completes) || !confirm(pg, run)) {
+        return false;
+    }
+    run->told.error[0] = '\0';
+    if (!note_problem(pg, run))
         return false;
     if (run->rest_count != 0 || pg_now_ms() > begun_ms + LONG_MS) {
         run->in_step = false;
@@ -270,14 +342,13 @@ enum exit_code pg_run(struct pg *pg)
     for (;;) {
         if (one_round(pg, &run)) {
             pause_ms = PAUSE_MS_MIN;
-            run.told[0] = '\0';
             continue;
         }
         /* Exit only at startup.  Later, the cause may be a restore or a migration, which will
          * end. */
         if (pg->failure == FAILURE_SETUP && !run.has_begun)
             return pg_report(pg);
-        report_once(pg, run.told);
+        report(pg, &run.told);
         run.in_step = false;
         if (pg->failure != FAILURE_NODE_AWAY) /* the server may have become a standby */
             sql_disconnect(pg);

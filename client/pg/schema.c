@@ -5,6 +5,7 @@
  * change the statements of a released script. */
 #include "client/pg/schema.h"
 
+#include "client/pg/complete.h"
 #include "client/pg/derived.h"
 #include "client/pg/scripts.h"
 #include "client/pg/sql.h"
@@ -17,6 +18,8 @@ struct about {
     bool left;
     char node[CODE_SIZE]; /* "": none yet */
     char federation[2 * HASH_SIZE + 1];
+    char incomplete[PG_TEXT_SIZE];
+    char problem[PG_TEXT_SIZE];
 };
 
 static bool fail_restoring(struct pg *pg)
@@ -36,7 +39,8 @@ static bool read_about(struct pg *pg, bool lock, struct about *out)
 
     (void)snprintf(statement, sizeof statement,
                    "SELECT version, signed_off, node, federation, (SELECT bool_and(to_regclass("
-                   "'chapterd.' || name || '_pkey') IS NOT NULL) FROM unnest(tables) name)"
+                   "'chapterd.' || name || '_pkey') IS NOT NULL) FROM unnest(tables) name),"
+                   " to_jsonb(about) ->> 'incomplete', to_jsonb(about) ->> 'problem'"
                    " FROM chapterd.about %s",
                    lock ? "FOR UPDATE" : "");
     if ((rows = sql_query(pg, statement, NULL)) == NULL)
@@ -47,18 +51,23 @@ static bool read_about(struct pg *pg, bool lock, struct about *out)
     out->left = sql_number(rows, 0, 1) != 0;
     (void)slice_copy_text(sql_bytes(rows, 0, 2), out->node, sizeof out->node);
     (void)slice_copy_text(sql_bytes(rows, 0, 3), out->federation, sizeof out->federation);
+    (void)snprintf(out->incomplete, sizeof out->incomplete, "%s", PQgetvalue(rows, 0, 5));
+    (void)snprintf(out->problem, sizeof out->problem, "%s", PQgetvalue(rows, 0, 6));
     return out->version <= VERSION || pg_fail(pg, FAILURE_SETUP, "install a newer chapterd-pg",
                                               "the schema in %s has version %u, but this "
                                               "program supports only versions up to %u",
                                               pg->name, out->version, VERSION);
 }
 
+/* A migration locks the table and not its row.  A writer that waited for the row would hold a lock
+ * on the table, and deadlock with ALTER TABLE. */
 static bool find_about(struct pg *pg, bool lock, struct about *out)
 {
     bool there = false;
 
     return sql_ask(pg, "SELECT to_regclass('chapterd.about') IS NOT NULL", &there) &&
-           (!there || read_about(pg, lock, out));
+           (!there || ((!lock || sql_script(pg, "LOCK chapterd.about IN EXCLUSIVE MODE")) &&
+                       read_about(pg, false, out)));
 }
 
 static bool is_usable(struct pg *pg, const struct about *about)
@@ -83,12 +92,17 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        "is %s of federation %.8s",
                        pg->name, about->node, about->federation, pg->node, pg->federation);
     if (about->version < VERSION && about->version != pg->schema)
-        pg_log(
-            pg,
-            "the schema in %s has version %u. It is kept up to date, but its views can count "
-            "differently from chapterctl. To migrate it, %s.",
-            pg->name, about->version, init);
+        pg_log(pg,
+               "the schema in %s has version %u. It is kept up to date, but its views can "
+               "%sreturn "
+               "an incomplete mailing list. To migrate it, %s.",
+               pg->name, about->version,
+               about->version == TABLES_FORMER_SCHEMA ? "count differently from chapterctl and "
+                                                      : "",
+               init);
     pg->schema = about->version;
+    memcpy(pg->incomplete, about->incomplete, sizeof pg->incomplete);
+    memcpy(pg->problem, about->problem, sizeof pg->problem);
     return true;
 }
 
@@ -105,7 +119,7 @@ bool schema_begin(struct pg *pg)
 
     /* Forbid sequential scans, because the statistics do not cover the rows that this
      * transaction loads. */
-    return sql_script(pg, "BEGIN; SET LOCAL enable_seqscan = off") &&
+    return sql_begin(pg, "") && sql_script(pg, "SET LOCAL enable_seqscan = off") &&
            read_about(pg, true, &about) && is_usable(pg, &about) &&
            (about.node[0] != '\0' ||
             sql_do(pg, "UPDATE chapterd.about SET node = $1, federation = $2",
@@ -117,13 +131,19 @@ bool schema_lead(struct pg *pg, bool *out_leads)
     return sql_ask(pg, "SELECT pg_try_advisory_lock(" LOCKS ", 1)", out_leads);
 }
 
-bool schema_is_led(struct pg *pg, bool *out_led)
+bool schema_leader(struct pg *pg, int *out_pid)
 {
-    return sql_ask(pg,
-                   "SELECT EXISTS (SELECT FROM pg_locks JOIN pg_database d ON d.oid = database"
-                   " WHERE locktype = 'advisory' AND classid = " LOCKS " AND objid = 1"
-                   " AND datname = current_database())",
-                   out_led);
+    CLEANUP(sql_clear)
+    PGresult *result =
+        sql_query(pg,
+                  "SELECT max(pid) FROM pg_locks JOIN pg_database d ON d.oid = database"
+                  " WHERE locktype = 'advisory' AND classid = " LOCKS " AND objid = 1"
+                  " AND datname = current_database()",
+                  NULL);
+
+    if (result != NULL)
+        *out_pid = (int)sql_number(result, 0, 0);
+    return result != NULL;
 }
 
 /* --- migrating ---------------------------------------------------------------------------- */
@@ -152,17 +172,22 @@ static bool migrate(struct pg *pg, const struct about *about)
     for (unsigned version = about->version; version < VERSION; version++)
         if (!sql_script(pg, versions[version]))
             return false;
-    return about->version == VERSION || make_rows_anew(pg);
+    /* The rows have changed, so the statistics must follow.  A new database has neither. */
+    return about->version == VERSION || about->version == 0 ||
+           (make_rows_anew(pg) &&
+            sql_script(pg, "ANALYZE chapterd.record, chapterd.member, chapterd.office"));
 }
 
 bool schema_init(struct pg *pg, unsigned *out_from, unsigned *out_to)
 {
     struct about about = { .version = 0 };
 
-    if (!sql_end(pg, sql_script(pg, "BEGIN; SELECT pg_advisory_xact_lock(" LOCKS ", 2)") &&
+    if (!sql_end(pg, sql_begin(pg, "") &&
+                         sql_script(pg, "SELECT pg_advisory_xact_lock(" LOCKS ", 2)") &&
                          find_about(pg, true, &about) && migrate(pg, &about) &&
                          sql_script(pg, rights) &&
-                         sql_script(pg, "UPDATE chapterd.about SET signed_off = false")))
+                         sql_script(pg, "UPDATE chapterd.about SET signed_off = false") &&
+                         (!about.left || complete_set(pg, COMPLETE_LOADING))))
         return false;
     *out_from = about.version;
     *out_to = VERSION;

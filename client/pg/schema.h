@@ -8,6 +8,8 @@
 
 #include "client/pg/pg.h"
 
+#define SCHEMA_WITH_STATE 4 /* the first version with about.incomplete and about.problem */
+
 /* Create the schema and the roles, or migrate them, in one transaction.  *out_from is 0 if
  * there was no schema. */
 bool schema_init(struct pg *pg, unsigned *out_from, unsigned *out_to);
@@ -19,7 +21,7 @@ bool schema_check(struct pg *pg);
 bool schema_begin(struct pg *pg);
 /* Try to become the active `run`.  The connection keeps that lock until it closes. */
 bool schema_lead(struct pg *pg, bool *out_leads);
-/* Find out whether any connection holds that lock. */
-bool schema_is_led(struct pg *pg, bool *out_led);
+/* Find the server process that holds that lock.  *out_pid is 0 if there is none. */
+bool schema_leader(struct pg *pg, int *out_pid);
 
 #endif

@@ -2,6 +2,7 @@
 /* setup.c - Implement `chapterd-pg init` and `chapterd-pg leave`. */
 #include "client/output/print.h"
 #include "client/pg/commands.h"
+#include "client/pg/complete.h"
 #include "client/pg/feed.h"
 #include "client/pg/node.h"
 #include "client/pg/schema.h"
@@ -22,10 +23,12 @@ enum exit_code pg_init(struct pg *pg)
         print_json(stdout, answer);
     } else if (from == 0) {
         print_line("Created the schema chapterd in %s (version %u). Next steps:", pg->name, to);
-        print_line("  Add the service's user:  createuser --role chapterd_writer chapterd");
-        print_line("  Add each reader:         createuser --role chapterd_reader NAME");
-        print_line("  Start the mirror:        systemctl enable --now chapterd-pg (or "
-                   "chapterd-pg run)");
+        print_line("  Add the service's user, with psql in this database:");
+        print_line("    CREATE USER chapterd IN ROLE chapterd_writer;");
+        print_line("  Add each reader in the same way:");
+        print_line("    CREATE USER NAME IN ROLE chapterd_reader;");
+        print_line("  Start the mirror:");
+        print_line("    systemctl enable --now chapterd-pg (or chapterd-pg run)");
     } else if (from < to) {
         print_line("Migrated %s from version %u to %u.", pg->name, from, to);
     } else {
@@ -43,7 +46,8 @@ static bool delete_all(struct pg *pg)
         if (!sql_script(pg, statement))
             return false;
     }
-    return sql_script(pg, "DELETE FROM chapterd.record; DELETE FROM chapterd.position;"
+    return complete_set(pg, "The database was emptied with chapterd-pg leave.") &&
+           sql_script(pg, "DELETE FROM chapterd.record; DELETE FROM chapterd.position;"
                           "DELETE FROM chapterd.heard; UPDATE chapterd.about"
                           " SET signed_off = true, node = NULL, federation = NULL");
 }

@@ -7,6 +7,25 @@ static const char how_to_connect[] =
     "PGDATABASE, PGUSER or PGSERVICE, and put the password in ~/.pgpass or PGPASSFILE. See man "
     "chapterd-pg.";
 
+static const char canceled[] =
+    "find out what cancels or ends the sessions of chapterd-pg, and exempt them. No data is "
+    "lost, and chapterd-pg run tries again.";
+
+/* Mark the rest of a function as a wait for the server, which activity.c reports if it lasts. */
+#define WAITING(pg)                                                                            \
+    CLEANUP(end_wait) struct pg *waiting __attribute__((unused)) = begin_wait(pg)
+
+static struct pg *begin_wait(struct pg *pg)
+{
+    pg->busy_since_ms = pg_now_ms();
+    return pg;
+}
+
+static void end_wait(struct pg **pg)
+{
+    (*pg)->busy_since_ms = 0;
+}
+
 /* Report only the primary message, because the details may quote a member's row. */
 static bool fail(struct pg *pg, const PGresult *result)
 {
@@ -16,11 +35,17 @@ static bool fail(struct pg *pg, const PGresult *result)
         const char *remedy;
     } known[] = {
         { "23505", FAILURE_DAMAGED, "chapterd-pg verify --repair" },
-        { "25006", FAILURE_OTHER, "connect to the primary server, not to a standby" },
+        { "25006", FAILURE_READ_ONLY,
+          "list the primary server in PGHOST, or turn off default_transaction_read_only" },
+        { "40P01", FAILURE_OTHER,
+          "see the server's log for the other session. No data is lost, and chapterd-pg run "
+          "tries again." },
         { "42501", FAILURE_SETUP,
           "run init as the database administrator (postgres), and all other commands as a "
           "member of the role chapterd_writer" },
         { "53100", FAILURE_OTHER, "free some space on the database's disk" },
+        { "55P03", FAILURE_LOCKED, "wait for the session that holds the lock, or end it" },
+        { "57014", FAILURE_OTHER, canceled },
     };
     const char *state = PQresultErrorField(result, PG_DIAG_SQLSTATE);
     const char *text = PQresultErrorField(result, PG_DIAG_MESSAGE_PRIMARY);
@@ -44,6 +69,8 @@ static bool is_good(struct pg *pg, const PGresult *result)
 /* Collect the results of one command that was sent.  Only the first failure is reported. */
 static bool take_results(struct pg *pg, bool ok)
 {
+    WAITING(pg);
+
     for (PGresult *result; (result = PQgetResult(pg->connection)) != NULL; PQclear(result))
         ok = ok && is_good(pg, result);
     return ok;
@@ -65,7 +92,8 @@ static bool find_name(struct pg *pg)
     PGresult *result = sql_query(
         pg,
         "SELECT current_database() || '@' || left(encode(sha256(int8send(system_identifier)),"
-        " 'hex'), 8), current_setting('server_encoding') FROM pg_control_system()",
+        " 'hex'), 8), current_setting('server_encoding'), pg_backend_pid()"
+        " FROM pg_control_system()",
         NULL);
 
     if (result == NULL)
@@ -74,31 +102,70 @@ static bool find_name(struct pg *pg)
         return pg_fail(pg, FAILURE_SETUP, "createdb --encoding UTF8 --template template0 NAME",
                        "the database's encoding is %s, but members' names need UTF8",
                        PQgetvalue(result, 0, 1));
+    pg->server_pid = (int)sql_number(result, 0, 2); /* a pooler makes up PQbackendPID() */
     (void)snprintf(pg->name, sizeof pg->name, "%s", PQgetvalue(result, 0, 0));
     (void)snprintf(pg->address, sizeof pg->address, "%s:%s", PQhost(pg->connection),
                    PQport(pg->connection));
     return true;
 }
 
+/* Connect to the first server in PGHOST that matches `target`.  Keep-alives notice a dead server
+ * while the connection is idle, and tcp_user_timeout does so while data is unacknowledged. */
+static bool connect_to(struct pg *pg, const char *target)
+{
+    static const char *const keys[] = { "client_encoding",
+                                        "fallback_application_name",
+                                        "keepalives_idle",
+                                        "keepalives_interval",
+                                        "tcp_user_timeout",
+                                        "target_session_attrs",
+                                        NULL };
+
+    sql_disconnect(pg);
+    pg->connection =
+        PQconnectdbParams(keys, WITH("UTF8", "chapterd-pg", "10", "5", "30000", target), 0);
+    return PQstatus(pg->connection) == CONNECTION_OK;
+}
+
 bool sql_connect(struct pg *pg)
 {
-    /* Keep-alives let both ends notice a dead connection within minutes. */
-    static const char *const keys[] = { "client_encoding", "fallback_application_name",
-                                        "keepalives_idle", "keepalives_interval", NULL };
-    static const char *const values[] = { "UTF8", "chapterd-pg", "30", "10", NULL };
     static const char settings[] =
+        "SET statement_timeout = 0; SET lock_timeout = 0;"
+        "SET idle_in_transaction_session_timeout = 0; SET idle_session_timeout = 0;"
+        /* The server must notice that this program is gone, and release its locks. */
         "SET tcp_keepalives_idle = 30; SET tcp_keepalives_interval = 10;"
+        "SET tcp_user_timeout = 60000;"
         "SET search_path = pg_catalog; SET client_min_messages = error; SET jit = off;"
         "SET default_transaction_isolation = 'read committed';"
         /* A crash must not undo a confirmed erasure. */
         "SELECT set_config('synchronous_commit', 'local', false)"
-        " WHERE current_setting('synchronous_commit') = 'off'";
+        " WHERE current_setting('synchronous_commit') = 'off';"
+        /* Not every server has these settings. */
+        "SELECT set_config('transaction_timeout', '0', false)"
+        " WHERE current_setting('transaction_timeout', true) IS NOT NULL;"
+        "SELECT set_config('citus.propagate_set_commands', 'local', false)"
+        " WHERE current_setting('citus.propagate_set_commands', true) IS NOT NULL;"
+        "SELECT set_config('client_connection_check_interval', '2s', false)"
+        " WHERE version() LIKE '%linux%'";
 
-    sql_disconnect(pg);
-    pg->connection = PQconnectdbParams(keys, values, 0);
-    if (PQstatus(pg->connection) != CONNECTION_OK)
+    /* After a failover, the first server in PGHOST may be a standby.  Use it only if no server
+     * accepts writes.  An empty target leaves the choice to libpq's settings. */
+    if (!connect_to(pg, "") ||
+        (sql_is_read_only(pg) && !connect_to(pg, "read-write") && !connect_to(pg, "")))
         return give_up(pg);
     return sql_script(pg, settings) && find_name(pg);
+}
+
+static bool is_on(const struct pg *pg, const char *setting)
+{
+    const char *value = PQparameterStatus(pg->connection, setting);
+
+    return value != NULL && strcmp(value, "on") == 0;
+}
+
+bool sql_is_read_only(const struct pg *pg)
+{
+    return is_on(pg, "in_hot_standby") || is_on(pg, "default_transaction_read_only");
 }
 
 void sql_disconnect(struct pg *pg)
@@ -109,6 +176,7 @@ void sql_disconnect(struct pg *pg)
 
 bool sql_script(struct pg *pg, const char *statements)
 {
+    WAITING(pg);
     CLEANUP(sql_clear) PGresult *result = PQexec(pg->connection, statements);
 
     return is_good(pg, result);
@@ -116,6 +184,7 @@ bool sql_script(struct pg *pg, const char *statements)
 
 PGresult *sql_query(struct pg *pg, const char *statement, const char *const *parameters)
 {
+    WAITING(pg);
     PGresult *result;
     int count = 0;
 
@@ -148,6 +217,7 @@ bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
 {
     static const int sizes[] = { 0, ID_SIZE };
     static const int binary[] = { 0, 1 };
+    WAITING(pg);
     PGconn *connection = pg->connection;
     bool ok;
 
@@ -167,6 +237,8 @@ bool sql_do_each(struct pg *pg, const char *statement, const char *chapter,
 
 static bool put(struct pg *pg, const void *data, size_t size)
 {
+    WAITING(pg);
+
     return PQputCopyData(pg->connection, data, (int)size) == 1 || give_up(pg);
 }
 
@@ -189,8 +261,10 @@ bool sql_copy_put(struct pg *pg, struct mp_writer *rows)
 
 bool sql_copy_end(struct pg *pg)
 {
-    return put(pg, "\377\377", 2) && (PQputCopyEnd(pg->connection, NULL) == 1 || give_up(pg)) &&
-           take_results(pg, true);
+    if (!put(pg, "\377\377", 2))
+        return false;
+    WAITING(pg);
+    return (PQputCopyEnd(pg->connection, NULL) == 1 || give_up(pg)) && take_results(pg, true);
 }
 
 bool sql_copy(struct pg *pg, const char *target, struct mp_writer *rows)
@@ -199,8 +273,22 @@ bool sql_copy(struct pg *pg, const char *target, struct mp_writer *rows)
            (sql_copy_begin(pg, target) && sql_copy_put(pg, rows) && sql_copy_end(pg));
 }
 
+bool sql_begin(struct pg *pg, const char *mode)
+{
+    char statement[SQL_SIZE];
+
+    /* Citus passes only SET LOCAL on to its workers, which have the same time limits. */
+    (void)snprintf(statement, sizeof statement,
+                   "BEGIN %s; SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = 0;"
+                   "SET LOCAL idle_in_transaction_session_timeout = 0",
+                   mode);
+    return sql_script(pg, statement);
+}
+
 bool sql_end(struct pg *pg, bool ok)
 {
+    WAITING(pg);
+
     if (ok)
         return sql_script(pg, "COMMIT");
     PQclear(PQexec(pg->connection, "ROLLBACK"));

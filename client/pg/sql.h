@@ -14,9 +14,11 @@
 #define WITH(...) ((const char *const[]){ __VA_ARGS__, NULL })
 
 /* Connect with the settings in libpq's environment and files.  Sets pg->name and
- * pg->address. */
+ * pg->address.  The session has no time limits, whatever is set for the role or database. */
 bool sql_connect(struct pg *pg);
 void sql_disconnect(struct pg *pg);
+/* Return whether the server is a standby, or was made read-only.  This is not a failure. */
+bool sql_is_read_only(const struct pg *pg);
 /* Run any number of statements without parameters. */
 bool sql_script(struct pg *pg, const char *statements);
 /* Run a query.  parameters is WITH(...) or NULL.  Free the result with sql_clear(). */
@@ -35,6 +37,8 @@ bool sql_copy(struct pg *pg, const char *target, struct mp_writer *rows);
 bool sql_copy_begin(struct pg *pg, const char *target);
 bool sql_copy_put(struct pg *pg, struct mp_writer *rows);
 bool sql_copy_end(struct pg *pg);
+/* Begin a transaction.  mode is empty or names an isolation level. */
+bool sql_begin(struct pg *pg, const char *mode);
 /* Commit if ok is true.  Otherwise roll back, without overwriting the error that pg_fail()
  * stored in pg.  Returns true if the transaction was committed. */
 bool sql_end(struct pg *pg, bool ok);

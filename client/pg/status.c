@@ -5,6 +5,7 @@
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
+#include "client/pg/activity.h"
 #include "client/pg/commands.h"
 #include "client/pg/heads.h"
 #include "client/pg/node.h"
@@ -77,7 +78,14 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
             print_line("The database has changes from %s that the node lacks, and is waiting "
                        "for the node to catch up.",
                        json_text(json_array_get(feeds, i), "chapter"));
-    if (!json_is_true(json_object_get(status, "running")))
+    if (pg->incomplete[0] != '\0')
+        print_line("The views do not answer, because the copy is incomplete. %s",
+                   pg->incomplete);
+    if (json_text(status, "waiting_for")[0] != '\0')
+        print_line("The update is waiting for %s.", json_text(status, "waiting_for"));
+    if (pg->problem[0] != '\0')
+        print_line("The last attempt to update the database failed: %s", pg->problem);
+    if (!json_is_true(json_object_get(status, "running")) && !sql_is_read_only(pg))
         print_line("The database is not being updated. Run systemctl start chapterd-pg, or "
                    "chapterd-pg run.");
     print_databases(json_object_get(status, "databases"), pg->name);
@@ -85,6 +93,32 @@ static enum exit_code print_status(const struct pg *pg, const json_t *status, si
         return EXIT_OK;
     return table_print_objects(&pg->options, columns, sizeof columns / sizeof columns[0],
                                feeds);
+}
+
+/* Find the active `run` and what holds it up, and then read the positions.  Give up soon on a
+ * table that is locked. */
+static bool read_database(struct pg *pg, struct heads *mine, int *out_leader,
+                          char out_waiting[PG_TEXT_SIZE])
+{
+    if (!sql_connect(pg) || !schema_leader(pg, out_leader) ||
+        !activity_describe(pg, *out_leader, out_waiting))
+        return false;
+    if (sql_is_read_only(pg))
+        (void)snprintf(out_waiting, PG_TEXT_SIZE,
+                       "a server that accepts writes. This one is a standby or read-only");
+    if (sql_script(pg, "SET lock_timeout = '2s'") && schema_check(pg) &&
+        heads_of_table(pg, "position", mine))
+        return true;
+    if (pg->failure != FAILURE_LOCKED || !activity_describe(pg, *out_leader, out_waiting))
+        return false;
+    return pg_fail(pg, FAILURE_LOCKED, "wait for the session that holds the lock, or end it",
+                   "the tables in %s are locked%s%s", pg->name,
+                   out_waiting[0] != '\0' ? ". The update is waiting for " : "", out_waiting);
+}
+
+static const char *or_null(const char *text)
+{
+    return text[0] != '\0' ? text : NULL;
 }
 
 enum exit_code pg_status(struct pg *pg)
@@ -95,14 +129,14 @@ enum exit_code pg_status(struct pg *pg)
     json_auto_t *status = NULL;
     json_t *databases = json_object_get(known, "databases");
     const bool as_json = pg->options.form == OUTPUT_JSON;
-    bool running = false;
+    char waiting[PG_TEXT_SIZE] = "";
+    int leader = 0;
     uint64_t behind;
     json_t *feeds;
 
     if (known == NULL || !heads_of_node(pg, 0, &node))
         return pg_report(pg);
-    if (!sql_connect(pg) || !schema_check(pg) || !heads_of_table(pg, "position", &mine) ||
-        !schema_is_led(pg, &running) || !heads_of_node(pg, 0, &node)) {
+    if (!read_database(pg, &mine, &leader, waiting) || !heads_of_node(pg, 0, &node)) {
         /* List the databases anyway.  An operator needs the name to unregister a lost one. */
         if (as_json)
             print_json(stdout, known);
@@ -111,9 +145,11 @@ enum exit_code pg_status(struct pg *pg)
         return pg_report(pg);
     }
     feeds = list_feeds(&mine, &node, as_json || pg->options.verbose, &behind);
-    status = json_pack("{s:s, s:s, s:s, s:b, s:I, s:o, s:O}", "database", pg->name, "address",
-                       pg->address, "node", pg->node, "running", running, "behind_changes",
-                       (json_int_t)behind, "feeds", feeds, "databases", databases);
+    status = json_pack("{s:s, s:s, s:s, s:b, s:I, s:o, s:O, s:s?, s:s?, s:s?}", "database",
+                       pg->name, "address", pg->address, "node", pg->node, "running",
+                       leader != 0, "behind_changes", (json_int_t)behind, "feeds", feeds,
+                       "databases", databases, "incomplete", or_null(pg->incomplete),
+                       "waiting_for", or_null(waiting), "problem", or_null(pg->problem));
     if (status == NULL) {
         (void)pg_no_memory(pg);
         return pg_report(pg);

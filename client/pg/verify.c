@@ -74,16 +74,16 @@ static bool take_snapshot(struct pg *pg, struct proof *proof)
 
     for (;; pg_pause_ms(50)) {
         const char *chapter = "";
-        bool led = false;
+        int leader = 0;
 
-        if (!sql_script(pg, "BEGIN ISOLATION LEVEL REPEATABLE READ") ||
+        if (!sql_begin(pg, "ISOLATION LEVEL REPEATABLE READ") ||
             !heads_of_table(pg, "position", &proof->mine) ||
-            !heads_of_node(pg, 0, &proof->after) || !schema_is_led(pg, &led))
+            !heads_of_node(pg, 0, &proof->after) || !schema_leader(pg, &leader))
             return false;
         do
             chapter = heads_next(&proof->mine, &proof->before, chapter);
         while (chapter != NULL && is_current(proof, chapter));
-        if (chapter == NULL || !led || pg_now_ms() > deadline_ms)
+        if (chapter == NULL || leader == 0 || pg_now_ms() > deadline_ms)
             return true;
         (void)sql_end(pg, false);
     }
@@ -240,7 +240,7 @@ static bool repair_all(struct pg *pg, struct proof *proof)
     json_object_foreach(proof->chapters, chapter, equal)
     {
         if (json_is_false(equal) &&
-            !feed_follow(pg, chapter, heads_find(&proof->after, chapter), true))
+            !feed_follow(pg, chapter, heads_find(&proof->after, chapter), FEED_RELOAD))
             return false;
     }
     return heads_of_table(pg, "position", &proof->mine) && feed_confirm(pg, &proof->mine);

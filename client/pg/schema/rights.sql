@@ -13,10 +13,13 @@ BEGIN
     FOR name IN SELECT unnest(tables) FROM chapterd.about LOOP
         EXECUTE format('GRANT INSERT, DELETE ON chapterd.%I TO chapterd_writer', name);
     END LOOP;
+    FOR name IN SELECT attname FROM pg_attribute WHERE attrelid = 'chapterd.about'::regclass
+                AND attnum > 0 AND NOT attisdropped AND attname NOT IN ('version', 'tables') LOOP
+        EXECUTE format('GRANT UPDATE (%I) ON chapterd.about TO chapterd_writer', name);
+    END LOOP;
     -- verify rebuilds the rows in temporary tables to compare them.
     EXECUTE format('GRANT TEMPORARY ON DATABASE %I TO chapterd_writer', current_database());
 END
 $$;
 GRANT USAGE ON SCHEMA chapterd TO chapterd_reader, chapterd_writer;
 GRANT SELECT ON ALL TABLES IN SCHEMA chapterd TO chapterd_reader, chapterd_writer;
-GRANT UPDATE (node, federation, heard, signed_off) ON chapterd.about TO chapterd_writer;

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* complete.c - Find the feeds that the node lacks, and store why the views must not answer. */
+#include "client/pg/complete.h"
+
+#include "client/output/json.h"
+#include "client/pg/node.h"
+#include "client/pg/schema.h"
+#include "client/pg/sql.h"
+#include "proto/words.h"
+
+static bool is(const json_t *object, const char *key, const char *text)
+{
+    return strcmp(json_text(object, key), text) == 0;
+}
+
+/* Return whether the node lacks a part of the feed that it can still get. */
+static bool is_lacking(const json_t *node, const json_t *feed)
+{
+    const bool own = is(feed, "chapter", json_text(node, "chapter"));
+    const json_int_t seq = json_count(feed, "seq");
+
+    if (is(feed, "state", "revoked") || is(feed, "state", "forked"))
+        return false;
+    if (is(feed, "state", "behind"))
+        return true;
+    /* A chapter may never have published anything, but only a peer can confirm that. */
+    if (seq == 0)
+        return !own && (!is(node, "state", "ok") || is(feed, "chapter", "hq"));
+    /* The e-mail addresses are in tier hq, which is fetched separately. */
+    return (own || is(node, "role", "hq")) && json_count(feed, "hq_seq") < seq;
+}
+
+bool complete_ask_node(struct pg *pg, char out_reason[PG_TEXT_SIZE])
+{
+    json_auto_t *status = node_ask_json(pg, "status", json_object());
+    const json_t *node = json_object_get(status, "node");
+    const json_t *feeds = json_object_get(status, "feeds");
+    const char *first = NULL;
+    size_t count = 0;
+
+    if (status == NULL)
+        return false;
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        if (is_lacking(node, json_array_get(feeds, i)) && count++ == 0)
+            first = json_text(json_array_get(feeds, i), "chapter");
+    out_reason[0] = '\0';
+    if (is(node, "state", "recovering"))
+        (void)snprintf(out_reason, PG_TEXT_SIZE, "The node is still recovering its own data.");
+    else if (count == 1)
+        (void)snprintf(out_reason, PG_TEXT_SIZE, "The node lacks data from %s.", first);
+    else if (count > 1)
+        (void)snprintf(out_reason, PG_TEXT_SIZE,
+                       "The node lacks data from %s and %zu other %s.", first, count - 1,
+                       words_plural(count - 1, "chapter", "chapters"));
+    return true;
+}
+
+bool complete_set(struct pg *pg, const char *reason)
+{
+    return pg->schema < SCHEMA_WITH_STATE ||
+           sql_do(pg, "UPDATE chapterd.about SET incomplete = nullif($1, '')", WITH(reason));
+}

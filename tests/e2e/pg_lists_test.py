@@ -1,0 +1,193 @@
+# SPDX-License-Identifier: MPL-2.0
+"""chapterd-pg never passes off a partial mailing list as whole, and keeps no samples of people.
+
+The Mailman case uses a stand-in, unless CHAPTERD_MAILMAN names a directory with a `mailman` command
+whose installation has the empty list members@lists.example.org."""
+
+import os
+import shutil
+import subprocess
+
+import postgres
+from federation import MENDED, Federation, check, main, wait_until
+from pg_test import SCHEMA, same, says, settle
+from skips import finish
+
+LIST = "members@lists.example.org"
+SYNC = os.path.join(SCHEMA, "..", "sync-mailman")
+STAND_IN = """#!/bin/sh
+cd "$(dirname "$0")" && touch list && export LC_ALL=C
+case $1 in
+members) grep . list || echo "members.lists.example.org has no members" ;;
+addmembers) sort -u -o list list - ;;
+delmembers) grep -vxFf - list >rest; mv rest list ;;
+*) exit 2 ;;
+esac
+"""
+
+
+def refuses(db, reason):
+    """Every view but `proof` fails, however it is queried."""
+    views = db.column("SELECT viewname FROM pg_views WHERE schemaname = 'chapterd'"
+                      " AND viewname <> 'proof'")
+    queries = ["TABLE " + view for view in views]
+    queries += ["SELECT count(*) FROM mailman", "SELECT FROM recipients WHERE chapter = 'none'"]
+    run = db.psql("\\set ON_ERROR_STOP 0\n" + ";\n".join(queries), "sympa")
+    same((run.stdout, run.stderr.count(reason)), ("", 11))
+
+
+def addresses(db):
+    return [address.split("@")[0] for address in db.column("TABLE mailman ORDER BY 1")]
+
+
+def add(node, *names):
+    return [node.add(name=name, email=name + "@example.org")["id"] for name in names]
+
+
+def test_views_wait_for_the_whole_copy():
+    with Federation() as f, postgres.Server() as server:
+        fr, lu = f.join("fr"), f.join("lu")
+        add(f.hq, "ann")
+        settle(f)
+        backup = os.path.join(f.dir, "hq.backup")
+        f.hq.ctl("backup", backup)
+        add(fr, "bob")
+        settle(f)
+        db = server.database("view", f.hq)
+        refuses(db, "first load has not finished")
+        db.psql("ALTER TABLE member ADD CONSTRAINT in_the_way CHECK (chapter <> 'fr')")
+        db.start()
+        wait_until(lambda: "in_the_way" in (db.json("status")["problem"] or ""), MENDED, "a problem")
+        same(db.column("SELECT name FROM member"), ["ann"])
+        refuses(db, "first load has not finished")
+        says(db.pg("status"), "The views do not answer")
+        db.psql("ALTER TABLE member DROP CONSTRAINT in_the_way")
+        same(addresses(db.in_step()), ["ann", "bob"])
+        wait_until(lambda: db.json("status")["problem"] is None, MENDED, "the problem is cleared")
+        db.psql("CREATE USER narrow; CREATE VIEW public.mine AS TABLE mailman;"
+                "GRANT SELECT ON public.mine TO narrow")
+        same(db.psql("SELECT count(*) FROM public.mine", "narrow").stdout, "2\n")
+        db.psql("ALTER TABLE member DROP CONSTRAINT member_pkey")
+        refuses(db, "A restore has not finished")
+        db.psql("ALTER TABLE member ADD PRIMARY KEY (chapter, id)")
+        db.stop()
+        db.pg("leave")
+        refuses(db, "emptied with chapterd-pg leave")
+        db.init()
+        refuses(db, "first load has not finished")
+        # A restored HQ gets fr's members from lu, but their addresses only from fr.
+        fr.stop()
+        f.hq.stop()
+        shutil.rmtree(f.hq.dir)
+        f.daemon("restore", backup, "--dir", f.hq.dir)
+        f.hq.start()
+        wait_until(lambda: f.hq.feeds()["fr"] == lu.feeds()["fr"], MENDED, "HQ has fr's members")
+        db.start().in_step()
+        refuses(db, "The node is still recovering")
+        f.hq.stop()
+        f.daemon("recover", "--dir", f.hq.dir, stdin=f.recovery_key)
+        f.hq.start()
+        db.logs("The node lacks data from fr.")
+        wait_until(lambda: "from fr." in db.json("status")["incomplete"], MENDED, "status says so")
+        refuses(db, "The node lacks data from fr.")
+        fr.start()
+        wait_until(lambda: db.json("status")["incomplete"] is None, 60, "the copy is complete")
+        same(addresses(db), ["ann", "bob"])
+
+
+def test_a_node_in_its_first_sync():
+    with Federation() as f, postgres.Server() as server:
+        fr = f.join("fr", start=False)
+        f.hq.stop()
+        db = server.database("view", fr.start()).start()
+        db.logs("do not answer yet")
+        refuses(db, "is incomplete. The node ")
+        f.hq.start()
+        wait_until(lambda: db.json("status")["incomplete"] is None, 60, "the copy is complete")
+
+
+def samples(db):
+    """Search the statistics for a name, which `record` holds in hexadecimal digits."""
+    return db.psql("SELECT count(*) FROM pg_stats s WHERE schemaname = 'chapterd' AND s::text ~"
+                   " ('canary|' || encode('canary', 'hex'))").stdout.strip()
+
+
+def of_version(version, server, like):
+    db = server.database("old%d" % version, like.node, init=False)
+    for script in [*range(1, version + 1), "rights"]:
+        server.tool("psql", "-X1", "-vON_ERROR_STOP=1", "-f", f"{SCHEMA}/{script}.sql", db.name)
+    db.copy_rows(like, "record", "position", "heard", "member", "chapter")
+    db.psql("UPDATE about SET node = 'hq', federation = '%s'; ANALYZE;"
+            "CREATE VIEW public.mine AS SELECT email, packed FROM recipients JOIN record USING (id)"
+            % like.node.status()["node"]["federation"])
+    check(samples(db) != "0", "the older schema has samples")
+    return db
+
+
+def test_migration_and_samples():
+    with Federation() as f, postgres.Server() as server:
+        add(f.join("fr"), "canary1", "canary2", "canary3")
+        settle(f)
+        db = server.database("view", f.hq).start().in_step()
+        db.psql("ANALYZE")
+        same(samples(db), "0")
+        whole, partial = of_version(3, server, db), of_version(2, server, db)
+        says(whole.pg("verify"), "incomplete mailing list")
+        same(whole.init()["former_version"], 3)
+        same((addresses(whole), samples(whole)), (addresses(db), "0"))
+        whole.pg("verify")
+        partial.psql("DELETE FROM record; DELETE FROM member; DELETE FROM position"
+                     " WHERE chapter = 'fr'")
+        same(partial.init()["former_version"], 2)
+        same(samples(partial), "0")
+        refuses(partial, "first load has not finished")
+
+
+def test_mailman():
+    def mailman(*args, line=""):
+        return subprocess.run(["mailman", *args], input=line, env=env, check=True, text=True,
+                              stdout=subprocess.PIPE).stdout
+
+    def sync(*args, wanted, error=None):
+        run = subprocess.run([SYNC, LIST, state, *args], env=env, capture_output=True, text=True)
+        same((run.returncode, run.stderr if error is None else error in run.stderr),
+             (0, "") if error is None else (1, True))
+        lines = mailman("members", "--email-only", LIST).splitlines()
+        same(sorted(line.split("@")[0] for line in lines if "@" in line), wanted.split())
+
+    with Federation() as f, postgres.Server() as server:
+        with open(os.open(f.dir + "/mailman", os.O_WRONLY | os.O_CREAT, 0o700), "w") as file:
+            file.write(STAND_IN)
+        path = [os.environ.get("CHAPTERD_MAILMAN", f.dir), postgres.TOOLS, os.environ["PATH"]]
+        env = dict(server.env, PGDATABASE="view", PGUSER="sympa", PATH=":".join(path))
+        state = f.dir + "/state"
+        _, _, cat = add(f.hq, "ann", "bob", "cat")
+        db = server.database("view", f.hq).start().in_step()
+        sync(wanted="", error="--start")
+        sync("--start", "all", wanted="ann bob cat")
+        sync("--start", "all", wanted="ann bob cat", error="only for the first run")
+        mailman("delmembers", "-G", "-f", "-", "-l", LIST, line="bob@example.org")
+        f.hq.ctl("members", "edit", cat, "status=lapsed")
+        db.in_step()
+        sync(wanted="ann")
+        f.hq.ctl("members", "edit", cat, "status=active")
+        db.in_step()
+        sync(wanted="ann cat")
+        os.remove(state)
+        sync("--start", "present", wanted="ann cat")
+        add(f.hq, "dan")
+        db.in_step().stop()
+        sync(wanted="ann cat dan")
+        sync("--query", "SELECT 1 / 0", wanted="ann cat dan", error="psql failed")
+        sync("--query", "TABLE chapterd.mailman LIMIT 0", wanted="ann cat dan", error="one row")
+        db.psql("UPDATE about SET heard = now() - interval '1 hour'")
+        sync(wanted="ann cat dan", error="out of date")
+        os.truncate(state, len(LIST) + 1)
+        sync(wanted="ann cat dan", error="not a complete state file")
+
+
+if __name__ == "__main__":
+    if not postgres.available():
+        finish()
+    main(test_views_wait_for_the_whole_copy, test_a_node_in_its_first_sync,
+         test_migration_and_samples, test_mailman)

@@ -1,0 +1,109 @@
+# SPDX-License-Identifier: MPL-2.0
+"""chapterd-pg outlasts time limits, locks and failovers, and says what it is waiting for."""
+
+import contextlib
+import os
+import signal
+import subprocess
+
+import postgres
+from federation import MENDED, Federation, check, main, wait_until
+from pg_test import same, says
+from skips import finish
+
+LEADER = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"
+
+
+@contextlib.contextmanager
+def session(db):
+    """Open a transaction, and yield a function that runs a statement in it."""
+    def send(statement):
+        print(statement + ";\n\\echo done", file=psql.stdin, flush=True)
+        same(psql.stdout.readline(), "done\n")
+
+    with subprocess.Popen([os.path.join(postgres.TOOLS, "psql"), "-Xq", "-vON_ERROR_STOP=1", db.name],
+                          env=db.server.env, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                          text=True) as psql:
+        send("BEGIN")
+        yield send
+
+
+def leader(db):
+    return wait_until(lambda: db.column(LEADER), MENDED, "a leader")[0]
+
+
+def is_blocked(db):
+    wait_until(lambda: db.column("SELECT pid FROM pg_locks WHERE NOT granted"), MENDED, "it waits")
+
+
+def test_limits_and_locks():
+    with Federation() as f, postgres.Server() as server:
+        db = server.database("view", f.hq)
+        db.psql("ALTER USER chapterd SET statement_timeout = '1s';"
+                "ALTER USER chapterd SET lock_timeout = '1s';"
+                "ALTER USER chapterd SET idle_session_timeout = '1s';"
+                "ALTER USER chapterd SET deadlock_timeout = '5s';"
+                "ALTER USER chapterd SET idle_in_transaction_session_timeout = '1s'")
+        pid = leader(db.start().in_step())
+        idle = f"SELECT state_change < now() - interval '1.5 s' FROM pg_stat_activity WHERE pid = {pid}"
+        wait_until(lambda: db.psql(idle).stdout == "t\n", MENDED, "the session stays idle", 0.1)
+        with session(db) as send:
+            send("UPDATE chapterd.position SET written = written")
+            f.hq.add(name="Ann")
+            db.logs("waiting for a lock held by server process")
+            says(db.pg("status"), "(user postgres, program psql)")
+            db.process.send_signal(signal.SIGSTOP)  # its transaction stays open and idle
+        wait_until(lambda: db.psql(idle + " AND state = 'idle in transaction'").stdout == "t\n",
+                   MENDED, "the transaction stays idle", 0.1)
+        db.process.send_signal(signal.SIGCONT)
+        same(leader(db.in_step()), pid)
+        check("timeout" not in db.log(), db.log())
+        with session(db) as send:
+            send("LOCK chapterd.about")
+            is_blocked(db)
+            says(db.pg("status", code=1), "are locked. The update is waiting for a lock held by")
+        with session(db) as send:
+            send("LOCK chapterd.member")
+            f.hq.add(name="Bob")
+            for function, text in (("cancel", "canceling statement"), ("terminate", "terminating")):
+                is_blocked(db)
+                db.psql("SELECT pg_%s_backend(%d)" % (function, leader(db)))
+                db.logs(text)
+            is_blocked(db)
+            says(db.pg("status"), "The last attempt to update the database failed")
+            send("SET deadlock_timeout = '1h'; UPDATE chapterd.about SET heard = heard")
+            db.logs("deadlock detected")
+        same(db.proves()["differences"], [])
+        same(db.column("SELECT name FROM member ORDER BY 1"), ["Ann", "Bob"])
+
+
+def make_standby(server):
+    open(os.path.join(server.data, "standby.signal"), "w").close()
+    server.start()
+
+
+def test_failover():
+    with Federation() as f, postgres.Server() as first, postgres.Server() as second:
+        db = first.database("view", f.hq)
+        second.kill()
+        second.data += "-standby"
+        first.kill()
+        first.tool("/bin/cp", "-a", first.data, second.data)
+        make_standby(second)
+        first.start()
+        db.env["PGHOST"] = first.dir + "," + second.dir
+        db.start().in_step()
+        first.kill()
+        make_standby(first)
+        f.hq.add(name="Ann")
+        db.logs("read-only transaction")
+        says(db.pg("status"), "waiting for a server that accepts writes")
+        second.tool("psql", "-Xc", "SELECT pg_promote()")
+        db.in_step()
+        same(second.tool("psql", "-XAtc", "SELECT name FROM chapterd.member", "view").stdout, "Ann\n")
+
+
+if __name__ == "__main__":
+    if not postgres.available():
+        finish()
+    main(test_limits_and_locks, test_failover)
