@@ -43,6 +43,7 @@ enum exit_code pg_report(const struct pg *pg)
     json_auto_t *object = json_pack("{s:s, s:s}", "error", pg->error, "remedy", pg->remedy);
 
     (void)fflush(stdout);
+    flockfile(stderr);
     if (pg->options.form == OUTPUT_JSON && object != NULL) {
         print_json(stderr, object);
     } else {
@@ -50,6 +51,7 @@ enum exit_code pg_report(const struct pg *pg)
         if (pg->remedy[0] != '\0')
             print_wrapped_error("  try: ", pg->remedy);
     }
+    funlockfile(stderr);
     return pg->failure == FAILURE_NODE_AWAY ? EXIT_UNREACHABLE : EXIT_FAILED;
 }
 
@@ -62,11 +64,13 @@ void pg_log(const struct pg *pg, const char *format, ...)
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
+    flockfile(stderr); /* activity.c logs from its own thread */
     if (pg->options.form == OUTPUT_JSON &&
         (object = json_pack("{s:s}", "notice", text)) != NULL)
         print_json(stderr, object);
     else
         print_wrapped_error("", text);
+    funlockfile(stderr);
 }
 
 int64_t pg_now_ms(void)

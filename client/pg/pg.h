@@ -33,6 +33,7 @@ struct pg {
     char node[CODE_SIZE]; /* node and federation are set by heads_of_node() */
     char federation[2 * HASH_SIZE + 1];
     PGconn *connection;
+    bool has_citus;
     _Atomic int server_pid; /* this and the next field are also read by activity.c's thread */
     _Atomic int64_t busy_since_ms; /* when the current statement began; 0 if there is none */
     /* The schema's version and two columns of the table `about`, as schema.c read them last. */

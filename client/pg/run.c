@@ -92,9 +92,8 @@ static bool write_heard(struct pg *pg, const struct run *run)
                 place_write(&rows, (enum tier)tier, &feed->tier[tier], 0);
     }
     return sql_copy(pg, "chapterd.heard (" PLACE_COLUMNS ")", &rows) &&
-           sql_script(
-               pg,
-               "UPDATE chapterd.about SET heard = now(); SET LOCAL synchronous_commit = off");
+           sql_script(pg, "UPDATE chapterd.about SET heard = now()") &&
+           sql_script(pg, "SET LOCAL synchronous_commit = off");
 }
 
 /* Record the node's heads before the work starts, so that SQL queries can see the backlog. */

@@ -92,7 +92,8 @@ static bool find_name(struct pg *pg)
     PGresult *result = sql_query(
         pg,
         "SELECT current_database() || '@' || left(encode(sha256(int8send(system_identifier)),"
-        " 'hex'), 8), current_setting('server_encoding'), pg_backend_pid()"
+        " 'hex'), 8), current_setting('server_encoding'), pg_backend_pid(),"
+        " EXISTS (SELECT FROM pg_extension WHERE extname = 'citus')"
         " FROM pg_control_system()",
         NULL);
 
@@ -103,6 +104,7 @@ static bool find_name(struct pg *pg)
                        "the database's encoding is %s, but members' names need UTF8",
                        PQgetvalue(result, 0, 1));
     pg->server_pid = (int)sql_number(result, 0, 2); /* a pooler makes up PQbackendPID() */
+    pg->has_citus = sql_number(result, 0, 3) != 0;
     (void)snprintf(pg->name, sizeof pg->name, "%s", PQgetvalue(result, 0, 0));
     (void)snprintf(pg->address, sizeof pg->address, "%s:%s", PQhost(pg->connection),
                    PQport(pg->connection));
@@ -273,16 +275,22 @@ bool sql_copy(struct pg *pg, const char *target, struct mp_writer *rows)
            (sql_copy_begin(pg, target) && sql_copy_put(pg, rows) && sql_copy_end(pg));
 }
 
+/* Citus's workers have the role's time limits too, and only SET LOCAL reaches them. */
+static bool lift_workers_limits(struct pg *pg)
+{
+    return sql_script(pg, "SET LOCAL statement_timeout = 0") &&
+           sql_script(pg, "SET LOCAL lock_timeout = 0") &&
+           sql_script(pg, "SET LOCAL idle_in_transaction_session_timeout = 0") &&
+           (PQserverVersion(pg->connection) < 170000 ||
+            sql_script(pg, "SET LOCAL transaction_timeout = 0"));
+}
+
 bool sql_begin(struct pg *pg, const char *mode)
 {
     char statement[SQL_SIZE];
 
-    /* Citus passes only SET LOCAL on to its workers, which have the same time limits. */
-    (void)snprintf(statement, sizeof statement,
-                   "BEGIN %s; SET LOCAL statement_timeout = 0; SET LOCAL lock_timeout = 0;"
-                   "SET LOCAL idle_in_transaction_session_timeout = 0",
-                   mode);
-    return sql_script(pg, statement);
+    (void)snprintf(statement, sizeof statement, "BEGIN %s", mode);
+    return sql_script(pg, statement) && (!pg->has_citus || lift_workers_limits(pg));
 }
 
 bool sql_end(struct pg *pg, bool ok)

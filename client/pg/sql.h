@@ -19,7 +19,8 @@ bool sql_connect(struct pg *pg);
 void sql_disconnect(struct pg *pg);
 /* Return whether the server is a standby, or was made read-only.  This is not a failure. */
 bool sql_is_read_only(const struct pg *pg);
-/* Run any number of statements without parameters. */
+/* Run any number of statements without parameters.  SET LOCAL must stand alone, because Citus
+ * sends the whole text to its workers. */
 bool sql_script(struct pg *pg, const char *statements);
 /* Run a query.  parameters is WITH(...) or NULL.  Free the result with sql_clear(). */
 PGresult *sql_query(struct pg *pg, const char *statement, const char *const *parameters);

@@ -48,6 +48,32 @@ $$;
 COMMENT ON FUNCTION chapterd.require_complete IS 'Return true, or fail if the copy is incomplete';
 GRANT EXECUTE ON FUNCTION chapterd.require_complete TO PUBLIC;
 
+-- These two views keep their results, in a form that Citus can plan.
+CREATE OR REPLACE VIEW chapterd.closed_tallies AS
+WITH closed AS MATERIALIZED (SELECT date, marks FROM chapterd.result)
+SELECT date, counted AS chapter, individuals + organizations + affiliates AS memberships,
+       individuals, organizations, affiliates, countries,
+       CASE WHEN chapter = counted THEN 'chapter' ELSE 'hq' END AS counted_by
+FROM chapterd.tally
+WHERE EXISTS (SELECT FROM closed
+              WHERE closed.date = tally.date AND closed.marks ->> tally.counted = tally.mark);
+
+CREATE OR REPLACE VIEW chapterd.counts AS
+WITH totals AS MATERIALIZED (
+    SELECT count(*) AS memberships,
+           count(*) FILTER (WHERE kind = 'individual') AS individuals,
+           count(*) FILTER (WHERE kind = 'organization') AS organizations,
+           count(*) FILTER (WHERE kind = 'affiliate') AS affiliates,
+           count(DISTINCT shared_country) FILTER (WHERE kind = 'individual') AS countries,
+           count(*) FILTER (WHERE roster.state = 'revoked') AS revoked
+    FROM chapterd.member LEFT JOIN chapterd.chapter roster USING (chapter)
+    WHERE status = 'active' AND kind IS NOT NULL),
+people AS MATERIALIZED (SELECT count(*) FROM chapterd.persons)
+SELECT memberships, individuals, organizations, affiliates, countries,
+       CASE WHEN (SELECT node FROM chapterd.about) = 'hq' THEN (TABLE people) END AS persons,
+       revoked
+FROM totals;
+
 -- Add the check to each view.  The views sympa and mailman get it from recipients.  The subquery
 -- runs once, even if there are no rows.  It reads a catalog so that Citus runs it on the
 -- coordinator, which has the table about.
