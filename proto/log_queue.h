@@ -3,8 +3,8 @@
  *
  * Standard error may be a pipe, a socket or a terminal that takes no more bytes. O_NONBLOCK is
  * no way out, because other processes share that flag. So a thread does the writing, and lines
- * that do not fit into its queue are dropped and counted. The daemon (turn/log.c) and the client's
- * servers (output/log_stream.h) log through this module. */
+ * that do not fit into its queue are dropped and counted. The daemon (turn/log.c) and the
+ * client's servers (output/log_stream.h) log through this module. */
 #ifndef CHAPTERD_LOG_QUEUE_H
 #define CHAPTERD_LOG_QUEUE_H
 

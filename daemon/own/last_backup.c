@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* last_backup.c - Store the record of the newest backup in the meta table:
  *
- *   "last_backup" -> [time in seconds, public signing key, edits, whether there were chapters] */
+ *   "last_backup" -> [time in seconds, public signing key, edits, has chapters] */
 #include "daemon/own/last_backup.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/full.h"

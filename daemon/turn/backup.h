@@ -42,9 +42,9 @@ struct backup_job {
     atomic_bool done;
 };
 
-/* Start a backup and take ownership of the job, which must be on the heap with `path`, `facts` and
- * `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller must retry
- * in the next turn. In both cases the job is freed. */
+/* Start a backup and take ownership of the job, which must be on the heap with `path`,
+ * `facts` and `asker` set. Return NO_MEMORY if no thread can be created, or AGAIN if the caller
+ * must retry in the next turn. In both cases the job is freed. */
 enum status backup_begin(struct node *node, struct backup_job *job) MUST_CHECK;
 /* Check whether a backup is running, and so has a snapshot of the store open. */
 bool backup_runs(const struct node *node);
