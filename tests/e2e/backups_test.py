@@ -101,6 +101,8 @@ def test_a_restore_and_a_wrong_clock():
         backup(hq, "empty")
         fr = f.join("fr", listen=False)
         check(fr.add(name="Ann")["ok"], "a member")
+        check("No chapter had joined yet" in " ".join(hq.ctl("doctor", check=False)[1].split()),
+              "doctor tells at once what the backup lacks")
         backup(fr, "first")
         pass_to(f, "2031-06-12 12:00")
         check(days(hq) == (10, "chapters"), last(hq))

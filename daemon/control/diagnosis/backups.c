@@ -26,22 +26,20 @@
 
 enum reason { NOT_DUE, DUE_NONE, DUE_KEYS, DUE_UNDATED, DUE_CHAPTERS, DUE_OLD, DUE_ROLL };
 
-static const struct {
-    const char *word;
-    const char *text;
-} reasons[] = {
-    [NOT_DUE] = { "", "" },
-    [DUE_NONE] = { "none", "" },
-    [DUE_KEYS] = { "keys", " It holds a signing key that has been replaced since." },
-    [DUE_UNDATED] = { "undated", "" },
-    [DUE_CHAPTERS] = { "chapters", " No chapter had joined yet, so it cannot restore any." },
-    [DUE_OLD] = { "old", "" },
-    [DUE_ROLL] = { "roll", " The newest voter roll has no backup." },
+static const char *const reason_words[] = {
+    [NOT_DUE] = "",
+    [DUE_NONE] = "none",
+    [DUE_KEYS] = "keys",
+    [DUE_UNDATED] = "undated",
+    [DUE_CHAPTERS] = "chapters",
+    [DUE_OLD] = "old",
+    [DUE_ROLL] = "roll",
 };
 
 struct verdict {
     bool exists;
-    bool dated; /* the age is known */
+    bool dated;          /* the age is known */
+    bool lacks_chapters; /* a restored HQ would refuse every chapter */
     uint64_t time_s, age_s;
     enum reason reason;
 };
@@ -100,19 +98,29 @@ static struct verdict judge(struct node *node)
     verdict.dated =
         verdict.exists && facts.time_s >= TODAY_FIRST_S && facts.time_s <= now_s + AHEAD_S;
     verdict.age_s = now_s > facts.time_s ? now_s - facts.time_s : 0;
+    verdict.lacks_chapters = verdict.exists && holds_federation(node) && !facts.has_chapters;
     if (!verdict.exists)
         verdict.reason = needs_first_backup(node, txn, edits, now_s) ? DUE_NONE : NOT_DUE;
     else if (memcmp(facts.sign_key, node->self->identity.sign.public_key, KEY_SIZE) != 0)
         verdict.reason = DUE_KEYS;
     else if (!verdict.dated)
         verdict.reason = DUE_UNDATED;
-    else if (holds_federation(node) && !facts.has_chapters && verdict.age_s > GRACE_S)
+    else if (verdict.lacks_chapters && verdict.age_s > GRACE_S)
         verdict.reason = DUE_CHAPTERS;
     else if (verdict.age_s > OLD_S && (holds_federation(node) || edits != facts.edits))
         verdict.reason = DUE_OLD;
     if (verdict.reason == NOT_DUE && roll_unsaved)
         verdict.reason = DUE_ROLL;
     return verdict;
+}
+
+static const char *flaw_of(const struct verdict *verdict)
+{
+    if (verdict->reason == DUE_KEYS)
+        return " It holds a signing key that has been replaced since.";
+    if (verdict->lacks_chapters)
+        return " No chapter had joined yet, so it cannot restore the list of chapters.";
+    return verdict->reason == DUE_ROLL ? " The newest voter roll has no backup." : "";
 }
 
 static const char *risk_of(const struct node *node, const struct verdict *verdict)
@@ -140,7 +148,7 @@ static void describe(const struct node *node, const struct verdict *verdict,
         (void)snprintf(last, sizeof last,
                        "the age of the last backup is unknown, because the date was wrong when "
                        "it was made or is wrong today");
-    (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "%s.%s%s", last, reasons[verdict->reason].text,
+    (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "%s.%s%s", last, flaw_of(verdict),
                    risk_of(node, verdict));
 }
 
@@ -163,7 +171,7 @@ void backups_write(struct node *node, struct mp_writer *writer)
     else
         mp_write_nil(writer);
     mp_write_key_bool(writer, "due", verdict.reason != NOT_DUE);
-    value_write_key_text(writer, "reason", slice_of_text(reasons[verdict.reason].word));
+    value_write_key_text(writer, "reason", slice_of_text(reason_words[verdict.reason]));
     value_write_key_time(writer, "time", verdict.time_s);
     mp_map_end(writer, map);
 }
