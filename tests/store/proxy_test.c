@@ -158,7 +158,7 @@ static void test_credentials(void **state)
         { BYTES("\xef\xbb\xbf"
                 "ana:p w:d\r\n"),
           NULL },
-        { BYTES("\nana:p w:d\r\r\n\n"), NULL },
+        { BYTES("\nana:p w:d\r\r\n \t\n"), NULL },
         { BYTES("\r\n"), "empty" },
         { BYTES("\xff\xfe"
                 "a\0:\0b\0"),

@@ -62,37 +62,40 @@ const char *proxy_credentials_check(const struct proxy_credentials *credentials)
     return wrong != NULL ? wrong : check_part(credentials->password);
 }
 
-static bool is_line_end(uint8_t byte)
+/* Find the lines that are not blank. Return their number, and the last of them. */
+static size_t find_lines(struct slice file, struct slice *out_line)
 {
-    return byte == '\r' || byte == '\n';
-}
+    size_t at = file.size >= 3 && memcmp(file.data, BYTE_ORDER_MARK, 3) == 0 ? 3 : 0;
+    size_t count = 0;
 
-/* Remove a byte order mark, and the line ends before and after the text. */
-static struct slice trim(struct slice text)
-{
-    if (text.size >= 3 && memcmp(text.data, BYTE_ORDER_MARK, 3) == 0)
-        text = slice_of(text.data + 3, text.size - 3);
-    while (text.size > 0 && is_line_end(text.data[0]))
-        text = slice_of(text.data + 1, text.size - 1);
-    while (text.size > 0 && is_line_end(text.data[text.size - 1]))
-        text.size--;
-    return text;
+    for (; at < file.size; at++) {
+        const size_t start = at;
+        bool blank = true;
+
+        for (; at < file.size && file.data[at] != '\r' && file.data[at] != '\n'; at++)
+            blank = blank && (file.data[at] == ' ' || file.data[at] == '\t');
+        if (!blank) {
+            *out_line = slice_of(file.data + start, at - start);
+            count++;
+        }
+    }
+    return count;
 }
 
 const char *proxy_credentials_parse(struct slice file, struct proxy_credentials *out)
 {
     CLEANUP(proxy_credentials_wipe) struct proxy_credentials credentials = { 0 };
-    const struct slice line = trim(file);
+    struct slice line = SLICE_NONE;
+    const size_t lines = find_lines(file, &line);
     const uint8_t *colon;
     const char *wrong;
     size_t user_size;
 
-    if (line.size == 0)
+    if (lines == 0)
         return "the file is empty";
-    if (memchr(line.data, '\0', line.size) != NULL)
+    if (memchr(file.data, '\0', file.size) != NULL)
         return "the file is saved as UTF-16 (Unicode) or is not a text file";
-    if (memchr(line.data, '\n', line.size) != NULL ||
-        memchr(line.data, '\r', line.size) != NULL)
+    if (lines > 1)
         return "the file has more than one line";
     if ((colon = memchr(line.data, ':', line.size)) == NULL)
         return "the file has no colon between the user name and the password";
