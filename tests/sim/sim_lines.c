@@ -97,7 +97,7 @@ static size_t smaller(size_t a, size_t b)
 /* A trickle takes too little of a line to hold up the other streams. */
 static void begin_segment(struct sim_packet *packet)
 {
-    static const size_t trickle_sizes[] = { 16, 200, 400 };
+    static const size_t trickle_sizes[] = { 16, 100, 200 };
 
     if (packet->trickled && !world.healing) {
         packet->segment = smaller(packet->uncounted, trickle_sizes[world.plan.seed % 3]);

@@ -4,8 +4,12 @@
  * A trial has no faults besides its own, so that its time and its bytes can be bounded. */
 #include <string.h>
 
+#include "tests/sim/sim_clocks.h"
+#include "tests/sim/sim_days.h"
 #include "tests/sim/sim_lines.h"
+#include "tests/sim/sim_restores.h"
 
+#define DRAWN_NODES_MAX 12
 #define SETTLED_MS 8000 /* by then, a new federation is in sync */
 
 bool sim_lines_always;
@@ -148,6 +152,13 @@ static void draw_outage(struct drawing *drawing)
     add(drawing, at_ms + 100000, ACTION_CURRENT, 0, 0, 200000);
 }
 
+/* An option that asks for another kind of run, or for many nodes, rules a trial out. */
+static bool is_drawn_as_trial(const struct sim_plan *plan)
+{
+    return sim_mix(plan->seed, 42) % 25 == 0 && plan->nodes <= DRAWN_NODES_MAX &&
+           !sim_lines_always && !sim_clocks_always && !sim_days_always && !sim_restores_always;
+}
+
 void sim_lines_draw(struct sim_plan *plan, uint64_t allowed)
 {
     static void (*const trials[])(struct drawing *) = { draw_transfer,  draw_transfer,
@@ -157,7 +168,7 @@ void sim_lines_draw(struct sim_plan *plan, uint64_t allowed)
 
     if ((allowed & FAULTS_OF_LINES) != FAULTS_OF_LINES)
         return;
-    if (sim_trials_always) {
+    if (sim_trials_always || is_drawn_as_trial(plan)) {
         trials[below(&drawing, sizeof trials / sizeof trials[0])](&drawing);
         return;
     }
