@@ -4,6 +4,7 @@
 import json
 import os
 import shutil
+import struct
 import subprocess
 
 from dated import Dated
@@ -164,12 +165,23 @@ def zeroed(data):
     return data[:pages] + bytes(len(data) - pages)
 
 
+def with_older_history(data):
+    """The leaf that holds the history lacks its last entry, as it did a moment before."""
+    size, lower = os.sysconf("SC_PAGE_SIZE"), struct.calcsize("NHH")
+    data = bytearray(data)
+    for at in range(0, len(data), size):
+        if b"\xa3add\xc4\x10" in data[at:at + size]:
+            end, = struct.unpack_from("H", data, at + lower)
+            struct.pack_into("H", data, at + lower, end - 2)
+    return data
+
+
 def test_file_copies():
     with Federation() as f:
         fr = f.join("fr", listen=False)
-        check(fr.add(name="Annabelle")["ok"], "a member")
+        check(fr.add(name="Annabelle")["ok"] and fr.add(name="Bob")["ok"], "two members")
         backup(fr, "checkpoint")
-        whole, torn, subtle, bare = (copy_of(fr, n) for n in ("whole", "torn", "subtle", "bare"))
+        whole, torn, mixed, subtle, bare = (copy_of(fr, "copy-%d" % i) for i in range(5))
         fr.kill()
         crashed = fr.dir + ".crashed"
         os.rename(fr.dir, crashed)
@@ -178,6 +190,8 @@ def test_file_copies():
         said = refusal(f, torn)
         check("file copy of a running node" in said and "chapterctl backup" in said and
               "check the disk" not in said, said)
+        change_data(mixed, with_older_history)
+        check("file copy of a running node" in refusal(f, mixed), "a page from another moment")
         change_data(crashed, zeroed)
         said = refusal(f, crashed)
         check("check the disk" in said and "cop" not in said.replace(f.dir, ""), said)
