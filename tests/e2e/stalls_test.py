@@ -134,7 +134,7 @@ def test_a_client_that_is_kept_from_running():
     """Its timeout passes while it is stopped.  That is not the daemon's silence."""
     with Federation() as f:
         f.hq.process.send_signal(signal.SIGSTOP)
-        client = subprocess.Popen([os.path.join(f.bin, "chapterctl"), "-s", f.hq.socket, "-t", "4",
+        client = subprocess.Popen([os.path.join(f.bin, "chapterctl"), "-s", f.hq.socket, "-t", "5",
                                    "status"], stdout=subprocess.DEVNULL, preexec_fn=die_with_parent)
 
         def waits():
@@ -142,7 +142,8 @@ def test_a_client_that_is_kept_from_running():
                 return len(os.listdir("/proc/%d/task" % client.pid)) > 1 and \
                     stat.read().split()[2] == "S"
 
-        wait_until(waits, 30, "the client waits for its answer")
+        wait_until(waits, 30, "the client has connected")
+        time.sleep(0.5)  # nothing shows when its timeout begins to run
         client.send_signal(signal.SIGSTOP)
         f.hq.process.send_signal(signal.SIGCONT)
         time.sleep(PAUSE_S)

@@ -22,7 +22,9 @@ static bool put_file(const char *path, const char *text)
 
 static enum outcome resolve_in_sandbox(const char *base)
 {
-    const struct sandbox_places places = { "node", "node/chapterd.conf", "node" };
+    const struct sandbox_places places = { .dir = "node",
+                                           .config = "node/chapterd.conf",
+                                           .backup_dir = "node" };
     struct addrinfo *found = NULL;
     struct sandbox sandbox;
     char hosts[PATH_MAX];
