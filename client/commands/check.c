@@ -83,7 +83,13 @@ static enum state measure_delay(struct check *check, const char *label, json_int
 
 /* --- what the status says ----------------------------------------------------------------- */
 
-/* Check the feed that has been missing a known change for the longest time. */
+static bool is_arriving(const json_t *changes)
+{
+    return json_is_true(json_object_get(changes, "arriving"));
+}
+
+/* Check the feed that has been missing a known change for the longest time.  Changes that
+ * are arriving do not count, however long that takes. */
 static void look_behind(struct check *check, const json_t *feeds)
 {
     const json_t *worst = NULL;
@@ -94,7 +100,8 @@ static void look_behind(struct check *check, const json_t *feeds)
     enum state state;
 
     for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (json_count(json_array_get(feeds, i), "behind_seconds") > seconds) {
+        if (json_count(json_array_get(feeds, i), "behind_seconds") > seconds &&
+            !is_arriving(json_array_get(feeds, i))) {
             worst = json_array_get(feeds, i);
             seconds = json_count(worst, "behind_seconds");
         }
@@ -111,7 +118,7 @@ static void look_behind(struct check *check, const json_t *feeds)
 static void look_at_hq(struct check *check, const json_t *node)
 {
     const json_t *at_hq = json_object_get(node, "at_hq");
-    const json_int_t seconds = json_count(at_hq, "behind_seconds");
+    const json_int_t seconds = is_arriving(at_hq) ? 0 : json_count(at_hq, "behind_seconds");
     char span[SPAN_TEXT_SIZE];
     char text[128];
     enum state state;

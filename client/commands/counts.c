@@ -81,6 +81,11 @@ static enum exit_code print_counts(const struct options *options, const json_t *
     const json_t *rows = json_object_get(counts, "rows");
     const bool grouped = json_array_size(rows) > 0;
 
+    if (json_is_true(json_object_get(counts, "incomplete")))
+        report_warning(options,
+                       "these figures are incomplete, because some changes have not reached "
+                       "this node yet. To see the progress: %s status",
+                       options->program);
     if (options->form == OUTPUT_CSV && grouped)
         return table_print_objects(options, count_columns, COUNT_OF(count_columns), rows);
     if (options->form == OUTPUT_CSV) {
@@ -89,6 +94,7 @@ static enum exit_code print_counts(const struct options *options, const json_t *
 
         (void)json_object_del(totals, "rows");
         (void)json_object_del(totals, "by");
+        (void)json_object_del(totals, "incomplete");
         (void)json_object_del(totals, "missing"); /* scripts rely on the order of columns */
         code = table_print_object(options, order, totals);
         json_decref(totals);

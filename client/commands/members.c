@@ -87,6 +87,12 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
         return code;
     *out_members = json_incref(json_object_get(result, "members"));
     note_dates_seen(result, undated);
+    if (json_is_true(json_object_get(result, "incomplete")))
+        report_warning(
+            session_options(session),
+            "this list may be incomplete, because some changes have not reached this "
+            "node yet. To see the progress: %s status",
+            session_options(session)->program);
     cursor = json_object_get(result, "cursor");
     *out_more = cursor != NULL && !json_is_null(cursor);
     if (*out_more)

@@ -138,10 +138,18 @@ static void add_feed(struct table *table, const json_t *feed)
     table_cell(table, "head_time", age);
 }
 
+static bool is_slow(const json_t *peer)
+{
+    return json_is_true(json_object_get(peer, "slow")) &&
+           strcmp(json_text(peer, "state"), "up") == 0;
+}
+
 static void add_peer(struct table *table, const json_t *peer)
 {
     table_row_of(table, peer);
     table_color(table, "state", color_of(json_text(peer, "state")));
+    if (is_slow(peer))
+        table_cell(table, "state", "up, slow");
     cell_span(table, peer, "last_seen_seconds");
     if (strcmp(json_text(peer, "state"), "up") != 0) { /* these are unknown while offline */
         table_cell(table, "sent", "");

@@ -53,13 +53,13 @@ groups:
           summary: "{{ $labels.instance }} has no backup, or its last one is outdated"
           remedy: "chapterctl backup FILE"
       - alert: ChapterdBehind
-        expr: chapterd_feed_behind_seconds > 600
+        expr: chapterd_feed_behind_seconds > 600 unless chapterd_feed_arriving == 1
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is missing changes from {{ $labels.chapter }}"
           remedy: "chapterctl explain {{ $labels.chapter }}"
       - alert: ChapterdUndelivered
-        expr: chapterd_undelivered_seconds > 600
+        expr: chapterd_undelivered_seconds > 600 unless chapterd_delivering == 1
         labels: {severity: warning}
         annotations:
           summary: "changes made at {{ $labels.instance }} have not reached HQ"

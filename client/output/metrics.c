@@ -83,6 +83,10 @@ static void write_node(FILE *stream, const json_t *node)
               "Time for which changes made here have been waiting to reach HQ, or 0 if HQ has "
               "them all.",
               json_count(json_object_get(node, "at_hq"), "behind_seconds"));
+    if (json_is_object(json_object_get(node, "at_hq")))
+        gauge(stream, "delivering",
+              "1 while HQ is making progress in a long fetch of changes made here.",
+              json_is_true(json_object_get(json_object_get(node, "at_hq"), "arriving")));
     json_decref(rows);
 }
 
@@ -141,6 +145,12 @@ static void write_feeds(FILE *stream, const json_t *feeds)
                               json_count(feed, feed_metrics[i].key));
         }
     }
+    begin(
+        stream, "feed_arriving", "gauge",
+        "1 while missing changes are on their way in a long transfer that is making progress.");
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        write_of_feed(stream, "feed_arriving", json_array_get(feeds, i),
+                      json_is_true(json_object_get(json_array_get(feeds, i), "arriving")));
     begin(stream, "feed_heard_timestamp_seconds", "gauge",
           "Time at which the chapter last announced its newest change.");
     for (size_t i = 0; i < json_array_size(feeds); i++) {

@@ -7,6 +7,7 @@
 #include "daemon/own/write.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/patience.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
@@ -19,7 +20,8 @@
 
 #include <string.h>
 
-#define PROBE_MS 3000 /* a running node answers a hello within this time */
+#define PROBE_MS 3000 /* a running node answers a hello within this time, on a fast link */
+#define PROBE_VALID_MS (PROBE_MS + PATIENCE_EXTRA_MS_MAX + 7000)
 
 /* R21.7: check whether another node with the requester's key is running.  A node that is itself
  * asking for an epoch does not count, because it signs nothing. */
@@ -28,8 +30,8 @@ static enum epoch_others others_of(struct node *node, const struct link *asker,
 {
     const int64_t now = turn_now(node);
     int64_t *probed_at_ms = &node->grants->probed_at_ms[asker->peer];
-    const bool probing = *probed_at_ms != 0 && now < *probed_at_ms + 10 * PROBE_MS;
-    bool found = false;
+    const bool probing = *probed_at_ms != 0 && now < *probed_at_ms + PROBE_VALID_MS;
+    int64_t wait_ms = 0; /* for the slowest of the other links; 0 if there is none */
 
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
@@ -41,11 +43,13 @@ static enum epoch_others others_of(struct node *node, const struct link *asker,
             *probed_at_ms = 0; /* it may be gone when the requester asks again */
             return OTHERS_ALIVE;
         }
-        found = true;
+        const int64_t link_ms = patience_ms(node, link, PROBE_MS);
+
+        wait_ms = link_ms > wait_ms ? link_ms : wait_ms;
         if (!probing)
             hello_send(node, link);
     }
-    if (!found || (probing && now >= *probed_at_ms + PROBE_MS))
+    if (wait_ms == 0 || (probing && now >= *probed_at_ms + wait_ms))
         return OTHERS_NONE;
     if (!probing)
         *probed_at_ms = now;

@@ -10,6 +10,7 @@
 #include "daemon/records/retained.h"
 #include "daemon/recovery/reissue.h"
 #include "daemon/recovery/surplus.h"
+#include "daemon/sync/patience.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -24,7 +25,7 @@
 #define PAUSE_MS 60000       /* ignore a peer's offers for this long after a failure */
 #define PAUSE_MS_MAX 120000  /* the limit of that pause after repeated failures */
 #define SLOW_AFTER_MS 60000  /* a fetch that takes longer than this ... */
-#define SLOW_BYTES_PER_MS 8u /* ... is abandoned if it is slower than this */
+#define SLOW_BYTES_PER_MS 1u /* ... is abandoned if it is slower than this (8 kbit/s) */
 
 static bool was_settled(const struct offers *offers, unsigned tiers,
                         const uint8_t hash[HASH_SIZE])
@@ -133,7 +134,7 @@ static enum status begin_fetch(struct node *node, const struct link *link, uint3
     fetch->generation = staging.generation;
     fetch->request = ++node->feeds->replica.next_request;
     fetch->begun_ms = turn_now(node);
-    fetch->deadline_ms = fetch->begun_ms + WANT_TIMEOUT_MS;
+    fetch->deadline_ms = fetch->begun_ms + patience_ms(node, link, WANT_TIMEOUT_MS);
     return OK;
 }
 
@@ -333,7 +334,7 @@ bool offers_take(struct node *node, const struct link *link, const struct wire_c
         return true;
     fetch->next_index++;
     fetch->bytes += (size_t)(chunk->changes.reader.end - chunk->changes.reader.at);
-    fetch->deadline_ms = turn_now(node) + WANT_TIMEOUT_MS;
+    fetch->deadline_ms = turn_now(node) + patience_ms(node, link, WANT_TIMEOUT_MS);
     status = take_rows(node, chunk);
     if (status != OK && status != REFUSED) {
         (void)turn_check(node, status);

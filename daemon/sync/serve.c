@@ -10,6 +10,7 @@
 #include "daemon/sync/chunk.h"
 #include "daemon/sync/compress.h"
 #include "daemon/sync/evidence.h"
+#include "daemon/sync/headway.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -288,6 +289,10 @@ void serve_on_want(struct node *node, struct link *link, struct slice message)
     /* A requester that resumes with all the rows lost the last chunk, and needs the head. */
     if (order < 0 || (order == 0 && !resumes(&want))) {
         refuse(node, link->handle, want.request, REFUSAL_NOTHING_NEWER);
+        return;
+    }
+    if (headway_hq_goes_first(node, link, &want)) {
+        refuse(node, link->handle, want.request, REFUSAL_BUSY);
         return;
     }
     walk_begin(node, link, index, &want);

@@ -23,6 +23,7 @@ struct erased;
 struct feeds;
 struct search_index;
 struct grants;
+struct headway;
 struct hints;
 struct horizon;
 struct hq_closure;
@@ -87,6 +88,7 @@ struct node {
     struct hints *hints;
     struct push *push;
     struct delivery *delivery;
+    struct headway *headway;
     struct link_log *link_log;
     struct walks *walks;
     struct watch *watch;

@@ -161,7 +161,7 @@
 /* The causes that `explain` can report for the state of a chapter's data: X(name, word,
  * meaning).  It reports the first cause that applies.  The words are stable, but later versions
  * may add more.  The key `cause_detail` has the word.  The key `cause` has it too, except that
- * it says "quarantined" for "suspended". */
+ * it says "quarantined" for "suspended", and "behind" for "slow". */
 #define CAUSE_TABLE(X)                                                                         \
     X(NONE, "none", "no problem was found")                                                    \
     X(RECOVERING, "recovering", "the node was restored or copied and cannot write yet")        \
@@ -185,7 +185,8 @@
     X(HQ_AWAY, "hq-away", "HQ is unreachable, so the data cannot be confirmed as current")     \
     X(CLOCK, "clock", "the chapter's clock differs from this node's clock")                    \
     X(NOT_TAKEN, "not-taken", "HQ is connected but is not accepting this chapter's changes")   \
-    X(ONE_PORT, "one-port", "only the first of the two ports is reachable")
+    X(ONE_PORT, "one-port", "only the first of the two ports is reachable")                    \
+    X(SLOW, "slow", "changes are on their way over a slow connection")
 
 /* The reasons why a node cannot be reached at an address: X(name, word, meaning).  The words
  * are stable, but later versions may add more.  proto/trouble.h builds the messages for

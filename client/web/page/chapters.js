@@ -38,7 +38,10 @@ export async function askChapters() {
     return { status, counts, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
 }
 
-export function inStep({ chapters_current: current, chapters_total: total }) {
+export function inStep({ chapters_current: current, chapters_total: total, incomplete }) {
+    if (incomplete && current === total) {
+        return verdict(false, _("Some changes have not arrived yet."));
+    }
     return total > 0 && verdict(current === total, current === total
         ? _("All chapters are up to date.")
         : fill(_("{current} of {total} chapters are up to date."),

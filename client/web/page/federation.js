@@ -9,6 +9,7 @@ import { follow } from "./live.js";
 import { makeMap } from "./map.js";
 import { trouble } from "./message.js";
 import { drawAlarms, figures, headline } from "./pieces.js";
+import { drawReceiving } from "./progress.js";
 import { askSeats, drawNext } from "./seats.js";
 import { ask } from "./server.js";
 
@@ -24,7 +25,8 @@ function sayRevoked({ revoked }) {
 function drawState(place, { counts, status }) {
     update(place,
            el("div", { class: "apart" },
-              el("div", {}, headline(counts.memberships), inStep(counts), sayRevoked(counts)),
+              el("div", {}, headline(counts.memberships), inStep(counts), sayRevoked(counts),
+                 drawReceiving(status.node)),
               figures([_("Persons"), counts.persons], [_("Organizations"), counts.organizations],
                       [_("Countries"), counts.countries], [_("Chapters"), counts.chapters_total])),
            drawAlarms(status.alarms));

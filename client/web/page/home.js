@@ -8,6 +8,7 @@ import { explanationOf } from "./message.js";
 import { drawMoves } from "./moves.js";
 import { drawPeople } from "./people.js";
 import { drawAlarms, headline, verdict } from "./pieces.js";
+import { drawReceiving, drawSending } from "./progress.js";
 import { ask } from "./server.js";
 
 function atHeadquarters({ at_hq: there }) {
@@ -32,7 +33,8 @@ async function drawState(place, page) {
     const { well, text } = atHeadquarters(status.node);
 
     update(place, headline(counts.rows.find((row) => row.key === page.chapter)?.memberships ?? 0),
-           verdict(well, [text, !well && [" ", explanationOf("hq")]]), drawAlarms(status.alarms),
+           verdict(well, [text, !well && [" ", explanationOf("hq")]]),
+           drawSending(status.node), drawReceiving(status.node), drawAlarms(status.alarms),
            health.filter((own) => own.state !== "good").map(drawHealth));
 }
 

@@ -5,6 +5,7 @@
  * groups and not on the number of members. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/past.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/census.h"
@@ -278,6 +279,7 @@ struct counts {
     uint64_t persons;
     uint64_t chapters_total;
     uint64_t chapters_current;
+    bool incomplete;  /* today's figures lack changes that are known to exist */
     uint64_t missing; /* chapters that the figures of a past date leave out */
     uint64_t revoked; /* memberships of revoked chapters */
     uint64_t as_of;
@@ -295,6 +297,7 @@ static void count_chapters(const struct node *node, struct counts *counts)
 {
     const int64_t now = turn_now(node);
 
+    counts->incomplete = in_sync_is_incomplete(node, NO_PEER);
     for (size_t i = 0; i < node->roster->count; i++) {
         const struct roster_entry *entry = &node->roster->list[i]->entry;
         const uint32_t feed = feeds_find(node, entry->code);
@@ -438,6 +441,7 @@ static void write_counts(struct mp_writer *writer, const struct counts *counts)
     mp_write_key_uint(writer, "chapters_current", counts->chapters_current);
     mp_write_key_uint(writer, "chapters_total", counts->chapters_total);
     mp_write_key_uint(writer, "countries", counts->countries);
+    mp_write_key_bool(writer, "incomplete", counts->incomplete);
     mp_write_key_uint(writer, "individuals", active->kind[KIND_INDIVIDUAL]);
     mp_write_key_uint(writer, "memberships", sum_of(active));
     mp_write_key_uint(writer, "missing", counts->missing);

@@ -22,6 +22,7 @@
 #include "daemon/records/today.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
+#include "daemon/sync/headway.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -395,7 +396,8 @@ static void about_delivery(const struct node *node, struct alarms *alarms)
 {
     struct finding finding = { .cause = CAUSE_NONE };
 
-    if (at_hq_find(node, &finding) && finding.cause != CAUSE_BEHIND)
+    if (at_hq_find(node, &finding) && finding.cause != CAUSE_BEHIND &&
+        finding.cause != CAUSE_SLOW)
         alarm_add_as(alarms, ALARM_PASSING, finding.remedy, "%s", finding.text);
 }
 
@@ -555,7 +557,7 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
                   "this node's copy of the data of %s is damaged", code);
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
-        !somebody_has_more(node, index))
+        !somebody_has_more(node, index) && !headway_is_arriving(node, index))
         alarm_add_as(alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
                      "%s has newer changes, but no connected node has them yet", code);
 }

@@ -8,7 +8,9 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/core/freshness.h"
+#include "daemon/sync/headway.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -174,6 +176,19 @@ static bool by_loneliness(const struct subject *subject, struct finding *out)
 
 /* --- changes ------------------------------------------------------------------------------ */
 
+/* Return when the chapter fell silent, or 0 if it is not known to be silent. */
+static int64_t silent_since(const struct subject *subject)
+{
+    const int64_t lost_ms = subject->direct.lost_ms;
+
+    if (lost_ms != 0 && subject->heard_ms <= lost_ms)
+        return lost_ms;
+    if (subject->now_ms + BEAT_INTERVAL_MS - freshness_due_ms(&subject->feed->replica) >
+        BEAT_QUIET_MS)
+        return subject->heard_ms != 0 ? subject->heard_ms : subject->node->self->started_ms;
+    return 0;
+}
+
 /* Find a connected peer that claims to have more of the feed than this node. */
 static const char *who_has_more(const struct subject *subject)
 {
@@ -196,7 +211,7 @@ static void add_missing(const struct subject *subject, struct finding *out)
     const struct replica_tier *tier = &subject->feed->replica.tier[TIER_FEDERATION];
     char span[SPAN_SIZE];
 
-    if (tier->target.epoch == subject->mine->epoch && tier->target.seq > subject->mine->seq)
+    if ((tier->target.epoch == subject->mine->epoch || subject->mine->seq == 0) && tier->target.seq > subject->mine->seq)
         (void)finding_is(
             out, CAUSE_BEHIND, "this node is %llu %s behind %s",
             (unsigned long long)(tier->target.seq - subject->mine->seq),
@@ -207,6 +222,29 @@ static void add_missing(const struct subject *subject, struct finding *out)
     if (tier->behind_since_ms != 0)
         finding_adds(out, " and has been behind for %s",
                      finding_span(subject->now_ms - tier->behind_since_ms, span));
+}
+
+/* Check for missing changes that are on their way, in any tier. The feed may not count as behind
+ * yet, because a peer can offer it before any heartbeat has arrived. */
+static bool by_transfer(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    const struct under_way fetch = under_way_of_feed(node, subject->index);
+    const struct under_way all = fetch.exists ? fetch : under_way_of_all(node);
+
+    if (!all.exists || !headway_is_arriving(node, subject->index) || subject->feed->building)
+        return false;
+    finding_remedy(out, "chapterctl wait --chapter %s", subject->code);
+    if (replica_claim_newer(&subject->feed->replica.tier[TIER_FEDERATION].target,
+                            subject->mine))
+        add_missing(subject, out);
+    else
+        finding_adds(out, "the latest names and e-mail addresses from %s are still arriving",
+                     subject->code);
+    finding_adds(out,
+                 fetch.exists ? "." : ". It is fetching the data of other chapters first.");
+    under_way_describe(node, &all, out);
+    return true;
 }
 
 static bool by_lag(const struct subject *subject, struct finding *out)
@@ -227,6 +265,12 @@ static bool by_lag(const struct subject *subject, struct finding *out)
         finding_adds(out,
                      ". %s has the missing data, and this node will ask for it again shortly.",
                      holder);
+    } else if (!subject->node->self->is_hq && silent_since(subject) == 0) {
+        finding_remedy(out, "at %s: chapterctl status", subject->code);
+        finding_adds(out,
+                     ". No connected node has the missing data yet. %s was heard from recently "
+                     "and may still be sending it.",
+                     subject->code);
     } else {
         remedy_there(subject, out);
         finding_adds(out,
@@ -266,6 +310,24 @@ static bool by_never(const struct subject *subject, struct finding *out)
                       subject->code);
 }
 
+/* Check for a stale feed whose heartbeats may be waiting behind a transfer. */
+static bool by_slow_news(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    const struct under_way all = under_way_of_all(node);
+
+    if (node->self->is_hq || subject->state != STATE_STALE || !all.exists ||
+        !progress_is_slow(node, all.progress.peer))
+        return false;
+    finding_remedy(out, "chapterctl wait   (then run this command again)");
+    finding_adds(out,
+                 "no recent heartbeat from %s has arrived. Either it is offline, or a transfer "
+                 "is delaying the heartbeat.",
+                 subject->code);
+    under_way_describe(node, &all, out);
+    return true;
+}
+
 static bool by_start(const struct subject *subject, struct finding *out)
 {
     const int64_t up_ms = subject->now_ms - subject->node->self->started_ms;
@@ -281,19 +343,6 @@ static bool by_start(const struct subject *subject, struct finding *out)
                       "node is normally heard from within %s.",
                       finding_span(up_ms, up), subject->code,
                       finding_span(BEAT_INTERVAL_MS, most));
-}
-
-/* Return when the chapter fell silent, or 0 if it is not known to be silent. */
-static int64_t silent_since(const struct subject *subject)
-{
-    const int64_t lost_ms = subject->direct.lost_ms;
-
-    if (lost_ms != 0 && subject->heard_ms <= lost_ms)
-        return lost_ms;
-    if (subject->now_ms + BEAT_INTERVAL_MS - freshness_due_ms(&subject->feed->replica) >
-        BEAT_QUIET_MS)
-        return subject->heard_ms != 0 ? subject->heard_ms : subject->node->self->started_ms;
-    return 0;
 }
 
 static void add_silence(const struct subject *subject, int64_t since_ms, struct finding *out)
@@ -413,6 +462,19 @@ static bool by_one_port(const struct subject *subject, struct finding *out)
     return finding_is(out, CAUSE_ONE_PORT, "%s", text);
 }
 
+static void add_slow_connection(const struct subject *subject, struct finding *out)
+{
+    const struct node *node = subject->node;
+    const uint32_t peer = subject->direct.peer;
+    const bool receiving = progress_speed(node, peer, PROGRESS_FROM_PEER) != 0;
+
+    finding_adds(out, ".");
+    if (under_way_describe_serving(node, peer, out))
+        return;
+    under_way_name_slow(node, peer, receiving ? PROGRESS_FROM_PEER : PROGRESS_TO_PEER, out);
+    finding_adds(out, ": large changes take longer.");
+}
+
 static bool by_nothing(const struct subject *subject, struct finding *out)
 {
     const uint32_t over = subject->feed->beat_peer;
@@ -425,6 +487,9 @@ static bool by_nothing(const struct subject *subject, struct finding *out)
     if (lost_ms != 0 && over != NO_PEER && over != subject->direct.peer)
         finding_adds(out, ". It is not connected directly, so its data arrives through %s.",
                      subject->node->feeds->peers[over]->code);
+    else if (subject->direct.peer != NO_PEER && subject->direct.lost_ms == 0 &&
+             progress_is_slow(subject->node, subject->direct.peer))
+        add_slow_connection(subject, out);
     return true;
 }
 
@@ -447,9 +512,10 @@ static void subject_init(struct node *node, uint32_t index, struct subject *out)
 enum status cause_find(struct node *node, uint32_t index, struct finding *out)
 {
     static finding_question *const questions[] = {
-        by_roster,  by_freeze,     by_new_epoch, by_full_disk, by_quota,    by_damage,
-        by_refusal, by_loneliness, by_lag,       by_never,     by_start,    by_silence,
-        by_delay,   by_hq_tier,    by_absent_hq, by_clock,     by_one_port, by_nothing
+        by_roster,  by_freeze,    by_new_epoch,  by_full_disk, by_quota,
+        by_damage,  by_refusal,   by_loneliness, by_transfer,  by_lag,
+        by_never,   by_slow_news, by_start,      by_silence,   by_delay,
+        by_hq_tier, by_absent_hq, by_clock,      by_one_port,  by_nothing
     };
     struct subject subject;
     size_t i = 0;

@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/io/clock.h"
 #include "daemon/recovery/epoch.h"
 #include "daemon/recovery/reissue.h"
@@ -294,6 +295,7 @@ static bool by_own_freeze(const struct subject *subject, struct finding *out)
 static bool by_recovery(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
+    const struct under_way fetch = under_way_of_feed(node, subject->index);
     const char *error;
     const char *remedy;
 
@@ -312,6 +314,10 @@ static bool by_recovery(const struct subject *subject, struct finding *out)
                      "%llu has arrived.",
                      (unsigned long long)subject->place->entry.epoch,
                      (unsigned long long)subject->place->entry.closed_seq);
+    if (fetch.exists) {
+        under_way_describe(node, &fetch, out);
+        out->cause = CAUSE_RECOVERING;
+    }
     if (epoch_waits(subject->node, &error, &remedy)) {
         finding_remedy(out, "%s", remedy);
         finding_adds(out, " The recovery cannot continue yet: %s.", error);

@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
 #include "daemon/hq/invitation.h"
@@ -107,6 +108,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     const uint32_t index = feeds_find(node, code);
     const struct node_feed *feed;
     struct finding finding;
+    struct under_way transfer;
     enum status status;
 
     if (index == NO_PEER)
@@ -114,12 +116,12 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     if ((status = cause_find(node, index, &finding)) != OK)
         return request_store_error(request, status);
     feed = node->feeds->list[index];
+    transfer = feed->replica.own && !feed->replica.feed.recovering
+                   ? under_way_to_hq(node)
+                   : under_way_of_feed(node, index);
     const size_t map = mp_map_begin(writer);
     in_sync_write_behind(writer, node, feed);
-    /* Programs rely on the cause "quarantined" for a suspended chapter. */
-    mp_write_key_text(writer, "cause",
-                      finding_cause_word(finding.cause == CAUSE_SUSPENDED ? CAUSE_QUARANTINED
-                                                                          : finding.cause));
+    mp_write_key_text(writer, "cause", finding_general_word(finding.cause));
     mp_write_key_text(writer, "cause_detail", finding_cause_word(finding.cause));
     mp_write_key_text(writer, "chapter", code);
     write_fresh(writer, node, feed);
@@ -130,6 +132,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     mp_write_key_bool(writer, "own", feed->replica.own);
     mp_write_text(writer, "path");
     path_write(writer, node, index);
+    under_way_write(writer, node, &transfer);
     mp_write_key_text(writer, "remedy", finding.remedy);
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
     mp_write_key_text(writer, "text", finding.text);

@@ -17,6 +17,13 @@ const char *finding_cause_word(enum cause cause)
     return words[cause];
 }
 
+const char *finding_general_word(enum cause cause)
+{
+    return finding_cause_word(cause == CAUSE_SUSPENDED ? CAUSE_QUARANTINED
+                              : cause == CAUSE_SLOW    ? CAUSE_BEHIND
+                                                       : cause);
+}
+
 const char *finding_span(int64_t ms, char out[SPAN_SIZE])
 {
     static const struct {

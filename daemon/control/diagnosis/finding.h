@@ -48,6 +48,9 @@ typedef bool finding_question(const struct subject *subject, struct finding *out
 
 /* Return the name of a cause, as listed in CAUSE_TABLE. */
 const char *finding_cause_word(enum cause cause);
+/* Return the name for the key "cause". Programs rely on "quarantined" for a suspended chapter,
+ * and on "behind" for changes that are on their way. */
+const char *finding_general_word(enum cause cause);
 
 #define SPAN_SIZE 32
 

@@ -103,3 +103,25 @@ bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t 
             return false;
     return true;
 }
+
+/* A peer's claim proves nothing, so it counts only while this node has nothing at all. */
+static bool lacks_changes(const struct node *node, const struct node_feed *feed)
+{
+    return in_sync_state(node, feed) == STATE_BEHIND ||
+           (feed->replica.feed.tier[TIER_FEDERATION].seq == 0 && !feed->replica.own &&
+            !in_sync_is(node, feed, 0));
+}
+
+bool in_sync_is_incomplete(const struct node *node, uint32_t only)
+{
+    const uint32_t hq = feeds_find(node, "hq");
+
+    if (only != NO_PEER)
+        return lacks_changes(node, node->feeds->list[only]);
+    if (hq == NO_PEER || feeds_mark(node, hq, TIER_FEDERATION)->seq == 0)
+        return true;
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
+        if (lacks_changes(node, node->feeds->list[i]))
+            return true;
+    return false;
+}

@@ -3,6 +3,7 @@
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/losses.h"
+#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/listing.h"
 #include "daemon/governance/offices.h"
 #include "daemon/io/clock.h"
@@ -148,6 +149,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     enum status status;
 
     listing_init(&notices);
+    under_way_add_notices(node, &notices);
     transfer_view_each(node, count_transfer, &counts);
     about_transfers("incoming transfer is waiting for your answer",
                     "incoming transfers are waiting for your answer", counts.waiting, &notices);

@@ -7,10 +7,12 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/notices.h"
+#include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/records/census.h"
+#include "daemon/sync/headway.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -77,6 +79,8 @@ static const char *node_state_detail(const struct node *node)
 
 static void write_node(struct mp_writer *writer, struct node *node)
 {
+    const struct under_way fetches = under_way_of_all(node);
+
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "at_hq");
     at_hq_write(writer, node);
@@ -88,6 +92,7 @@ static void write_node(struct mp_writer *writer, struct node *node)
     value_write_hex(writer, node->self->federation, HASH_SIZE);
     mp_write_key_text(writer, "federation_name", node->self->genesis.name);
     mp_write_key_text(writer, "name", roster_name_of(node, node->self->code));
+    under_way_write(writer, node, &fetches);
     mp_write_key_text(writer, "role", node->self->is_hq ? "hq" : "chapter");
     mp_write_key_text(writer, "sandbox",
                       node->self->config.sandbox != NULL ? node->self->config.sandbox : "off");
@@ -164,9 +169,10 @@ static void write_hash_or_empty(struct mp_writer *writer, const char *key, bool 
         mp_write_text(writer, "");
 }
 
-static void write_feed(struct mp_writer *writer, struct node *node,
-                       const struct node_feed *feed)
+static void write_feed(struct mp_writer *writer, struct node *node, uint32_t index)
 {
+    const struct node_feed *feed = node->feeds->list[index];
+    const struct under_way fetch = under_way_of_feed(node, index);
     const struct feed_mark *mine = feed->replica.feed.tier;
     struct head head = { .seq = 0 };
     const bool known = feeds_head(feed, &head);
@@ -174,6 +180,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
 
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
+    mp_write_key_bool(writer, "arriving", headway_is_arriving(node, index));
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
     write_hash_or_empty(writer, "digest", known, head.digest[TIER_FEDERATION]);
@@ -188,6 +195,7 @@ static void write_feed(struct mp_writer *writer, struct node *node,
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
     mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
+    under_way_write(writer, node, &fetch);
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
@@ -206,7 +214,7 @@ static void write_feeds(struct mp_writer *writer, const struct request *request)
     mp_write_array(writer, wanted);
     for (size_t i = 0; i < count; i++)
         if (is_wanted(request, node->feeds->list[order[i]]->replica.feed.origin))
-            write_feed(writer, request->node, node->feeds->list[order[i]]);
+            write_feed(writer, request->node, order[i]);
 }
 
 /* --- peers -------------------------------------------------------------------------------- */
@@ -281,6 +289,7 @@ static void write_peer(struct mp_writer *writer, const struct node *node,
     else
         mp_write_nil(writer);
     mp_write_key_uint(writer, "sent", up ? own : claimed);
+    mp_write_key_bool(writer, "slow", progress_is_slow(node, view->index));
     mp_write_key_text(writer, "state", view->state);
     mp_write_key_uint(writer, "stored", claimed);
     mp_write_key_uint(writer, "verified", claimed);

@@ -8,6 +8,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/sync/hello.h"
+#include "daemon/sync/patience.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
@@ -17,7 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ANSWER_MS 3000 /* time allowed for the peer to report its state */
+#define ANSWER_MS 3000 /* time allowed for the peer to report its state, on a fast link */
 
 /* --- the local check ---------------------------------------------------------------------- */
 
@@ -106,14 +107,16 @@ static enum status hear_other(struct request *request)
 
     if (link == NULL)
         return UNREACHABLE;
+    const int64_t answer_ms = patience_ms(node, link, ANSWER_MS);
+
     if (request->greeted_ms == 0) {
         request->greeted_ms = now;
         request->hellos = node->turn->counters.hellos;
-        request->due_ms = now + ANSWER_MS;
+        request->due_ms = now + answer_ms;
         hello_send(node, link);
         return AGAIN;
     }
-    if (now >= request->greeted_ms + ANSWER_MS) {
+    if (now >= request->greeted_ms + answer_ms) {
         if (node->turn->counters.hellos != request->hellos &&
             link->last_seen_ms >= request->greeted_ms)
             return OK;
@@ -121,7 +124,7 @@ static enum status hear_other(struct request *request)
                              in_sync_explain_command(ARGUMENT(request, against)->code, remedy),
                              "%s is not answering", ARGUMENT(request, against)->code);
     }
-    request->due_ms = request->greeted_ms + ANSWER_MS;
+    request->due_ms = request->greeted_ms + answer_ms;
     return node->turn->counters.hellos != request->hellos &&
                    link->last_seen_ms >= request->greeted_ms && count_unlike(request) == 0
                ? OK

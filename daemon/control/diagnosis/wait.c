@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
+#include "daemon/sync/headway.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -11,6 +12,8 @@
 #include "daemon/turn/turn.h"
 
 #include <string.h>
+
+#define LOOK_AGAIN_MS 1000 /* a transfer can get stuck without any message */
 
 /* What still keeps this node from being in sync. */
 struct outlook {
@@ -39,6 +42,13 @@ static bool is_reached(const struct node *node, const struct node_feed *feed, ui
            (state == STATE_CURRENT || (lag != 0 && state == STATE_BEHIND));
 }
 
+/* A peer can deliver the changes of a chapter that is silent itself. */
+static bool is_on_its_way(const struct node *node, uint32_t index)
+{
+    return node->feeds->list[index]->replica.pull[TIER_FEDERATION].active ||
+           headway_is_arriving(node, index);
+}
+
 static void look(const struct request *request, uint32_t only, struct outlook *out)
 {
     const struct node *node = request->node;
@@ -55,7 +65,11 @@ static void look(const struct request *request, uint32_t only, struct outlook *o
 
         if ((only != NO_PEER && only != order[i]) || !counts_here(node, feed))
             continue;
-        if (!feed->replica.own && turn_now(node) >= silent_ms) {
+        if (is_on_its_way(node, order[i]) && !in_sync_is(node, feed, lag)) {
+            out->in_sync = false;
+            if (turn_now(node) + LOOK_AGAIN_MS < out->next_ms)
+                out->next_ms = turn_now(node) + LOOK_AGAIN_MS;
+        } else if (!feed->replica.own && turn_now(node) >= silent_ms) {
             out->away[out->away_count++] = order[i];
         } else if (!is_reached(node, feed, lag)) {
             out->in_sync = false;

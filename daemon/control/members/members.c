@@ -4,6 +4,7 @@
 #include "daemon/control/members/members.h"
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/members/expiry_filter.h"
 #include "daemon/control/members/import_candidates.h"
 #include "daemon/control/members/record.h"
@@ -144,6 +145,7 @@ struct page {
     uint64_t visits;
     int64_t started_ms;
     uint64_t reached;
+    bool incomplete; /* changes are known to be missing */
     struct record_view view;
 };
 
@@ -280,6 +282,8 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
     if (cursor[0] != '\0')
         mp_write_key_text(writer, "cursor", cursor);
     expiry_filter_write(&page->filter.expiry, writer);
+    if (page->incomplete)
+        mp_write_key_bool(writer, "incomplete", true);
     mp_write_text(writer, "members");
     mp_write_array(writer, page->count);
     mp_write_part(writer, page->rows);
@@ -317,6 +321,7 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
     if ((status = request_read(request, &page.txn)) != OK)
         return status;
     page.like = like;
+    page.incomplete = !cursor->given && in_sync_is_incomplete(request->node, only);
     page.started_ms = turn_now(request->node);
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
     status = walk(&page, only, from, next);

@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* under_way.h - Describe long transfers of changes: their speed, progress and remaining time.
+ *
+ * "status" and "explain" use this module. It describes only a transfer that is making headway
+ * (sync/headway.h), and leaves out any figure that is not known. */
+#ifndef CHAPTERD_CONTROL_DIAGNOSIS_UNDER_WAY_H
+#define CHAPTERD_CONTROL_DIAGNOSIS_UNDER_WAY_H
+
+#include "daemon/sync/progress.h"
+
+struct finding;
+struct listing;
+struct mp_writer;
+
+struct under_way {
+    bool exists;
+    enum progress_way way;
+    struct progress progress;
+};
+
+/* Get the fetch of one feed, and all fetches together. */
+struct under_way under_way_of_feed(const struct node *node, uint32_t index);
+struct under_way under_way_of_all(const struct node *node);
+/* Get the upload of this chapter's changes to HQ. */
+struct under_way under_way_to_hq(const struct node *node);
+
+/* Write the key "progress" and a map, or nil if the transfer does not exist. */
+void under_way_write(struct mp_writer *writer, const struct node *node,
+                     const struct under_way *transfer);
+/* Set the cause, and append a sentence such as "Slow connection to HQ (about 60 kbit/s): 500 of
+ * 2000 changes received (25%), about 6 s remaining." */
+void under_way_describe(const struct node *node, const struct under_way *transfer,
+                        struct finding *out);
+/* Append "Slow connection to HQ (about 60 kbit/s)". */
+void under_way_name_slow(const struct node *node, uint32_t peer, enum progress_way way,
+                         struct finding *out);
+/* Append a sentence if this node is sending any feed to the peer over a slow connection. Return
+ * whether it did. */
+bool under_way_describe_serving(const struct node *node, uint32_t peer, struct finding *out);
+/* Add a notice for each transfer that is slow or long. */
+void under_way_add_notices(const struct node *node, struct listing *notices);
+
+#endif

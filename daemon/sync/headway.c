@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* headway.c - Record when each transfer last got further than before. */
+#include "daemon/sync/headway.h"
+#include "daemon/sync/delivery.h"
+#include "daemon/sync/progress.h"
+#include "daemon/sync/serve.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/wire.h"
+
+#include <string.h>
+
+#define STUCK_MS 20000       /* without headway, on a connection that is not slow */
+#define STUCK_SLOW_MS 150000 /* allows for noticing a cut and connecting again */
+#define HQ_ASKS_MS 5000      /* HQ's first request and credit come within this time */
+#define FEW_CHANGES 32       /* these are cheap enough to send to everyone */
+#define QUEUED_FAILURES_MAX 3
+
+static bool is_recent(const struct node *node, const struct high_water *mark)
+{
+    return mark->at_ms != 0 &&
+           turn_now(node) - mark->at_ms <
+               (progress_is_slow(node, mark->peer) ? STUCK_SLOW_MS : STUCK_MS);
+}
+
+/* Return true if the transfer has got further than before. */
+static bool raise_mark(const struct node *node, struct high_water *mark, uint64_t from,
+                       const struct progress *progress)
+{
+    if (mark->from != from)
+        mark->done = 0;
+    mark->from = from;
+    if (progress->done <= mark->done)
+        return false;
+    mark->done = progress->done;
+    mark->at_ms = turn_now(node);
+    mark->peer = progress->peer;
+    return true;
+}
+
+static void watch_fetches(struct node *node)
+{
+    struct headway *headway = node->headway;
+
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct replica_feed *feed = &node->feeds->list[i]->replica;
+        const uint64_t from =
+            feed->feed.tier[TIER_FEDERATION].seq + feed->feed.tier[TIER_HQ].seq;
+        struct high_water *mark = &headway->fetch[i];
+        struct progress progress;
+
+        if ((feed->pull[TIER_FEDERATION].active || feed->pull[TIER_HQ].active) &&
+            progress_of_fetch(node, i, &progress) && raise_mark(node, mark, from, &progress))
+            headway->any_fetch = *mark;
+    }
+}
+
+/* An answer may have resumed an earlier one, and it also carries the changes that are made while
+ * it runs. So count from HQ's position to the newest change. */
+bool headway_upload(const struct node *node, struct progress *out)
+{
+    const uint32_t hq = feeds_find_peer(node, "hq");
+    const uint64_t stored = node->delivery->stored.seq;
+    const uint64_t seq = feeds_own_mark(node)->seq;
+    struct serve_state answer;
+    struct progress progress;
+
+    if (hq == NO_PEER || !serve_describe(node, hq, node->feeds->own, &answer) ||
+        !progress_of_answer(node, hq, node->feeds->own, &progress) || answer.reached > seq)
+        return false;
+    const uint64_t from = answer.since < stored ? answer.since : stored;
+
+    if (progress.remaining_ms > 0 && answer.reached < answer.base)
+        progress.remaining_ms =
+            (int64_t)((double)progress.remaining_ms * (double)(seq - answer.reached) /
+                      (double)(answer.base - answer.reached));
+    else
+        progress.remaining_ms = -1;
+    progress.done = answer.reached - from;
+    progress.total = seq - from;
+    progress.interrupted = !node->feeds->peers[hq]->up;
+    *out = progress;
+    return true;
+}
+
+void headway_turn(struct node *node)
+{
+    struct headway *headway = node->headway;
+    struct progress progress;
+
+    if (headway->chunks != node->turn->counters.chunks_received)
+        watch_fetches(node);
+    headway->chunks = node->turn->counters.chunks_received;
+    if (delivery_late_ms(node) == 0)
+        headway->to_hq.at_ms = 0;
+    else if (headway_upload(node, &progress))
+        (void)raise_mark(node, &headway->to_hq, node->delivery->stored.seq, &progress);
+}
+
+static bool is_held_by_peer(const struct node *node, uint32_t index, enum tier tier)
+{
+    for (size_t i = 0; i < node->feeds->replica.peer_count; i++)
+        if (node->feeds->peers[i]->up &&
+            replica_claim_newer(&node->feeds->peers[i]->claim[index][tier],
+                                feeds_mark(node, index, tier)))
+            return true;
+    return false;
+}
+
+/* While all links are cut, nobody's claim is known, but the fetches will resume. */
+static bool is_queued(const struct node *node, uint32_t index, enum tier tier)
+{
+    return is_recent(node, &node->headway->any_fetch) &&
+           node->feeds->list[index]->replica.tier[tier].failures < QUEUED_FAILURES_MAX &&
+           (is_held_by_peer(node, index, tier) || !links_any_up(node));
+}
+
+bool headway_is_arriving(const struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+
+    if (!feed->replica.fetchable || feed->over_quota ||
+        feed->replica.feed.freeze != FREEZE_NONE)
+        return false;
+    for (enum tier tier = 0; tier < TIERS_PUBLISHED; tier++)
+        if (replica_claim_newer(&feed->replica.tier[tier].target,
+                                feeds_mark(node, index, tier)) &&
+            feed->replica.tier[tier].mismatches == 0 &&
+            (feed->building || is_recent(node, &node->headway->fetch[index]) ||
+             is_queued(node, index, tier)))
+            return true;
+    return false;
+}
+
+bool headway_is_uploading(const struct node *node)
+{
+    return is_recent(node, &node->headway->to_hq);
+}
+
+bool headway_hq_goes_first(const struct node *node, const struct link *link,
+                           const struct wire_want *want)
+{
+    const uint32_t hq = feeds_find_peer(node, "hq");
+    const int64_t late_ms = delivery_late_ms(node);
+    const uint64_t seq = feeds_own_mark(node)->seq;
+
+    return late_ms != 0 && hq != NO_PEER && link->peer != hq && node->feeds->peers[hq]->up &&
+           strcmp(want->origin, node->self->code) == 0 &&
+           seq > node->delivery->stored.seq + FEW_CHANGES && want->since < seq - FEW_CHANGES &&
+           (turn_now(node) - late_ms < HQ_ASKS_MS || headway_is_uploading(node));
+}
