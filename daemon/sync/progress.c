@@ -72,17 +72,33 @@ bool progress_of_fetch(const struct node *node, uint32_t feed, struct progress *
     return of_tier(state, TIER_FEDERATION, out) || of_tier(state, TIER_HQ, out);
 }
 
+static int64_t queue_ms(const struct node *node, uint32_t peer)
+{
+    const uint64_t speed = progress_speed(node, peer, PROGRESS_TO_PEER);
+    struct transport_traffic traffic;
+
+    if (speed == 0 || !transport_traffic(node->turn->transport, node->walks->peers[peer].link,
+                                         false, &traffic))
+        return 0;
+    return (int64_t)(1000 * traffic.unsent / speed);
+}
+
 bool progress_of_answer(const struct node *node, uint32_t peer, uint32_t feed,
                         struct progress *out)
 {
     struct serve_state state;
+    int64_t queued_ms;
 
     if (!serve_describe(node, peer, feed, &state))
         return false;
     *out = (struct progress){ .peer = peer,
                               .done = distance(state.since, state.reached),
                               .total = distance(state.since, state.base) };
-    estimate(out, out->done, turn_now(node) - state.begun_ms);
+    /* The newest chunks have left this node, but are still waiting for the connection. */
+    queued_ms = queue_ms(node, peer);
+    estimate(out, out->done, turn_now(node) - state.begun_ms + queued_ms);
+    if (out->remaining_ms >= 0)
+        out->remaining_ms += queued_ms;
     return true;
 }
 

@@ -80,6 +80,7 @@ bool vector_match(struct node *node, const struct link *link)
 {
     if (memcmp(link->vector, vector_of(node)->hash, HASH_SIZE) != 0)
         return false;
+    node->vector->has_matched = true;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct feed_mark *mark = feeds_mark(node, i, TIER_FEDERATION);
 

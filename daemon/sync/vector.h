@@ -12,6 +12,7 @@ struct link;
 struct node;
 
 struct vector {
+    bool has_matched; /* it has equaled a peer's at some time since startup */
     size_t count;
     struct wire_hello_entry entries[ORIGINS_MAX]; /* sorted by origin, without heartbeats */
     uint32_t feeds[ORIGINS_MAX];                  /* the feed of each entry */

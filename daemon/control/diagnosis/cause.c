@@ -211,7 +211,8 @@ static void add_missing(const struct subject *subject, struct finding *out)
     const struct replica_tier *tier = &subject->feed->replica.tier[TIER_FEDERATION];
     char span[SPAN_SIZE];
 
-    if ((tier->target.epoch == subject->mine->epoch || subject->mine->seq == 0) && tier->target.seq > subject->mine->seq)
+    if ((tier->target.epoch == subject->mine->epoch || subject->mine->seq == 0) &&
+        tier->target.seq > subject->mine->seq)
         (void)finding_is(
             out, CAUSE_BEHIND, "this node is %llu %s behind %s",
             (unsigned long long)(tier->target.seq - subject->mine->seq),

@@ -4,6 +4,7 @@
 #include "daemon/control/values.h"
 #include "daemon/core/freshness.h"
 #include "daemon/io/clock.h"
+#include "daemon/sync/vector.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -104,10 +105,17 @@ bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t 
     return true;
 }
 
+bool in_sync_is_unasked(const struct node *node, const struct node_feed *feed)
+{
+    return !node->self->is_hq && !node->vector->has_matched && !feed->replica.own &&
+           feed->replica.fetchable && !feed->replica.ended &&
+           feed->replica.feed.tier[TIER_FEDERATION].seq == 0;
+}
+
 /* A peer's claim proves nothing, so it counts only while this node has nothing at all. */
 static bool lacks_changes(const struct node *node, const struct node_feed *feed)
 {
-    return in_sync_state(node, feed) == STATE_BEHIND ||
+    return in_sync_state(node, feed) == STATE_BEHIND || in_sync_is_unasked(node, feed) ||
            (feed->replica.feed.tier[TIER_FEDERATION].seq == 0 && !feed->replica.own &&
             !in_sync_is(node, feed, 0));
 }

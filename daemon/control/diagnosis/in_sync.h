@@ -37,6 +37,9 @@ int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed);
  * this node may not fetch it, or has stopped accepting its changes because of conflicting
  * histories (the feed is frozen). */
 bool in_sync_is(const struct node *node, const struct node_feed *feed, uint64_t lag);
+/* Return whether this node has nothing of the feed, and has yet to learn that its peers have
+ * nothing either.  That is the case just after the roster has arrived. */
+bool in_sync_is_unasked(const struct node *node, const struct node_feed *feed);
 /* Return whether counts and lists are known to lack changes of the feed with that index, or of
  * any feed if it is NO_PEER.  That includes the time before HQ's roster has arrived. */
 bool in_sync_is_incomplete(const struct node *node, uint32_t only);

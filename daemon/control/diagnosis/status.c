@@ -60,6 +60,7 @@ static const char *node_state(const struct node *node)
         const struct node_feed *feed = node->feeds->list[i];
 
         if (!in_sync_is(node, feed, 0) ||
+            (in_sync_is_unasked(node, feed) && links_any_up(node)) ||
             (feed->replica.fetchable && !feed->replica.own && !feed->replica.ended &&
              in_sync_state(node, feed) == STATE_BEHIND))
             return "catching-up";
