@@ -117,7 +117,7 @@ uint64_t horizon_hq_stated(const struct node *node)
     return stated;
 }
 
-/* Only a hello from HQ says how much of both tiers it holds. */
+/* A hello from HQ says how much of both tiers it holds. So do its summaries, unless one is lost. */
 static void ask_hq(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -126,7 +126,7 @@ static void ask_hq(struct node *node)
 
     if (link == NULL || now < node->horizon->greet_at_ms)
         return;
-    node->horizon->greet_at_ms = now + HELLO_RETRY_MS;
+    node->horizon->greet_at_ms = now + (link->summaries ? BEAT_INTERVAL_MS : HELLO_RETRY_MS);
     hello_send(node, link);
 }
 

@@ -89,40 +89,43 @@ static uint64_t boot_of(uint64_t epoch, uint64_t starts)
     return (epoch << EPOCH_SHIFT) + starts;
 }
 
-/* R15.1: Sign a heartbeat into beats->newest. Return false if this node may not send one. */
-static bool sign_own(struct node *node, struct beat *out_beat)
+/* R15.1, R23.5 */
+static bool may_beat(struct node *node)
+{
+    if (feeds_own_mark(node)->seq == 0 || !node->self->boot_counted ||
+        node->signing->recovering || feeds_own(node)->replica.feed.freeze != FREEZE_NONE)
+        return false;
+    return !day_start_is_due(node) || !day_start_vouches(node) || BUG(BEAT_BEFORE_OPENING);
+}
+
+/* Sign a heartbeat into beats->newest. At HQ it begins a round, unless it is a greeting. */
+static struct beat sign_own(struct node *node, bool greeting)
 {
     const struct feed_mark *mark = feeds_own_mark(node);
     struct beat beat = { .epoch = mark->epoch, .seq = mark->seq };
 
-    if (mark->seq == 0 || !node->self->boot_counted || node->signing->recovering ||
-        feeds_own(node)->replica.feed.freeze != FREEZE_NONE)
-        return false;
-    /* R23.5 */
-    if (day_start_is_due(node) && day_start_vouches(node) && !BUG(BEAT_BEFORE_OPENING))
-        return false;
     memcpy(beat.federation, node->self->federation, HASH_SIZE);
     memcpy(beat.origin, node->self->code, CODE_SIZE);
     memcpy(beat.head_hash, mark->hash, HASH_SIZE);
     beat.boot = boot_of(mark->epoch, node->self->boot);
     beat.counter = ++node->beats->counter;
-    if (node->self->is_hq) {
+    if (node->self->is_hq)
+        freshness_note_hq(&node->feeds->hq_beats, beat.boot, beat.counter, turn_now(node));
+    if (node->self->is_hq && !greeting) {
         node->beats->hq_seen_boot = beat.boot;
         node->beats->hq_seen_counter = beat.counter;
-        freshness_note_hq(&node->feeds->hq_beats, beat.boot, beat.counter, turn_now(node));
     }
     beat.hq_boot = BUG(NO_ECHO) ? 0 : node->beats->hq_seen_boot;
     beat.hq_counter = BUG(NO_ECHO) ? 0 : node->beats->hq_seen_counter;
     beat_sign(&beat, &node->self->identity.sign, &node->beats->newest);
-    *out_beat = beat;
-    return true;
+    return beat;
 }
 
 void beats_send_own(struct node *node)
 {
     struct node_feed *own = feeds_own(node);
     const int64_t now = turn_now(node);
-    const bool has_beat = sign_own(node, &own->replica.beat);
+    const bool has_beat = may_beat(node);
 
     node->pending_work->beat_at_ms =
         now + BEAT_INTERVAL_MS + (node->self->is_hq ? 0 : WAIT_FOR_HQ_MS);
@@ -137,6 +140,7 @@ void beats_send_own(struct node *node)
     }
     if (!has_beat)
         return;
+    own->replica.beat = sign_own(node, false);
     own->beat = node->beats->newest;
     own->replica.beat_at_ms = now;
     spread_own(node, slice_of(own->beat.bytes, own->beat.size));
@@ -157,12 +161,17 @@ void beats_greet(struct node *node, struct link *link)
 /* Sign a new heartbeat, because the round's would seem newer than it is (R15.8, R23.7). */
 void beats_send_greeting(struct node *node)
 {
-    struct beat beat;
+    const struct replica_feed *own = &feeds_own(node)->replica;
 
     node->beats->greet_at_ms = 0;
     node->beats->greeted_ms = turn_now(node);
-    if (!sign_own(node, &beat))
+    if (!may_beat(node))
         return;
+    if (own->beat.boot == 0 || turn_now(node) - own->beat_at_ms > BEAT_INTERVAL_MS) {
+        pending_work_beat(node, 0); /* there is no recent round that a greeting could name */
+        return;
+    }
+    (void)sign_own(node, true);
     for (size_t i = 0; i < node->links->count; i++) {
         struct link *link = &node->links->list[i];
 
@@ -175,6 +184,14 @@ void beats_send_greeting(struct node *node)
 }
 
 /* --- other nodes' heartbeats -------------------------------------------------------------- */
+
+/* R15.9: A greeting names the round before it. Only one chapter may have seen it, and could hold
+ * it back. It therefore counts only if it comes from HQ, and is not passed on. */
+static bool is_greeting(const struct beat *beat)
+{
+    return strcmp(beat->origin, "hq") == 0 && beat->hq_boot != 0 &&
+           (beat->hq_boot != beat->boot || beat->hq_counter != beat->counter);
+}
 
 /* R15.2: Compare the epoch first, because a restored directory has counted fewer starts. */
 static bool beat_is_newer(const struct beat *beat, const struct beat *than)
@@ -236,7 +253,11 @@ static void note_hq_beat(struct node *node, const struct beat *beat, int64_t at_
 
     node->beats->hq_seen_boot = beat->boot;
     node->beats->hq_seen_counter = beat->counter;
-    freshness_note_hq(&node->feeds->hq_beats, beat->boot, beat->counter, at_ms);
+    if (is_greeting(beat))
+        freshness_note_hq(&node->feeds->hq_beats, beat->hq_boot, beat->hq_counter,
+                          at_ms - BEAT_INTERVAL_MS);
+    else
+        freshness_note_hq(&node->feeds->hq_beats, beat->boot, beat->counter, at_ms);
     pending_work_beat(node, restarted ? OWN_BEAT_SPACING_MS : ANSWER_HQ_AFTER_MS);
 }
 
@@ -342,7 +363,9 @@ struct slice beats_newest(struct node *node, uint32_t index)
     const struct node_feed *feed = node->feeds->list[index];
 
     beats_take_waiting(node, index);
-    return feed->beat.size != 0 ? slice_of(feed->beat.bytes, feed->beat.size) : SLICE_NONE;
+    if (feed->beat.size == 0 || is_greeting(&feed->replica.beat))
+        return SLICE_NONE;
+    return slice_of(feed->beat.bytes, feed->beat.size);
 }
 
 struct slice beats_recent(struct node *node, uint32_t index)
@@ -387,7 +410,7 @@ static void accept_beat(struct node *node, uint32_t peer, uint32_t index,
                                                   .seq = beat->seq });
     if (strcmp(beat->origin, "hq") == 0)
         note_hq_beat(node, beat, at_ms);
-    if (BUG(BEAT_NOT_FLOODED))
+    if (is_greeting(beat) || BUG(BEAT_NOT_FLOODED))
         return;
     writer = turn_writer(node);
     wire_write_beat(writer, envelope);
@@ -408,6 +431,8 @@ static void check_beat(struct node *node, uint32_t peer, const struct beat *beat
         return;
     beats_take_waiting(node, index);
     feed = node->feeds->list[index];
+    if (is_greeting(beat) && !feed->replica.own && peer != feeds_find_peer(node, "hq"))
+        return;
     roster_term_of(node, beat->origin, &term);
     if (feed_leaps(&feed->replica.feed.tier[TIER_FEDERATION], &term, beat->seq) ||
         feed_epoch_leaps(&feed->replica.feed.tier[TIER_FEDERATION], &term, beat->epoch))
