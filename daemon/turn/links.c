@@ -146,12 +146,15 @@ void links_expire(struct node *node, int64_t now)
             continue;
         }
         note_bytes(node, link, now);
-        if (now - silent_since(link) >= 2 * interval_of(link) + OVERDUE_MS)
+        if (now - silent_since(link) >= 2 * interval_of(link) + OVERDUE_MS) {
+            /* If only its direction has failed, this is how the peer finds out. */
+            transport_hang_up(node->turn->transport, link->handle);
             links_drop(node, link, LINKS_SILENT);
-        else if (transport_is_gone(node->turn->transport, link->handle))
+        } else if (transport_is_gone(node->turn->transport, link->handle)) {
             links_drop(node, link, LINKS_CLOSED);
-        else
+        } else {
             i++;
+        }
     }
 }
 

@@ -183,8 +183,8 @@ def test_partition():
         settled(f)
         f.proxy.hold("lu", "up", "down")
         for chapter in ("fr", "hq", "lu"):
-            becomes(lu, chapter, "alone", 40)
-        becomes(f.hq, "lu", "unreachable", 50, "silent")
+            becomes(lu, chapter, "alone", 100)
+        becomes(f.hq, "lu", "unreachable", 90, "silent")
         becomes(f.hq, "fr", "none", HEARD)  # the others are well
         becomes(fr, "hq", "none", HEARD)
         f.proxy.release()

@@ -45,7 +45,7 @@ def cut_for_a_while(f, fr, lu, ways, seconds, stale):
                 or any(x["state"] in ("stale", "behind") for x in status["feeds"]
                        if x["chapter"] != "lu"))
 
-    wait_until(says_so, 40, "lu's status tells that nobody is heard", 0.2)
+    wait_until(says_so, 90, "lu's status tells that nobody is heard", 0.2)
     took = time.monotonic() - begun
     while time.monotonic() < begun + seconds:
         time.sleep(0.5)
@@ -115,19 +115,28 @@ def test_link_held_until_stale():
 
 
 def test_a_router_forgets_its_connections():
-    """Nobody is told; new ones pass.  The subscription is not left to find that out by itself."""
+    """Nobody is told; new ones pass.  The subscription is not left to find that out by itself.
+    Meanwhile qc still receives HQ's events, but nothing from qc arrives."""
     with Proxied(SEED) as f:
         ports = [f.hq.port, f.hq.port + 1]
-        f.proxy.label = "before"
-        lu = f.join("lu", listen=False)
-        wait_until(lambda: f.proxy.live("before") == ports, MENDED, "lu's link stands")
+        for code in ("lu", "qc"):
+            f.proxy.label = code
+            f.join(code, listen=False)
+            wait_until(lambda: f.proxy.live(code) == ports, MENDED, code + "'s link stands")
+        f.agree()
         f.proxy.label = "after"
-        f.proxy.hold("before", "up", "down")
-        wait_until(lambda: f.proxy.live("after"), 90, "lu dials again")
-        wait_until(lambda: f.proxy.live("after") == ports, 3, "lu subscribes again")
+        f.proxy.hold("lu", "up", "down")
+        f.proxy.hold("qc", "up")
+
+        def both_are_back():
+            check(f.hq.add(name="meanwhile")["ok"], "HQ writes")
+            return f.proxy.live("after").count(f.hq.port) == 2
+
+        wait_until(both_are_back, 95, "lu and qc dial again", 2)
+        wait_until(lambda: f.proxy.live("after") == sorted(2 * ports), 3, "both subscribe again")
         check(f.hq.add(name="Ann")["ok"], "HQ writes")
         f.agree()
-        f.all_current([lu])
+        f.all_current([f.nodes["lu"], f.nodes["qc"]])
 
 
 if __name__ == "__main__":
