@@ -81,7 +81,8 @@ void watchdog_expect(struct dialled *dialled, int64_t silence_ms, int64_t now_ms
     if (silence_ms == dialled->watchdog.silence_ms)
         return;
     dialled->watchdog.silence_ms = silence_ms;
-    dialled->watchdog.heard_ms = now_ms;
+    /* A link that was allowed to be silent gets half of the time to show that it is alive. */
+    dialled->watchdog.heard_ms = now_ms - silence_ms / 2;
     keep_alive(dialled, &dialled->dealer);
     keep_alive(dialled, &dialled->sub);
 }

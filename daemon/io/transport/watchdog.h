@@ -11,7 +11,7 @@
 struct dialled;
 struct watchdog {
     int64_t silence_ms; /* see transport_expect() */
-    int64_t heard_ms;   /* the link was not silent at this time */
+    int64_t heard_ms;   /* silence counts from this time at the earliest */
     int64_t
         transfer_until_ms; /* when the DEALER's transfer counts as over; 0 if there is none */
     int64_t look_at_ms;    /* when to look at the transfer again */
