@@ -250,7 +250,7 @@ int command_check_config(int argc, char **argv)
     char dir_buffer[COMMAND_PATH_SIZE];
     char path[COMMAND_PATH_SIZE + sizeof SETTINGS_FILE_NAME + 1];
     struct settings_wrong wrong;
-    struct settings settings;
+    struct settings settings = { 0 };
     const char *dir;
     enum status status;
     int code;

@@ -91,7 +91,7 @@ static bool http_ask(struct talk *talk, const struct proxy_request *request)
 static bool http_line(struct talk *talk, char out_line[LINE_SIZE])
 {
     size_t size = 0;
-    char byte;
+    char byte = '\0';
 
     while (talk->received++ < PROXY_HEADER_MAX && transfer(talk, POLLIN, &byte, 1)) {
         if (byte == '\n') {
@@ -130,7 +130,7 @@ static bool offers_basic(const char *list)
 static bool http_read(struct talk *talk, struct http_answer *answer)
 {
     static const char challenge[] = "Proxy-Authenticate:";
-    char line[LINE_SIZE];
+    char line[LINE_SIZE] = "";
     const char *code;
 
     if (!http_line(talk, line) || strncmp(line, "HTTP/1.", 7) != 0 ||
@@ -168,7 +168,7 @@ static enum trouble http_trouble(const struct http_answer *answer, bool logged_i
 
 static enum trouble http_handshake(struct talk *talk, const struct proxy_request *request)
 {
-    struct http_answer answer;
+    struct http_answer answer = { 0 };
     bool answered = http_ask(talk, request);
 
     while (answered && (answered = http_read(talk, &answer)) && answer.status / 100 == 1)

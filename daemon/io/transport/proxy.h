@@ -24,7 +24,7 @@ struct proxy_config {
 };
 
 /* Set the proxy of this process. No search may be running. */
-void proxy_use(const struct proxy_config *config);
+void proxy_use(const struct proxy_config *given);
 /* Return the proxy through which the host is dialled, or NULL if it is dialled directly. */
 const struct proxy_address *proxy_for(const char *host);
 /* Write the proxy's address for a report of trouble, or "" if it does not fit. */
