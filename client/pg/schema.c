@@ -5,6 +5,8 @@
  * change the statements of a released script. */
 #include "client/pg/schema.h"
 
+#include <jansson.h>
+
 #include "client/pg/complete.h"
 #include "client/pg/derived.h"
 #include "client/pg/scripts.h"
@@ -165,12 +167,25 @@ static bool make_rows_anew(struct pg *pg)
     return chapters != NULL;
 }
 
+/* Run a script as one block.  Citus would otherwise send the whole text to its workers for each
+ * statement. */
+static bool run_script(struct pg *pg, const char *script)
+{
+    json_auto_t *block = json_sprintf("DO $script$ BEGIN\n%s\nEND $script$", script);
+
+    return block != NULL ? sql_script(pg, json_string_value(block)) : pg_no_memory(pg);
+}
+
 static bool migrate(struct pg *pg, const struct about *about)
 {
     memcpy(pg->federation, about->federation, sizeof pg->federation);
     pg->schema = VERSION;
+    /* Citus cannot change views and functions after a parallel statement. */
+    if (pg->has_citus &&
+        !sql_script(pg, "SET LOCAL citus.multi_shard_modify_mode = sequential"))
+        return false;
     for (unsigned version = about->version; version < VERSION; version++)
-        if (!sql_script(pg, versions[version]))
+        if (!run_script(pg, versions[version]))
             return false;
     /* The rows have changed, so the statistics must follow.  A new database has neither. */
     return about->version == VERSION || about->version == 0 ||

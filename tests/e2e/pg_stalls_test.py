@@ -6,10 +6,11 @@ import os
 import signal
 import subprocess
 
+import network
 import postgres
 from federation import MENDED, Federation, check, main, wait_until
 from pg_test import same, says
-from skips import finish
+from skips import finish, skip
 
 LEADER = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"
 
@@ -103,7 +104,27 @@ def test_failover():
         same(second.tool("psql", "-XAtc", "SELECT name FROM chapterd.member", "view").stdout, "Ann\n")
 
 
+def test_a_server_vanishes():
+    if network.MISSING:
+        skip(network.MISSING)
+        return
+    settings = ("fsync=off", "listen_addresses=127.0.0.1")
+    with Federation() as f, network.inside(None), postgres.Server(settings) as server:
+        with open(os.path.join(server.data, "pg_hba.conf"), "a") as file:
+            file.write("host all all 127.0.0.1/32 trust\n")
+        server.tool("psql", "-Xc", "SELECT pg_reload_conf()")
+        db = server.database("view", f.hq)
+        db.env["PGHOST"] = "127.0.0.1"
+        db.start().logs("is in sync")
+        network.ip("link set lo down")
+        f.hq.add(name="Ann")
+        db.logs("waiting for an answer from PostgreSQL")
+        wait_until(lambda: "chapterd-pg: " in db.log(), 90, "it gives up the connection", 0.2)
+        network.ip("link set lo up")
+        wait_until(lambda: db.column("SELECT name FROM member"), 120, "it reconnects", 0.2)
+
+
 if __name__ == "__main__":
     if not postgres.available():
         finish()
-    main(test_limits_and_locks, test_failover)
+    main(test_limits_and_locks, test_failover, test_a_server_vanishes)
