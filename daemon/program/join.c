@@ -169,8 +169,8 @@ static void explain_full(const struct join *join, const struct wire_enrolled *an
         command_error("HQ is full: its roster has reached the limit of %d chapters",
                       ORIGINS_MAX);
         command_remedy("run chapterctl chapters list at HQ to see them. HQ itself and "
-                       "suspended or revoked chapters count "
-                       "toward the limit, so this chapter has to join another federation.");
+                       "suspended or revoked chapters count toward the limit, so this chapter "
+                       "has to join another federation.");
         return;
     }
     command_error("HQ is full: its disk or database has no space for another chapter");
