@@ -12,6 +12,9 @@
 #define TRANSFER_SIZE_MIN 1024 /* the messages of an idle link are smaller */
 #define TRANSFER_MS 40000
 #define TRANSFER_LOOK_MS 10000
+/* Data has stalled if nothing is acknowledged for STALL_MS plus this many round trips. */
+#define STALL_MS 20000
+#define STALL_ROUND_TRIPS 4
 
 /* --- keep-alives -------------------------------------------------------------------------- */
 
@@ -19,10 +22,11 @@ static enum keepalive keepalive_of(const struct watchdog *watchdog, const struct
 {
     const bool direct = dial->type == ZMQ_DEALER;
 
-    /* TCP's timeout also ends a connection whose reader is alive but makes no room. A proxy
-     * before a slow line makes room only rarely. */
+    /* TCP's timeout also ends a live connection that takes long to repair its losses, or whose
+     * reader rarely makes room, as a proxy before a slow line does. So while data waits,
+     * look_at_transfer() decides. */
     if (direct && watchdog->transfer_until_ms != 0)
-        return watchdog->held_up ? KEEPALIVE_QUIET : KEEPALIVE_TRANSFER;
+        return watchdog->sending ? KEEPALIVE_QUIET : KEEPALIVE_TRANSFER;
     if (watchdog->silence_ms == 0 || watchdog->silence_ms > WATCHED_SILENCE_MS_MAX)
         return KEEPALIVE_QUIET;
     return direct ? KEEPALIVE_BUSY : KEEPALIVE_WATCHED;
@@ -38,7 +42,8 @@ static void begin_transfer(struct watchdog *watchdog, int64_t now_ms)
 {
     watchdog->transfer_until_ms = now_ms + TRANSFER_MS;
     watchdog->look_at_ms = now_ms + TRANSFER_LOOK_MS;
-    watchdog->held_up = false;
+    watchdog->sending = false;
+    watchdog->stalled = false;
 }
 
 void watchdog_connected(struct dialled *dialled, const struct dial *dial, int64_t now_ms)
@@ -66,7 +71,10 @@ static void look_at_transfer(struct dialled *dialled, int64_t now_ms)
         dialled->dealer.connected && connection_state(&dialled->dealer.connection, &state);
 
     watchdog->look_at_ms = now_ms + TRANSFER_LOOK_MS;
-    watchdog->held_up = state.held_up;
+    watchdog->stalled =
+        watchdog->sending && state.traffic.unsent > 0 && !state.held_up &&
+        state.ack_age_ms >= STALL_MS + STALL_ROUND_TRIPS * state.traffic.round_trip_ms;
+    watchdog->sending = state.traffic.unsent > 0;
     if (state.held_up || state.traffic.unsent >= TRANSFER_SIZE_MIN)
         watchdog->transfer_until_ms = now_ms + TRANSFER_MS;
     if (!open || now_ms >= watchdog->transfer_until_ms)
@@ -106,9 +114,11 @@ static int64_t silence_due_ms(const struct dialled *dialled)
 {
     const struct watchdog *watchdog = &dialled->watchdog;
 
-    return watchdog->silence_ms == 0 || !dialled->dealer.up
-               ? INT64_MAX
-               : watchdog->heard_ms + watchdog->silence_ms;
+    if (watchdog->stalled && dialled->dealer.connected)
+        return 0;
+    if (watchdog->silence_ms == 0 || !dialled->dealer.up)
+        return INT64_MAX;
+    return watchdog->heard_ms + watchdog->silence_ms;
 }
 
 bool watchdog_is_silent(struct transport *transport, struct dialled *dialled, int64_t now_ms)
@@ -125,10 +135,11 @@ bool watchdog_is_silent(struct transport *transport, struct dialled *dialled, in
 int64_t watchdog_timer(struct dialled *dialled, int64_t now_ms)
 {
     const struct watchdog *watchdog = &dialled->watchdog;
-    const int64_t due_ms = silence_due_ms(dialled);
+    int64_t due_ms;
 
     if (watchdog->transfer_until_ms != 0 && now_ms >= watchdog->look_at_ms)
         look_at_transfer(dialled, now_ms);
+    due_ms = silence_due_ms(dialled);
     return watchdog->transfer_until_ms != 0 && watchdog->look_at_ms < due_ms
                ? watchdog->look_at_ms
                : due_ms;

@@ -15,15 +15,16 @@ struct watchdog {
     int64_t
         transfer_until_ms; /* when the DEALER's transfer counts as over; 0 if there is none */
     int64_t look_at_ms;    /* when to look at the transfer again */
-    bool held_up;          /* the transfer waits for a slow reader */
+    bool sending;          /* at the last look, data had yet to be acknowledged */
+    bool stalled;          /* that data has gone unanswered for too long */
 };
 void watchdog_expect(struct dialled *dialled, int64_t silence_ms, int64_t now_ms);
 /* Note that one of the link's sockets has a new TCP connection. */
 void watchdog_connected(struct dialled *dialled, const struct dial *dial, int64_t now_ms);
 /* Note that the DEALER has sent or received a message of that size. */
 void watchdog_carried(struct dialled *dialled, size_t size);
-/* Check whether both connections have been silent for too long. A SUB alone may be silent for
- * days, so only its keep-alives show that it has died. */
+/* Check whether both connections have been silent for too long, or a transfer has stalled. A SUB
+ * alone may be silent for days, so only its keep-alives show that it has died. */
 bool watchdog_is_silent(struct transport *transport, struct dialled *dialled, int64_t now_ms);
 /* Follow a transfer. Return when to call this and watchdog_is_silent() again, or INT64_MAX. */
 int64_t watchdog_timer(struct dialled *dialled, int64_t now_ms);
