@@ -57,7 +57,7 @@ def test_views_wait_for_the_whole_copy():
         refuses(db, "first load has not finished")
         db.psql("ALTER TABLE member ADD CONSTRAINT in_the_way CHECK (chapter <> 'fr')")
         db.start()
-        wait_until(lambda: "in_the_way" in (db.json("status")["problem"] or ""), MENDED, "a problem")
+        wait_until(lambda: "in_the_way" in (db.json("status")["problem"] or ""), MENDED, "an error")
         same(db.column("SELECT name FROM member"), ["ann"])
         refuses(db, "first load has not finished")
         says(db.pg("status"), "The views do not answer")

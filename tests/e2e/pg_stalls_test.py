@@ -22,8 +22,8 @@ def session(db):
         print(statement + ";\n\\echo done", file=psql.stdin, flush=True)
         same(psql.stdout.readline(), "done\n")
 
-    with subprocess.Popen([os.path.join(postgres.TOOLS, "psql"), "-Xq", "-vON_ERROR_STOP=1", db.name],
-                          env=db.server.env, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+    command = [os.path.join(postgres.TOOLS, "psql"), "-Xq", "-vON_ERROR_STOP=1", db.name]
+    with subprocess.Popen(command, env=db.server.env, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
                           text=True) as psql:
         send("BEGIN")
         yield send
@@ -46,7 +46,8 @@ def test_limits_and_locks():
                 "ALTER USER chapterd SET deadlock_timeout = '5s';"
                 "ALTER USER chapterd SET idle_in_transaction_session_timeout = '1s'")
         pid = leader(db.start().in_step())
-        idle = f"SELECT state_change < now() - interval '1.5 s' FROM pg_stat_activity WHERE pid = {pid}"
+        idle = ("SELECT state_change < now() - interval '1.2 s' FROM pg_stat_activity"
+                f" WHERE pid = {pid}")
         wait_until(lambda: db.psql(idle).stdout == "t\n", MENDED, "the session stays idle", 0.1)
         with session(db) as send:
             send("UPDATE chapterd.position SET written = written")
@@ -101,7 +102,7 @@ def test_failover():
         says(db.pg("status"), "waiting for a server that accepts writes")
         second.tool("psql", "-Xc", "SELECT pg_promote()")
         db.in_step()
-        same(second.tool("psql", "-XAtc", "SELECT name FROM chapterd.member", "view").stdout, "Ann\n")
+        same(postgres.Database(second, "view", f.hq).column("SELECT name FROM member"), ["Ann"])
 
 
 def test_a_server_vanishes():

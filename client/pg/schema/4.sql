@@ -93,14 +93,14 @@ $$;
 -- superuser may delete them, so replace them with meaningless ones, and then stop the sampling.
 -- After this script, chapterd-pg derives member and office from record again.
 CREATE TEMPORARY TABLE kept ON COMMIT DROP AS TABLE chapterd.record;
+-- An empty table needs a row to be analyzed.
+INSERT INTO chapterd.record VALUES ('', gen_random_uuid(), '', false, 0, 0, '');
+INSERT INTO chapterd.member (chapter, id, seq) VALUES ('', gen_random_uuid(), 0);
+INSERT INTO chapterd.office (chapter, id, seq) VALUES ('', gen_random_uuid(), 0);
 UPDATE chapterd.record SET packed = uuid_send(id);
 UPDATE chapterd.member SET name = id, email = id, mailbox = id, city = id, phone = id,
                            external_id = id, notes = id, other = '{}';
 UPDATE chapterd.office SET holder = id, other = '{}';
--- An empty table needs a row for that.
-INSERT INTO chapterd.record VALUES ('', gen_random_uuid(), '', false, 0, 0, '');
-INSERT INTO chapterd.member (chapter, id, seq) VALUES ('', gen_random_uuid(), 0);
-INSERT INTO chapterd.office (chapter, id, seq) VALUES ('', gen_random_uuid(), 0);
 DO $$
 DECLARE
     name    text;
