@@ -501,7 +501,7 @@ static void hand_over_if_outrun(struct replica *replica, uint32_t index, int tie
     struct replica_feed *feed = replica->feeds[index];
     struct replica_tier *state = &feed->tier[tier];
 
-    if (tier == TIER_HQ || now_ms < state->rivals_at_ms ||
+    if (tier == TIER_HQ || now_ms < state->rivals_at_ms || BUG(SOURCE_NEVER_OUTRUN) ||
         !source_had_turn(&state->source, state->handovers))
         return;
     state->rivals_at_ms = now_ms + RIVALS_MS;

@@ -5,6 +5,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <string.h>
 
@@ -89,7 +90,7 @@ enum status resume_want(struct node *node, const uint8_t key[KEY_SIZE], bool apa
         return status;
     if (!find(node, want->origin, want->tiers, &staging))
         return OK;
-    if (!fits(&staging, want) ||
+    if (!fits(&staging, want) || BUG(CUT_STARTS_OVER) ||
         !(is_from(&staging, key) || (!apart && is_trusted(node, &staging))))
         return answer_drop_staging(node, &staging);
     want->epoch = staging.epoch;

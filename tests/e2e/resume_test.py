@@ -9,7 +9,7 @@ from federation import CLEARED, check, main, wait_until
 from network import MISSING, Networked
 
 LINE = {"kbit": 96, "round_trip_s": 0.2}
-MEMBERS = 2000
+MEMBERS = 6000
 OTHER_RECORDS = 20  # the roster, count dates and the like
 PATIENCE_S = 180
 
@@ -42,10 +42,8 @@ def test_a_snapshot_survives_a_cut_and_a_restart():
         f.agree()
         ml.stop()
         add_members(fr)
-        fr.ctl("members", "erase", erased, check=False)  # ml cannot confirm it yet
-        wait_until(lambda: any(
-            feed["chapter"] == "fr" and feed["horizon"] > MEMBERS
-            for feed in f.hq.ask("status")["feeds"]), CLEARED, "the horizon has moved")
+        wait_until(lambda: "hq" in fr.json("members", "erase", erased, check=False)["confirmed"],
+                   CLEARED, "HQ confirms the erasure", pause=0.2)
         line.set(**LINE)
         ml.start()
         count = wait_for_more(ml, 0)
@@ -53,6 +51,7 @@ def test_a_snapshot_survives_a_cut_and_a_restart():
         count = wait_for_more(ml, count)
         ml.stop()
         check(count < MEMBERS, "the fetch ended before the restart")
+        line.set()
         ml.start()
         f.agree(PATIENCE_S)
         check(count + received(ml) <= MEMBERS + OTHER_RECORDS,
