@@ -40,6 +40,12 @@ chapterd_register_test(sim_again sim
 set_tests_properties(sim_seeds sim_cases sim_again PROPERTIES TIMEOUT 900)
 set_tests_properties(sim_seeds PROPERTIES PROCESSORS 4 COST 200)
 
+# 500 nodes take minutes, so README.md has that command.
+if(NOT instrumented)
+    chapterd_register_test(sim_large "sim;slow" sim --large 150)
+    set_tests_properties(sim_large PROPERTIES TIMEOUT 900)
+endif()
+
 # Check that the simulator catches every deliberate bug.
 if(NOT instrumented)
     chapterd_register_test(sim_bugs_build "sim;slow"
