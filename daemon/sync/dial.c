@@ -2,6 +2,7 @@
 /* dial.c - Connect to the chosen peers, and close the links that are no longer needed. */
 #include "daemon/sync/dial.h"
 #include "daemon/core/peer.h"
+#include "daemon/sync/quiet.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -141,6 +142,8 @@ void dial_turn(struct node *node)
         entries[i] = &node->roster->list[i]->entry;
     chosen = peer_choose(node->self->code, entries, node->roster->count, indices);
     for (size_t i = 0; i < chosen; i++) {
+        if (quiet_dials_only_hq(node) && strcmp(entries[indices[i]]->code, "hq") != 0)
+            continue;
         target_of(node, entries[indices[i]], &targets[count]);
         if (targets[count].address[0] != NULL)
             count++;

@@ -15,7 +15,8 @@
 #define ROUND_WAIT_MS 5000
 /* The first heartbeat after the loss waits until the other chapters have subscribed. */
 #define FIRST_BEAT_AFTER_MS 1000
-#define FIRST_BEAT_SPREAD_MS 10 /* per feed, so that not all chapters send at once */
+#define FIRST_BEAT_SPREAD_MS 10  /* per feed, so that not all chapters send at once */
+#define FIRST_ROUND_WAIT_MS 2000 /* how long a restarting chapter tries HQ alone */
 
 bool quiet_is_round_link(const struct node *node, const struct link *link)
 {
@@ -38,6 +39,20 @@ bool quiet_hq_is_older(const struct node *node)
     const uint32_t hq = feeds_find_peer(node, "hq");
 
     return hq != NO_PEER && node->links->contacts[hq].older;
+}
+
+/* Each connection would cost the other chapter a handshake. */
+bool quiet_dials_only_hq(const struct node *node)
+{
+    return node->self->keeps_restarting && !node->self->is_hq && !node->quiet->dials_all;
+}
+
+static int64_t dials_all_ms(const struct node *node)
+{
+    if (!quiet_dials_only_hq(node))
+        return INT64_MAX;
+    return node->self->started_ms +
+           (node->quiet->hears_hq ? QUIET_INTERVAL_MS : FIRST_ROUND_WAIT_MS);
 }
 
 void quiet_note_round(struct node *node, int64_t at_ms)
@@ -115,6 +130,8 @@ void quiet_turn(struct node *node)
     if (node->self->is_hq)
         return;
     follow_hq(node);
+    if (turn_now(node) >= dials_all_ms(node))
+        node->quiet->dials_all = node->pending_work->dial_due = true;
     node->quiet->needs_beats = node->quiet->hq_lost;
     for (size_t i = 0; i < node->links->count; i++) {
         node->quiet->needs_beats |= subscriber_needs_beats(node, &node->links->list[i]);
@@ -124,7 +141,11 @@ void quiet_turn(struct node *node)
 
 int64_t quiet_next_ms(const struct node *node)
 {
+    int64_t due = INT64_MAX;
+
     if (node->quiet->hears_hq)
-        return node->quiet->heard_until_ms;
-    return node->quiet->missed_ms != 0 && !node->quiet->hq_lost ? lost_at_ms(node) : INT64_MAX;
+        due = node->quiet->heard_until_ms;
+    else if (node->quiet->missed_ms != 0 && !node->quiet->hq_lost)
+        due = lost_at_ms(node);
+    return dials_all_ms(node) < due ? dials_all_ms(node) : due;
 }

@@ -18,6 +18,7 @@ struct quiet {
     bool hq_lost;           /* they have failed to, or HQ sends none */
     bool decided;           /* since startup, HQ has confirmed feeds or has been lost */
     bool needs_beats;       /* this chapter, or one that dials it, needs signed heartbeats */
+    bool dials_all;         /* a chapter that keeps restarting has begun to dial the others */
     int64_t heard_until_ms; /* when HQ's next round is overdue */
     int64_t missed_ms;      /* since when peers are up although HQ is not heard; 0: not so */
 };
@@ -30,6 +31,8 @@ bool quiet_is_link(const struct node *node, const struct link *link);
 bool quiet_peer_needs_beats(const struct link *link);
 /* Check whether HQ's latest hello said that it sends no summaries. */
 bool quiet_hq_is_older(const struct node *node);
+/* Check whether this chapter dials only HQ for now, because it keeps restarting. */
+bool quiet_dials_only_hq(const struct node *node);
 /* Note that a summary brought a heartbeat which HQ sent no earlier than at_ms. */
 void quiet_note_round(struct node *node, int64_t at_ms);
 /* Note that a summary from HQ has said which feeds are current. */

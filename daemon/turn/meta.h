@@ -57,6 +57,7 @@
 #define META_LISTEN "listen"         /* text: HOST:PORT; "": do not listen */
 #define META_ADVERTISE "advertise"   /* text: HOST:PORT that peers connect to */
 #define META_BOOT "boot"             /* number of starts */
+#define META_STARTS_S "starts_s"     /* when the recent starts stop counting (turn/boot.c) */
 #define META_LAPSE_DAY "lapse_day"   /* last day (since 1970) on which the lapse job finished */
 #define META_INSTANCE "instance"     /* the instance that signs here; 0: none yet */
 #define META_WANTED "wanted_instance"      /* the instance requested from HQ in a recovery */

@@ -30,9 +30,10 @@ struct self {
      * (R16.6). */
     uint64_t floor_epoch;
     uint64_t floor_seq;
-    int64_t owner;     /* the uid that the daemon runs as */
-    uint64_t boot;     /* the number of this start */
-    bool boot_counted; /* `boot` is stored; false while the disk is too full for that */
+    int64_t owner;         /* the uid that the daemon runs as */
+    uint64_t boot;         /* the number of this start */
+    bool boot_counted;     /* `boot` is stored; false while the disk is too full for that */
+    bool keeps_restarting; /* this start is one of many in a short time */
     int64_t started_ms;
 };
 

@@ -12,6 +12,7 @@ from wire import received_bytes  # noqa: E402
 
 ROUND_S = 30
 SUMMARY_BYTES = 300  # with HQ's heartbeat and the encryption; a relayed heartbeat adds 200
+MANY_STARTS = 11
 SETTLED_S = 7  # longer than a chapter may wait before it answers HQ's heartbeat
 
 
@@ -46,10 +47,12 @@ def test_idle_beside_a_restarting_chapter():
         wait_silent(fr)
         before, checked = received_bytes(fr.process.pid), fr.counters()["signatures_checked"]
         began = time.monotonic()
-        for _ in range(3):
+        for _ in range(MANY_STARTS):
             qc.stop()
             qc.start()
             f.all_current([qc])
+        check([peer["chapter"] for peer in qc.ask("status")["peers"]] == ["hq"],
+              "a chapter that keeps restarting dials only HQ")
         wait_until(lambda: received_bytes(fr.process.pid) > before, 2 * ROUND_S, "a round", 0.2)
         time.sleep(1)  # heartbeats would be relayed now
         rounds = 1 + (time.monotonic() - began) // ROUND_S
@@ -57,6 +60,10 @@ def test_idle_beside_a_restarting_chapter():
         check(received <= rounds * SUMMARY_BYTES, f"{received} bytes in {rounds} rounds")
         check(fr.counters()["signatures_checked"] - checked <= rounds, "only HQ's heartbeat")
         check(set(states(fr).values()) == {"current"}, states(fr))
+
+        f.hq.stop()
+        qc.add(name="Ann")
+        f.agree()
 
 
 def test_busy_without_hellos_and_then_without_hq():
