@@ -15,7 +15,9 @@
 #define ROUND_WAIT_MS 5000
 /* The first heartbeat after the loss waits until the other chapters have subscribed. */
 #define FIRST_BEAT_AFTER_MS 1000
-#define FIRST_BEAT_SPREAD_MS 10  /* per feed, so that not all chapters send at once */
+#define FIRST_BEAT_SPREAD_MS 10 /* per feed, so that not all chapters send at once */
+/* A quiet link is tested only once HQ is lost. Both waits together stay below 90 s. */
+#define CHAPTER_SILENCE_MS 40000
 #define FIRST_ROUND_WAIT_MS 2000 /* how long a restarting chapter tries HQ alone */
 
 bool quiet_is_round_link(const struct node *node, const struct link *link)
@@ -112,16 +114,22 @@ static bool subscriber_needs_beats(const struct node *node, const struct link *l
 
 static void expect(struct node *node, struct link *link)
 {
-    const bool quiet = quiet_is_link(node, link);
-    const int64_t interval_ms = quiet                             ? QUIET_INTERVAL_MS
-                                : quiet_is_round_link(node, link) ? BEAT_INTERVAL_MS
-                                                                  : VECTOR_INTERVAL_MS;
+    int64_t interval_ms = VECTOR_INTERVAL_MS;
+    int64_t silence_ms = TRANSPORT_SILENCE_MS;
 
+    if (quiet_is_round_link(node, link)) {
+        interval_ms = BEAT_INTERVAL_MS;
+    } else if (quiet_is_link(node, link)) {
+        interval_ms = QUIET_INTERVAL_MS;
+        silence_ms = 0;
+    } else if (link->summaries) {
+        silence_ms = CHAPTER_SILENCE_MS;
+    }
     if (interval_ms < link->interval_ms)
         link->patience_ms = turn_now(node);
     link->interval_ms = interval_ms;
     if (link->dialled)
-        transport_expect(node->turn->transport, link->handle, quiet ? 0 : TRANSPORT_SILENCE_MS,
+        transport_expect(node->turn->transport, link->handle, silence_ms,
                          node->quiet->hears_hq && !link->probe && !links_is_to_hq(node, link));
 }
 

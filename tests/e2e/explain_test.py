@@ -129,7 +129,7 @@ def test_killed_chapter():
         wait_until(lambda: {p["chapter"]: p["state"] for p in f.hq.status()["peers"]}
                    == {"fr": "down", "qc": "down", "lu": "up"}, 20, "who is gone is down at HQ")
         # nobody dials qc, and lu never had a link with it
-        result = becomes(lu, "qc", "unreachable", 45, "no connected node has heard from")
+        result = becomes(lu, "qc", "unreachable", 90, "no connected node has heard from")
         check(not path_of(result, "qc") and path_of(result, "hq")[0]["state"] == "up", result)
         becomes(lu, "hq", "none", HEARD)
         if LONG:
