@@ -191,6 +191,12 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_CUT_STARTS_OVER] = SIM_CASES "/cuts-on-a-slow-line.plan",
     [BUG_FORGOTTEN_EPOCH_REUSED] = SIM_CASES "/rekeyed-in-an-epoch-that-hq-forgot.plan",
     [BUG_HELD_TIER_HQ_UNPROVEN] = SIM_CASES "/tier-hq-by-a-key-replaced-twice.plan",
+    [BUG_SUMMARY_AGE_IGNORED] = SIM_CASES "/summaries-replayed-by-a-relay.plan",
+    [BUG_SUMMARY_FROM_ANYONE] = SIM_CASES "/summaries-replayed-by-a-relay.plan",
+    [BUG_SUMMARY_DATED_ON_ARRIVAL] = SIM_CASES "/summaries-that-arrive-late.plan",
+    [BUG_SUMMARY_NOT_BOUND] = SIM_CASES "/summary-of-a-longer-vector.plan",
+    [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
+    [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",
 };
 
 static bool shows_in_case(enum bug bug)
