@@ -73,7 +73,7 @@ static void connected(struct transport *transport, struct dialled *dialled, stru
     dial->connected = true;
     dial->connected_ms = now_ms;
     dial->look_at_ms = now_ms;
-    watchdog_connected(dialled, dial, now_ms);
+    watchdog_connected(&dialled->watchdog, dial, now_ms);
     if (dial == sub && !dialled->one_port)
         dial->trouble = TROUBLE_NONE;
     /* Let both handshakes run side by side, unless the last one has failed. */
@@ -296,12 +296,12 @@ int64_t dialled_timers(struct transport *transport, int64_t now_ms)
     for (size_t i = 0; i < transport->dialled_count; i++) {
         struct dialled *dialled = transport->dialled[i];
 
-        if (watchdog_is_silent(transport, dialled, now_ms)) {
+        if (watchdog_is_silent(transport, &dialled->watchdog, now_ms)) {
             failed(transport, dialled, &dialled->dealer, ZMQ_EVENT_DISCONNECTED);
             if (dialled->sub.up)
                 dial_close(transport, &dialled->sub, 0);
         }
-        next_ms = earlier(next_ms, watchdog_timer(dialled, now_ms));
+        next_ms = earlier(next_ms, watchdog_timer(&dialled->watchdog, now_ms));
         next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->dealer, now_ms));
         next_ms = earlier(next_ms, dial_timer(transport, dialled, &dialled->sub, now_ms));
         next_ms = earlier(next_ms, weigh_sub_trouble(dialled, now_ms));
@@ -434,7 +434,9 @@ enum status dialled_open(struct transport *transport, const uint8_t key[KEY_SIZE
         proxy_name(dialled->proxy, sizeof dialled->proxy);
     else if (reach_is_numeric(host))
         memcpy(dialled->address, host, strlen(host) + 1);
-    dialled->watchdog.silence_ms = TRANSPORT_SILENCE_MS;
+    dialled->watchdog = (struct watchdog){ .dealer = &dialled->dealer,
+                                           .sub = &dialled->sub,
+                                           .silence_ms = TRANSPORT_SILENCE_MS };
     dialled->dealer.type = ZMQ_DEALER;
     dialled->dealer.port = port;
     dialled->sub.type = ZMQ_SUB;
@@ -476,7 +478,7 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
     }
     dialled->dealer.need = spare ? BACKOFF_SPARE : BACKOFF_NEEDED;
     dialled->sub.need = spare ? BACKOFF_SPARE : BACKOFF_SECOND_PORT;
-    watchdog_expect(dialled, silence_ms, now_ms);
+    watchdog_expect(&dialled->watchdog, silence_ms, now_ms);
 }
 
 void dialled_pause(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)

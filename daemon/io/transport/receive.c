@@ -103,7 +103,7 @@ static enum taken take_dialled(struct transport *transport, const struct source 
         well_formed = zmq_msg_more(&transport->held) != 0 &&
                       receive_frame(socket, &transport->held) == TAKEN;
     else
-        watchdog_carried(source->dialled, zmq_msg_size(&transport->held));
+        watchdog_carried(&source->dialled->watchdog, zmq_msg_size(&transport->held));
     out->kind = source->kind == SOURCE_SUB ? TRANSPORT_PUBLISHED : TRANSPORT_PEER;
     out->link = source->dialled->link;
     out->dialled = true;

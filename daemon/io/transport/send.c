@@ -48,7 +48,7 @@ static int send_to(struct transport *transport, transport_link link, struct slic
         socket_mark_dirty(transport, dialled->dealer.socket);
         if (is_full(dialled->dealer.queue, data))
             return EAGAIN;
-        watchdog_carried(dialled, data.size);
+        watchdog_carried(&dialled->watchdog, data.size);
         return send_queued(dialled->dealer.socket, &dialled->dealer.queue, SLICE_NONE, data);
     }
     if ((peer = peers_find(peers, link)) == NULL)

@@ -2,7 +2,6 @@
 /* watchdog.c - Choose a dialled link's keep-alives, and measure its silence in the kernel. */
 #include "daemon/io/transport/watchdog.h"
 
-#include "daemon/io/transport/dialled.h"
 #include "daemon/io/transport/keepalive.h"
 #include "daemon/io/transport/socket.h"
 
@@ -32,10 +31,10 @@ static enum keepalive keepalive_of(const struct watchdog *watchdog, const struct
     return direct ? KEEPALIVE_BUSY : KEEPALIVE_WATCHED;
 }
 
-static void keep_alive(const struct dialled *dialled, const struct dial *dial)
+static void keep_alive(const struct watchdog *watchdog, const struct dial *dial)
 {
     if (dial->connected)
-        keepalive_set(&dial->connection, keepalive_of(&dialled->watchdog, dial));
+        keepalive_set(&dial->connection, keepalive_of(watchdog, dial));
 }
 
 static void begin_transfer(struct watchdog *watchdog, int64_t now_ms)
@@ -46,29 +45,28 @@ static void begin_transfer(struct watchdog *watchdog, int64_t now_ms)
     watchdog->stalled = false;
 }
 
-void watchdog_connected(struct dialled *dialled, const struct dial *dial, int64_t now_ms)
+void watchdog_connected(struct watchdog *watchdog, const struct dial *dial, int64_t now_ms)
 {
-    if (dial == &dialled->dealer)
-        begin_transfer(&dialled->watchdog, now_ms);
-    keep_alive(dialled, dial);
+    if (dial == watchdog->dealer)
+        begin_transfer(watchdog, now_ms);
+    keep_alive(watchdog, dial);
 }
 
-void watchdog_carried(struct dialled *dialled, size_t size)
+void watchdog_carried(struct watchdog *watchdog, size_t size)
 {
     if (size < TRANSFER_SIZE_MIN)
         return;
-    if (dialled->watchdog.transfer_until_ms == 0)
-        watchdog_connected(dialled, &dialled->dealer, zclock_mono());
+    if (watchdog->transfer_until_ms == 0)
+        watchdog_connected(watchdog, watchdog->dealer, zclock_mono());
     else
-        dialled->watchdog.transfer_until_ms = zclock_mono() + TRANSFER_MS;
+        watchdog->transfer_until_ms = zclock_mono() + TRANSFER_MS;
 }
 
-static void look_at_transfer(struct dialled *dialled, int64_t now_ms)
+static void look_at_transfer(struct watchdog *watchdog, int64_t now_ms)
 {
-    struct watchdog *watchdog = &dialled->watchdog;
     struct connection_state state = { 0 };
     const bool open =
-        dialled->dealer.connected && connection_state(&dialled->dealer.connection, &state);
+        watchdog->dealer->connected && connection_state(&watchdog->dealer->connection, &state);
 
     watchdog->look_at_ms = now_ms + TRANSFER_LOOK_MS;
     watchdog->stalled =
@@ -79,20 +77,20 @@ static void look_at_transfer(struct dialled *dialled, int64_t now_ms)
         watchdog->transfer_until_ms = now_ms + TRANSFER_MS;
     if (!open || now_ms >= watchdog->transfer_until_ms)
         watchdog->transfer_until_ms = 0;
-    keep_alive(dialled, &dialled->dealer);
+    keep_alive(watchdog, watchdog->dealer);
 }
 
 /* --- silence ------------------------------------------------------------------------------ */
 
-void watchdog_expect(struct dialled *dialled, int64_t silence_ms, int64_t now_ms)
+void watchdog_expect(struct watchdog *watchdog, int64_t silence_ms, int64_t now_ms)
 {
-    if (silence_ms == dialled->watchdog.silence_ms)
+    if (silence_ms == watchdog->silence_ms)
         return;
-    dialled->watchdog.silence_ms = silence_ms;
+    watchdog->silence_ms = silence_ms;
     /* A link that was allowed to be silent gets half of the time to show that it is alive. */
-    dialled->watchdog.heard_ms = now_ms - silence_ms / 2;
-    keep_alive(dialled, &dialled->dealer);
-    keep_alive(dialled, &dialled->sub);
+    watchdog->heard_ms = now_ms - silence_ms / 2;
+    keep_alive(watchdog, watchdog->dealer);
+    keep_alive(watchdog, watchdog->sub);
 }
 
 /* Return when the connection last received a byte, or 0 if it is not up. */
@@ -110,36 +108,33 @@ static int64_t heard_ms(struct transport *transport, const struct dial *dial, in
     return now_ms - state.data_age_ms;
 }
 
-static int64_t silence_due_ms(const struct dialled *dialled)
+static int64_t silence_due_ms(const struct watchdog *watchdog)
 {
-    const struct watchdog *watchdog = &dialled->watchdog;
-
-    if (watchdog->stalled && dialled->dealer.connected)
+    if (watchdog->stalled && watchdog->dealer->connected)
         return 0;
-    if (watchdog->silence_ms == 0 || !dialled->dealer.up)
+    if (watchdog->silence_ms == 0 || !watchdog->dealer->up)
         return INT64_MAX;
     return watchdog->heard_ms + watchdog->silence_ms;
 }
 
-bool watchdog_is_silent(struct transport *transport, struct dialled *dialled, int64_t now_ms)
+bool watchdog_is_silent(struct transport *transport, struct watchdog *watchdog, int64_t now_ms)
 {
-    if (now_ms >= silence_due_ms(dialled)) {
-        const int64_t dealer_ms = heard_ms(transport, &dialled->dealer, now_ms);
-        const int64_t sub_ms = heard_ms(transport, &dialled->sub, now_ms);
+    if (now_ms >= silence_due_ms(watchdog)) {
+        const int64_t dealer_ms = heard_ms(transport, watchdog->dealer, now_ms);
+        const int64_t sub_ms = heard_ms(transport, watchdog->sub, now_ms);
 
-        dialled->watchdog.heard_ms = dealer_ms > sub_ms ? dealer_ms : sub_ms;
+        watchdog->heard_ms = dealer_ms > sub_ms ? dealer_ms : sub_ms;
     }
-    return now_ms >= silence_due_ms(dialled);
+    return now_ms >= silence_due_ms(watchdog);
 }
 
-int64_t watchdog_timer(struct dialled *dialled, int64_t now_ms)
+int64_t watchdog_timer(struct watchdog *watchdog, int64_t now_ms)
 {
-    const struct watchdog *watchdog = &dialled->watchdog;
     int64_t due_ms;
 
     if (watchdog->transfer_until_ms != 0 && now_ms >= watchdog->look_at_ms)
-        look_at_transfer(dialled, now_ms);
-    due_ms = silence_due_ms(dialled);
+        look_at_transfer(watchdog, now_ms);
+    due_ms = silence_due_ms(watchdog);
     return watchdog->transfer_until_ms != 0 && watchdog->look_at_ms < due_ms
                ? watchdog->look_at_ms
                : due_ms;

@@ -8,8 +8,9 @@
 
 #include "daemon/io/transport/dial.h"
 
-struct dialled;
 struct watchdog {
+    const struct dial *dealer;
+    const struct dial *sub;
     int64_t silence_ms; /* see transport_expect() */
     int64_t heard_ms;   /* silence counts from this time at the earliest */
     int64_t
@@ -18,15 +19,15 @@ struct watchdog {
     bool sending;          /* at the last look, data had yet to be acknowledged */
     bool stalled;          /* that data has gone unanswered for too long */
 };
-void watchdog_expect(struct dialled *dialled, int64_t silence_ms, int64_t now_ms);
+void watchdog_expect(struct watchdog *watchdog, int64_t silence_ms, int64_t now_ms);
 /* Note that one of the link's sockets has a new TCP connection. */
-void watchdog_connected(struct dialled *dialled, const struct dial *dial, int64_t now_ms);
+void watchdog_connected(struct watchdog *watchdog, const struct dial *dial, int64_t now_ms);
 /* Note that the DEALER has sent or received a message of that size. */
-void watchdog_carried(struct dialled *dialled, size_t size);
-/* Check whether both connections have been silent for too long, or a transfer has stalled. A SUB
- * alone may be silent for days, so only its keep-alives show that it has died. */
-bool watchdog_is_silent(struct transport *transport, struct dialled *dialled, int64_t now_ms);
+void watchdog_carried(struct watchdog *watchdog, size_t size);
+/* Check whether both connections have been silent for too long, or a transfer has stalled. A
+ * SUB alone may be silent for days, so only its keep-alives show that it has died. */
+bool watchdog_is_silent(struct transport *transport, struct watchdog *watchdog, int64_t now_ms);
 /* Follow a transfer. Return when to call this and watchdog_is_silent() again, or INT64_MAX. */
-int64_t watchdog_timer(struct dialled *dialled, int64_t now_ms);
+int64_t watchdog_timer(struct watchdog *watchdog, int64_t now_ms);
 
 #endif
