@@ -9,8 +9,8 @@
 
 #include "client/pg/pg.h"
 
-/* Describe what the server process `pid` is waiting for, as in "a lock held by ...".  The text is
- * empty unless another session or server is holding it up. */
+/* Describe what the server process `pid` is waiting for, as in "a lock held by ...".  The text
+ * is empty if nothing holds that process up. */
 bool activity_describe(struct pg *pg, int pid, char out_text[PG_TEXT_SIZE]);
 /* Start the thread that watches pg's statements.  pg must exist until activity_stop(). */
 bool activity_watch(struct pg *pg);

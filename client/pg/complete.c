@@ -4,7 +4,6 @@
 
 #include "client/output/json.h"
 #include "client/pg/node.h"
-#include "client/pg/schema.h"
 #include "client/pg/sql.h"
 #include "proto/words.h"
 

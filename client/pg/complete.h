@@ -1,15 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* complete.h - Decide whether the database is complete enough for its views to answer.
  *
- * A mailing list that follows a partial view would lose members.  The views therefore fail while
- * the column about.incomplete gives a reason.  `chapterd-pg run` clears it once the node has every
- * feed and the database has caught up.  Later changes are atomic, so the reason returns only if
- * a whole feed is deleted. */
+ * A mailing list that follows a partial view would lose members.  The views therefore fail
+ * while the column about.incomplete gives a reason.  `chapterd-pg run` clears it once the node
+ * has every feed and the database has caught up.  Later changes are atomic, so a reason returns
+ * only if a whole feed is deleted. */
 #ifndef CHAPTERD_PG_COMPLETE_H
 #define CHAPTERD_PG_COMPLETE_H
 
 #include "client/pg/pg.h"
 
+#define SCHEMA_WITH_STATE 4 /* the first version with about.incomplete and about.problem */
 #define COMPLETE_LOADING "The first load has not finished."
 
 /* Ask the node what it lacks.  The reason is empty if the node has every feed. */

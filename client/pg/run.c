@@ -143,7 +143,7 @@ static bool note_problem(struct pg *pg, const struct run *run)
     const char *problem = run->told.error[0] == '\0' && run->rest_count != 0
                               ? run->rests[0].told.error
                               : run->told.error;
-    /* A message that was cut short may end within a character, which the server would reject. */
+    /* A shortened message may end within a character, which the server would reject. */
     json_auto_t *valid = json_string(problem);
 
     if (valid == NULL)

@@ -61,8 +61,8 @@ static bool read_about(struct pg *pg, bool lock, struct about *out)
                                               pg->name, out->version, VERSION);
 }
 
-/* A migration locks the table and not its row.  A writer that waited for the row would hold a lock
- * on the table, and deadlock with ALTER TABLE. */
+/* A migration locks the table and not its row.  A writer that waited for the row would hold a
+ * lock on the table, and deadlock with ALTER TABLE. */
 static bool find_about(struct pg *pg, bool lock, struct about *out)
 {
     bool there = false;

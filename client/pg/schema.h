@@ -8,8 +8,6 @@
 
 #include "client/pg/pg.h"
 
-#define SCHEMA_WITH_STATE 4 /* the first version with about.incomplete and about.problem */
-
 /* Create the schema and the roles, or migrate them, in one transaction.  *out_from is 0 if
  * there was no schema. */
 bool schema_init(struct pg *pg, unsigned *out_from, unsigned *out_to);

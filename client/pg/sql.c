@@ -11,7 +11,7 @@ static const char canceled[] =
     "find out what cancels or ends the sessions of chapterd-pg, and exempt them. No data is "
     "lost, and chapterd-pg run tries again.";
 
-/* Mark the rest of a function as a wait for the server, which activity.c reports if it lasts. */
+/* Mark the rest of a function as a wait for the server.  activity.c reports a long one. */
 #define WAITING(pg)                                                                            \
     CLEANUP(end_wait) struct pg *waiting __attribute__((unused)) = begin_wait(pg)
 
@@ -111,8 +111,8 @@ static bool find_name(struct pg *pg)
     return true;
 }
 
-/* Connect to the first server in PGHOST that matches `target`.  Keep-alives notice a dead server
- * while the connection is idle, and tcp_user_timeout does so while data is unacknowledged. */
+/* Connect to the first server in PGHOST that matches `target`.  Keep-alives notice a dead
+ * server on an idle connection, and tcp_user_timeout does so while data is unacknowledged. */
 static bool connect_to(struct pg *pg, const char *target)
 {
     static const char *const keys[] = { "client_encoding",

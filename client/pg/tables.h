@@ -10,7 +10,8 @@
 #include "proto/record.h"
 
 /* Only the database's administrator can migrate the schema.  Until that happens, this program
- * keeps a schema from this version on up to date, and leaves out the newer tables and columns. */
+ * keeps a schema from this version on up to date, and leaves out the newer tables and
+ * columns. */
 #define TABLES_FORMER_SCHEMA 2
 
 /* A record in the tiers that are held. */
