@@ -4,8 +4,8 @@
  * Each chapter signs regular heartbeats that name its newest change. A heartbeat also refers to
  * the latest heartbeat of headquarters (HQ), which proves that it is recent without comparing
  * wall clocks. A chapter normally sees no other chapter's heartbeats, and relies on HQ's
- * confirmation instead. sync/beats.c and sync/summary.c record both here, and status reports, member counts and
- * transfers ask for the result. The functions are pure. */
+ * confirmation instead. sync/beats.c and sync/summary.c record both here, and status reports,
+ * member counts and transfers ask for the result. The functions are pure. */
 #ifndef CHAPTERD_FRESHNESS_H
 #define CHAPTERD_FRESHNESS_H
 

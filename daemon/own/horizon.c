@@ -117,7 +117,8 @@ uint64_t horizon_hq_stated(const struct node *node)
     return stated;
 }
 
-/* A hello from HQ says how much of both tiers it holds. So do its summaries, unless one is lost. */
+/* A hello from HQ says how much of both tiers it holds. So do its summaries, unless one is
+ * lost. */
 static void ask_hq(struct node *node)
 {
     const int64_t now = turn_now(node);

@@ -185,8 +185,8 @@ void beats_send_greeting(struct node *node)
 
 /* --- other nodes' heartbeats -------------------------------------------------------------- */
 
-/* R15.9: A greeting names the round before it. Only one chapter may have seen it, and could hold
- * it back. It therefore counts only if it comes from HQ, and is not passed on. */
+/* R15.9: A greeting names the round before it. Only one chapter may have seen it, and could
+ * hold it back. It therefore counts only if it comes from HQ, and is not passed on. */
 static bool is_greeting(const struct beat *beat)
 {
     return strcmp(beat->origin, "hq") == 0 && beat->hq_boot != 0 &&

@@ -32,8 +32,9 @@ void beats_send_own(struct node *node); /* sends immediately */
 void beats_greet(struct node *node, struct link *link);
 /* HQ: Send a heartbeat on the links that are waiting for one, and on no others. */
 void beats_send_greeting(struct node *node);
-/* Return the feed's newest heartbeat if it may be passed on, or SLICE_NONE. beats_recent() omits one that arrived too
- * long ago to make the feed current, unless it names a head that this node lacks. */
+/* Return the feed's newest heartbeat if it may be passed on, or SLICE_NONE. beats_recent()
+ * omits one that arrived too long ago to make the feed current, unless it names a head that
+ * this node lacks. */
 struct slice beats_newest(struct node *node, uint32_t index);
 struct slice beats_recent(struct node *node, uint32_t index);
 /* Check whether the feed's newest heartbeat names a head that this node lacks. */

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* broadcast_tree.c - Choose which origins to subscribe to on each link.
  *
- * An origin's parent is HQ for as long as HQ forwards or confirms its heartbeats. Otherwise it has no
- * parent, and every link subscribes to it. Plumtree would choose the peer that delivers first.
- * But all chapters dial HQ, so no tree is flatter than the one rooted there. That tree also has
- * no cycles to fix, and no other peer can make itself a parent by being fast. */
+ * An origin's parent is HQ for as long as HQ forwards or confirms its heartbeats. Otherwise it
+ * has no parent, and every link subscribes to it. Plumtree would choose the peer that delivers
+ * first. But all chapters dial HQ, so no tree is flatter than the one rooted there. That tree
+ * also has no cycles to fix, and no other peer can make itself a parent by being fast. */
 #include "daemon/sync/broadcast_tree.h"
 #include "daemon/sync/quiet.h"
 #include "daemon/trust/signing.h"

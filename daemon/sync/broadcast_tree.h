@@ -2,10 +2,10 @@
 /* broadcast_tree.h - Prune subscriptions, so that a chapter receives each broadcast only once.
  *
  * Nodes forward each other's broadcasts, so the same message could arrive on every connection.
- * As long as headquarters (HQ) keeps relaying or confirming another chapter's heartbeats, this node receives
- * that chapter's broadcasts only through HQ, which is then called the "parent". If HQ stops
- * relaying, the node subscribes on every connection again (PROTOCOL.md, R11.2). The event loop
- * calls broadcast_tree_turn() to update the subscriptions.
+ * As long as headquarters (HQ) keeps relaying or confirming another chapter's heartbeats, this
+ * node receives that chapter's broadcasts only through HQ, which is then called the "parent".
+ * If HQ stops relaying, the node subscribes on every connection again (PROTOCOL.md, R11.2). The
+ * event loop calls broadcast_tree_turn() to update the subscriptions.
  *
  * The design follows Leitão, Pereira and Rodrigues, "Epidemic Broadcast Trees", 2007. */
 #ifndef CHAPTERD_SYNC_BROADCAST_TREE_H

@@ -3,9 +3,9 @@
  *
  * A hello message carries a version vector, which is the node's newest position in each
  * chapter's changes. Nodes exchange brief hellos when they connect. After that they send
- * summaries (summary.h), or only a hash of the version vector to older nodes. They exchange full
- * hellos if the hashes differ (anti-entropy). node.c and messages.c pass in connection changes
- * and messages, and hello_turn() runs the timers, including the one for heartbeats. */
+ * summaries (summary.h), or only a hash of the version vector to older nodes. They exchange
+ * full hellos if the hashes differ (anti-entropy). node.c and messages.c pass in connection
+ * changes and messages, and hello_turn() runs the timers, including the one for heartbeats. */
 #ifndef CHAPTERD_SYNC_HELLO_H
 #define CHAPTERD_SYNC_HELLO_H
 

@@ -30,8 +30,8 @@ void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
 const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE]);
 /* Return whether any peer has reported its state (sent a hello) since startup. */
 bool in_sync_met_anybody(const struct node *node);
-/* Return when the wait for another chapter's next heartbeat or confirmation began, or the startup
- * time if that is later. */
+/* Return when the wait for another chapter's next heartbeat or confirmation began, or the
+ * startup time if that is later. */
 int64_t in_sync_heard_ms(const struct node *node, const struct node_feed *feed);
 /* Return whether the feed is at most `lag` changes behind.  A feed also counts as in sync if
  * this node may not fetch it, or has stopped accepting its changes because of conflicting
