@@ -6,12 +6,8 @@
 #include "daemon/sync/serve.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
-#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
-#include "proto/wire.h"
-
-#include <string.h>
 
 #define STUCK_MS 20000       /* without headway, on a connection that is not slow */
 #define STUCK_SLOW_MS 150000 /* allows for noticing a cut and connecting again */
@@ -19,11 +15,17 @@
 #define FEW_CHANGES 32       /* these are cheap enough to send to everyone */
 #define QUEUED_FAILURES_MAX 3
 
+/* Return when the transfer counts as stuck, unless it gets further. */
+static int64_t stuck_at_ms(const struct node *node, const struct high_water *mark)
+{
+    if (mark->at_ms == 0)
+        return 0;
+    return mark->at_ms + (progress_is_slow(node, mark->peer) ? STUCK_SLOW_MS : STUCK_MS);
+}
+
 static bool is_recent(const struct node *node, const struct high_water *mark)
 {
-    return mark->at_ms != 0 &&
-           turn_now(node) - mark->at_ms <
-               (progress_is_slow(node, mark->peer) ? STUCK_SLOW_MS : STUCK_MS);
+    return turn_now(node) < stuck_at_ms(node, mark);
 }
 
 /* Return true if the transfer has got further than before. */
@@ -86,6 +88,22 @@ bool headway_upload(const struct node *node, struct progress *out)
     return true;
 }
 
+/* R11.5: Let other chapters wait while HQ fetches a large change, which it will pass on. */
+static void let_hq_go_first(struct node *node)
+{
+    const int64_t late_ms = delivery_late_ms(node);
+    const uint32_t hq = late_ms != 0 ? feeds_find_peer(node, "hq") : NO_PEER;
+    const uint64_t seq = feeds_own_mark(node)->seq;
+    const int64_t stuck_ms = stuck_at_ms(node, &node->headway->to_hq);
+
+    if (hq == NO_PEER || !node->feeds->peers[hq]->up ||
+        seq <= node->delivery->stored.seq + FEW_CHANGES)
+        serve_defer_own(node, 0, 0);
+    else
+        serve_defer_own(node, seq - FEW_CHANGES,
+                        stuck_ms > late_ms + HQ_ASKS_MS ? stuck_ms : late_ms + HQ_ASKS_MS);
+}
+
 void headway_turn(struct node *node)
 {
     struct headway *headway = node->headway;
@@ -98,6 +116,7 @@ void headway_turn(struct node *node)
         headway->to_hq.at_ms = 0;
     else if (headway_upload(node, &progress))
         (void)raise_mark(node, &headway->to_hq, node->delivery->stored.seq, &progress);
+    let_hq_go_first(node);
 }
 
 static bool is_held_by_peer(const struct node *node, uint32_t index, enum tier tier)
@@ -138,17 +157,4 @@ bool headway_is_arriving(const struct node *node, uint32_t index)
 bool headway_is_uploading(const struct node *node)
 {
     return is_recent(node, &node->headway->to_hq);
-}
-
-bool headway_hq_goes_first(const struct node *node, const struct link *link,
-                           const struct wire_want *want)
-{
-    const uint32_t hq = feeds_find_peer(node, "hq");
-    const int64_t late_ms = delivery_late_ms(node);
-    const uint64_t seq = feeds_own_mark(node)->seq;
-
-    return late_ms != 0 && hq != NO_PEER && link->peer != hq && node->feeds->peers[hq]->up &&
-           strcmp(want->origin, node->self->code) == 0 &&
-           seq > node->delivery->stored.seq + FEW_CHANGES && want->since < seq - FEW_CHANGES &&
-           (turn_now(node) - late_ms < HQ_ASKS_MS || headway_is_uploading(node));
 }

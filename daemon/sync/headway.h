@@ -4,16 +4,14 @@
  * An active fetch request proves little, because its answer may never come or may fail again
  * and again. A transfer makes headway only when it gets further than it has been before.
  * node_turn() calls headway_turn(). The diagnosis raises no alarm about such a transfer, and
- * sync/serve.c lets an upload to HQ go first. */
+ * an upload to HQ goes before those to other chapters. */
 #ifndef CHAPTERD_SYNC_HEADWAY_H
 #define CHAPTERD_SYNC_HEADWAY_H
 
 #include "daemon/core/replica.h"
 
-struct link;
 struct node;
 struct progress;
-struct wire_want;
 
 struct headway {
     struct high_water {
@@ -34,9 +32,5 @@ bool headway_is_arriving(const struct node *node, uint32_t index);
 bool headway_is_uploading(const struct node *node);
 /* Describe that answer. Return false if there is none at the moment. */
 bool headway_upload(const struct node *node, struct progress *out);
-/* R11.5: Check whether the request must wait, because HQ is fetching the same changes and will
- * pass them on. */
-bool headway_hq_goes_first(const struct node *node, const struct link *link,
-                           const struct wire_want *want);
 
 #endif

@@ -10,7 +10,6 @@
 #include "daemon/sync/chunk.h"
 #include "daemon/sync/compress.h"
 #include "daemon/sync/evidence.h"
-#include "daemon/sync/headway.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -254,6 +253,20 @@ static bool stands_at_closed_head(const struct node *node, const struct node_fee
     return feed_is_closed_head(&term, mine->epoch, mine->seq, mine->hash);
 }
 
+void serve_defer_own(struct node *node, uint64_t below_seq, int64_t until_ms)
+{
+    node->walks->deferred_below_seq = below_seq;
+    node->walks->deferred_until_ms = until_ms;
+}
+
+static bool is_deferred(const struct node *node, const struct link *link, uint32_t index,
+                        const struct wire_want *want)
+{
+    return index == node->feeds->own && !links_is_to_hq(node, link) &&
+           want->since < node->walks->deferred_below_seq &&
+           turn_now(node) < node->walks->deferred_until_ms;
+}
+
 void serve_on_want(struct node *node, struct link *link, struct slice message)
 {
     struct wire_want want;
@@ -291,7 +304,7 @@ void serve_on_want(struct node *node, struct link *link, struct slice message)
         refuse(node, link->handle, want.request, REFUSAL_NOTHING_NEWER);
         return;
     }
-    if (headway_hq_goes_first(node, link, &want)) {
+    if (is_deferred(node, link, index, &want)) {
         refuse(node, link->handle, want.request, REFUSAL_BUSY);
         return;
     }
