@@ -60,8 +60,8 @@ static void watch_fetches(struct node *node)
     }
 }
 
-/* An answer may have resumed an earlier one, and it also carries the changes that are made while
- * it runs. So count from HQ's position to the newest change. */
+/* An answer may have resumed an earlier one, and it also carries the changes that are made
+ * while it runs. So count from HQ's position to the newest change. */
 bool headway_upload(const struct node *node, struct progress *out)
 {
     const uint32_t hq = feeds_find_peer(node, "hq");

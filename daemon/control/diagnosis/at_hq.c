@@ -17,8 +17,8 @@
 
 #include <string.h>
 
-/* HQ confirms a change with a hint as soon as it has stored it (R11.1). An HQ without hints sends
- * its version vector within a second. */
+/* HQ confirms a change with a hint as soon as it has stored it (R11.1). An HQ without hints
+ * sends its version vector within a second. */
 #define LATE_MS 15000
 #define LATE_SLOW_MS 120000 /* on a slow connection, the confirmation may wait in a queue */
 
@@ -63,8 +63,8 @@ static bool is_over_limit(const struct node *node)
            head.count[TIER_FEDERATION] > place->entry.records_max;
 }
 
-/* Check whether HQ's machine has yet to confirm bytes that were sent to it. The connection is then
- * to blame, and not HQ. */
+/* Check whether HQ's machine has yet to confirm bytes that were sent to it. The connection is
+ * then to blame, and not HQ. */
 static bool is_queued(const struct node *node, const struct link *link)
 {
     struct transport_traffic traffic;

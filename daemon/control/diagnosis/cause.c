@@ -225,8 +225,8 @@ static void add_missing(const struct subject *subject, struct finding *out)
                      finding_span(subject->now_ms - tier->behind_since_ms, span));
 }
 
-/* Check for missing changes that are on their way, in any tier. The feed may not count as behind
- * yet, because a peer can offer it before any heartbeat has arrived. */
+/* Check for missing changes that are on their way, in any tier. The feed may not count as
+ * behind yet, because a peer can offer it before any heartbeat has arrived. */
 static bool by_transfer(const struct subject *subject, struct finding *out)
 {
     const struct node *node = subject->node;
