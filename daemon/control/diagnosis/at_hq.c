@@ -21,6 +21,8 @@
  * sends its version vector within a second. */
 #define LATE_MS 15000
 #define LATE_SLOW_MS 120000 /* on a slow connection, the confirmation may wait in a queue */
+#define REPLY_MS                                                                               \
+    3000 /* a message that arrives sooner may have left HQ before the change came */
 
 /* Count the changes that HQ is missing.  Returns 0 if HQ is in another epoch, where they cannot
  * be counted. */
@@ -117,6 +119,11 @@ static void say_why(const struct node *node, struct finding *out)
     } else if (now - node->delivery->moved_ms < LATE_MS || headway_is_uploading(node)) {
         finding_remedy(out, "chapterctl status   (check again in a minute)");
         (void)finding_is(out, CAUSE_BEHIND, " HQ is catching up.");
+    } else if (node->links->contacts[hq.peer].seen_ms < stuck_since(node) + REPLY_MS) {
+        finding_remedy(out, "chapterctl explain hq   (check again in a minute)");
+        (void)finding_is(out, CAUSE_HQ_AWAY,
+                         " HQ has not answered since. The connection is very slow or has been "
+                         "cut, or HQ's daemon is not responding");
     } else if (is_queued(node, hq.dialled)) {
         finding_remedy(out, "chapterctl status   (check again in a minute)");
         (void)finding_is(out, CAUSE_BEHIND,
