@@ -18,9 +18,10 @@ LEADER = "SELECT pid FROM pg_locks WHERE locktype = 'advisory'"
 @contextlib.contextmanager
 def session(db):
     """Open a transaction, and yield a function that runs a statement in it."""
-    def send(statement):
-        print(statement + ";\n\\echo done", file=psql.stdin, flush=True)
-        same(psql.stdout.readline(), "done\n")
+    def send(statement, wait=True):
+        print(statement + (";\n\\echo done" if wait else ";"), file=psql.stdin, flush=True)
+        if wait:
+            same(psql.stdout.readline(), "done\n")
 
     command = [os.path.join(postgres.TOOLS, "psql"), "-Xq", "-vON_ERROR_STOP=1", db.name]
     with subprocess.Popen(command, env=db.server.env, stdin=subprocess.PIPE, stdout=subprocess.PIPE,
@@ -33,8 +34,9 @@ def leader(db):
     return wait_until(lambda: db.column(LEADER), MENDED, "a leader")[0]
 
 
-def is_blocked(db):
-    wait_until(lambda: db.column("SELECT pid FROM pg_locks WHERE NOT granted"), MENDED, "it waits")
+def is_blocked(db, sessions=1):
+    wait_until(lambda: len(db.column("SELECT pid FROM pg_locks WHERE NOT granted")) == sessions,
+               MENDED, "it waits")
 
 
 def test_limits_and_locks():
@@ -43,7 +45,6 @@ def test_limits_and_locks():
         db.psql("ALTER USER chapterd SET statement_timeout = '1s';"
                 "ALTER USER chapterd SET lock_timeout = '1s';"
                 "ALTER USER chapterd SET idle_session_timeout = '1s';"
-                "ALTER USER chapterd SET deadlock_timeout = '5s';"
                 "ALTER USER chapterd SET idle_in_transaction_session_timeout = '1s'")
         pid = leader(db.start().in_step())
         idle = ("SELECT state_change < now() - interval '1.2 s' FROM pg_stat_activity"
@@ -73,10 +74,19 @@ def test_limits_and_locks():
                 db.logs(text)
             is_blocked(db)
             says(db.pg("status"), "The last attempt to update the database failed")
-            send("SET deadlock_timeout = '1h'; UPDATE chapterd.about SET heard = heard")
+        db.in_step()
+        # chapterd-pg must be the last to start waiting, so that it is the one to find the deadlock.
+        with session(db) as send:
+            send("SET deadlock_timeout = '1h'; LOCK chapterd.member")
+            with session(db) as delay:
+                delay("LOCK chapterd.record")
+                f.hq.add(name="Cat")
+                is_blocked(db)
+                send("UPDATE chapterd.about SET heard = heard", wait=False)
+                is_blocked(db, 2)
             db.logs("deadlock detected")
         same(db.proves()["differences"], [])
-        same(db.column("SELECT name FROM member ORDER BY 1"), ["Ann", "Bob"])
+        same(db.column("SELECT name FROM member ORDER BY 1"), ["Ann", "Bob", "Cat"])
 
 
 def make_standby(server):
