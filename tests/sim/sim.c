@@ -196,6 +196,7 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_SUMMARY_DATED_ON_ARRIVAL] = SIM_CASES "/summaries-that-arrive-late.plan",
     [BUG_SUMMARY_NOT_BOUND] = SIM_CASES "/summary-of-a-longer-vector.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
+    [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",
 };
 
