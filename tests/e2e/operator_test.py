@@ -95,7 +95,9 @@ def test_who_is_away_and_what_hq_lacks():
                    "HQ has it, and lu knows", 0.2)
         # until it was silent for 35 s it is current, and nothing is to be waited for
         wait_until(lambda: f.hq.json("wait")["away"] == ["qc"], HEARD, "qc is named", 0.5)
-        check("did not wait for these silent nodes: qc" in fr.ctl("wait")[1], "in the text, too")
+        # the other chapters learn it from HQ, a round later
+        wait_until(lambda: "did not wait for these silent nodes: qc" in fr.ctl("wait")[1], HEARD,
+                   "in the text, too", 0.5)
 
 
 if __name__ == "__main__":
