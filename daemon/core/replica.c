@@ -308,23 +308,24 @@ static bool is_ready(const struct replica_peer *peer, uint32_t index, int tier, 
     return until_ms <= now_ms;
 }
 
-/* Choose the best peer, rotating among equals with each attempt. If all candidates are in
- * backoff, *out_at_ms is when the first becomes available. It is INT64_MAX if there is no
- * candidate. */
+/* Choose the best peer, rotating among equals with each attempt. If none can be asked,
+ * *out_at_ms is when to try again, or INT64_MAX if only news can change that. */
 static bool choose_peer(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
                         uint32_t *out_peer, int64_t *out_at_ms)
 {
     struct replica_feed *feed = replica->feeds[index];
     struct replica_tier *state = &feed->tier[tier];
-    const bool only_origin = tier == TIER_HQ && state->origin_peer != 0;
-    const size_t start = only_origin ? state->origin_peer - 1 : state->attempts;
-    const size_t count = only_origin ? 1 : replica->peer_count;
+    const bool known = tier == TIER_HQ ? state->origin_peer != 0 : now_ms < state->search_at_ms;
+    const uint32_t sole = tier == TIER_HQ ? state->origin_peer : state->sole_peer;
+    const size_t start = known ? sole - 1 : state->attempts;
+    const size_t count = known ? sole != 0 : replica->peer_count;
     int best = PREFER_NOBODY;
-    bool any = false;
+    size_t found = 0;
 
-    *out_at_ms = INT64_MAX;
-    if (!only_origin && now_ms < state->search_at_ms)
-        return false;
+    /* Not every claim arrives as an input, so a short cut is followed by a full search. */
+    *out_at_ms = known && tier == TIER_FEDERATION ? state->search_at_ms : INT64_MAX;
+    if (!known)
+        state->sole_peer = 0;
     for (size_t k = 0; k < count; k++) {
         const uint32_t i = (uint32_t)((k + start) % replica->peer_count);
         const int sum = preference_of(replica, index, tier, i);
@@ -333,13 +334,14 @@ static bool choose_peer(struct replica *replica, uint32_t index, int tier, int64
             state->origin_peer = i + 1;
         if (sum == PREFER_NOBODY)
             continue;
-        any = true;
+        found++;
+        state->sole_peer = i + 1;
         if (is_ready(replica->peers[i], index, tier, now_ms, out_at_ms) && sum > best) {
             best = sum;
             *out_peer = i;
         }
     }
-    if (!any && !feed->own && tier == TIER_FEDERATION)
+    if (!known && found <= 1 && !feed->own)
         state->search_at_ms = now_ms + SEARCH_MS;
     return best != PREFER_NOBODY;
 }
@@ -792,7 +794,8 @@ static void on_claim(struct replica *replica, const struct replica_input *input,
 
         claim = &replica->peers[input->peer]->claim[input->feed][tier];
         *claim = (struct replica_claim){ input->epoch, input->seq };
-        state->search_at_ms = 0;
+        if (is_wanted(claim, feed, tier))
+            state->search_at_ms = 0;
         if (!replica_claim_newer(claim, &feed->feed.tier[tier]))
             continue;
         /* The event is probably still in flight, so wait as long as for a gap. */
@@ -988,6 +991,7 @@ void replica_step(struct replica *replica, const struct replica_input *input, in
         break;
     case INPUT_HEARD:
         FOR_TIERS (tier, input->tiers) {
+            replica->feeds[input->feed]->tier[tier].search_at_ms = 0;
             raise_proven(replica->feeds[input->feed], tier, input->epoch, input->seq);
             raise_target(replica->feeds[input->feed], tier, input->epoch, input->seq, now_ms);
         }

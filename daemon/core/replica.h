@@ -76,8 +76,10 @@ struct replica_tier {
     struct source source; /* of the fetch in this tier's slot */
     uint32_t handovers;   /* times in this round that a source was outrun */
     int64_t rivals_at_ms; /* when to compare the source with the other peers again */
-    /* No peer was worth asking. Do not search again before this time, unless there is news. */
+    /* The last search found at most one peer worth asking. Do not look at the others before
+     * this time, unless there is news. */
     int64_t search_at_ms;
+    uint32_t sole_peer;   /* 1 + the index of that peer; 0 if there was none */
     uint32_t origin_peer; /* 1 + the index of the origin's peer; 0 until it is found */
 };
 

@@ -86,6 +86,10 @@ bool vector_match(struct node *node, const struct link *link)
 
         node->feeds->peers[link->peer]->claim[i][TIER_FEDERATION] =
             (struct replica_claim){ mark->epoch, mark->seq };
+        /* The peer may be able to repair damaged rows, or to send its hq tier. */
+        FOR_TIERS (tier, TIERS_BOTH)
+            node->pending_work->tick_due |=
+                replica_lacks(&node->feeds->list[i]->replica, (enum tier)tier);
     }
     return true;
 }

@@ -147,7 +147,6 @@ void feeds_advanced(struct node *node, uint32_t index)
     if (node->feeds->list[index]->replica.own &&
         node->pending_work->beat_at_ms > now + BEAT_AFTER_HEAD_MS)
         node->pending_work->beat_at_ms = now + BEAT_AFTER_HEAD_MS;
-    node->pending_work->tick_due = true;
 }
 
 size_t feeds_order(const struct node *node, uint32_t out_order[ORIGINS_MAX])
