@@ -148,7 +148,7 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
         after_advance(node, peer, index, applied, answer);
 }
 
-/* Tell the planner how far the answer has got. `staged` is what the chunk continues, or NULL. */
+/* Tell the planner how far the answer has got. The chunk continues `staged`, unless NULL. */
 static void note_chunk(struct node *node, const struct wire_changes *answer,
                        const struct store_staging *staged)
 {

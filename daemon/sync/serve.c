@@ -23,8 +23,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* End a walk that gets no credit for this long. Its chunks may wait in a proxy, where the link's
- * counters do not show them. */
+/* End a walk that gets no credit for this long. Its chunks may wait in a proxy, where the
+ * link's counters do not show them. */
 #define WALK_IDLE_MS 600000
 #define WALK_YIELDS_MS 30000 /* after this long without credit, a new request may replace it */
 #define SERVE_WAIT_MS 20     /* the retry interval for rate-limited peers */
