@@ -246,9 +246,9 @@ static void explain_no_proxy(enum trouble trouble, bool joining, const char *pro
     (void)snprintf(remedy, TROUBLE_TEXT_SIZE,
                    "%s   (Ask the network's administrator for the proxy's address. %s.)",
                    joining ? "chapterd join TOKEN --proxy URL" : "chapterctl config show",
-                   joining
-                       ? "Keep the other options"
-                       : "If it differs, change proxy in chapterd.conf and restart the daemon");
+                   joining ? "Keep the other options"
+                           : "Correct the line proxy in chapterd.conf, or delete it if this "
+                             "network needs no proxy. Then restart the daemon");
 }
 
 /* Explain why a working proxy provides no connection to the peer. */

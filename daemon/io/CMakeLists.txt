@@ -11,4 +11,5 @@ endif()
 
 file(GLOB sources CONFIGURE_DEPENDS transport/*.c)
 add_library(transport STATIC ${sources})
-target_link_libraries(transport PUBLIC io proto PRIVATE PkgConfig::CZMQ PkgConfig::ZMQ)
+target_link_libraries(transport PUBLIC io proto PRIVATE PkgConfig::CZMQ PkgConfig::ZMQ
+    ${CMAKE_DL_LIBS})

@@ -291,7 +291,7 @@ static int joined_already(const struct join *join, const struct membership *pres
         strcmp(present->code, join->token.code) == 0) {
         command_print("%s has already joined as %s. Nothing was changed.", join->dir,
                       present->code);
-        if (join->proxy.option != NULL || join->proxy.credentials_option != NULL)
+        if (join->proxy.changes)
             command_print("To change the proxy, edit %s and restart the daemon.",
                           join->proxy.file);
         if (!join->service)

@@ -59,18 +59,20 @@ static size_t count_direct(const struct token *token, const char *list, bool loo
     return count;
 }
 
-/* Add a list to the setting. Entries that can match no host are left out. */
+/* Add a list to the setting, which has no wildcards. "*.example.org" becomes "example.org". */
 static void add_bypass(char setting[SETTING_TEXT_SIZE], const char *list)
 {
-    while (*(list += strspn(list, PROXY_BYPASS_SEPARATORS)) != '\0') {
+    while (*(list += strspn(list, PROXY_BYPASS_SEPARATORS "*.")) != '\0') {
         const size_t size = strcspn(list, PROXY_BYPASS_SEPARATORS);
         const size_t used = strlen(setting);
-        const bool usable = strspn(list, PROXY_BYPASS_CHARACTERS) == size;
 
-        if (usable && used + 1 + size < SETTING_TEXT_SIZE)
+        if (strspn(list, PROXY_BYPASS_CHARACTERS) != size)
+            command_note("An entry of no_proxy is ignored, because it is not a host, a domain "
+                         "or a network such as 10.0.0.0/8.");
+        else if (used + 1 + size < SETTING_TEXT_SIZE)
             (void)snprintf(setting + used, SETTING_TEXT_SIZE - used, "%s%.*s",
                            used > 0 ? "," : "", (int)size, list);
-        else if (usable)
+        else
             command_note("no_proxy is too long, so its entry %.*s is ignored.", (int)size,
                          list);
         list += size;
@@ -138,7 +140,8 @@ static bool take_credentials(struct join_proxy *proxy)
         /* A path with a colon may be the password itself. */
         command_error("the proxy's credentials in %s cannot be used: %s",
                       strchr(path, ':') == NULL ? path : "the given file", wrong);
-        command_remedy(PROXY_CREDENTIALS_REMEDY);
+        command_remedy(PROXY_CREDENTIALS_REMEDY
+                       ", and give that file with --proxy-credentials");
         return false;
     }
     config->credentials_file[0] = '\0';

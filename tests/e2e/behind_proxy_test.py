@@ -103,9 +103,9 @@ def test_http_proxy_from_the_environment():
         conf = write(os.path.join(f.dir, "ml", "chapterd.conf"), 'history_days = 99\nproxy = ""')
         ml, said = f.join_through("ml", https_proxy="%s@%s/" % (ENCODED, proxy.address),
                                   HTTPS_PROXY="http://127.0.0.1:1", ALL_PROXY="127.0.0.1:1",
-                                  no_proxy="example.org, 10.0.0.0/8")
+                                  no_proxy="*.example.org, 10.0.0.0/8,192.168.*")
         check("Using the proxy %s from https_proxy" % proxy.url in said, said)
-        check("port 444" not in said, said)
+        check("port 444" not in said and "An entry of no_proxy is ignored" in said, said)
         check(read(conf) == 'history_days = 99\nproxy = "%s"\n' % proxy.url +
               'proxy_credentials = "proxy-credentials"\n'
               'no_proxy = "localhost,127.0.0.0/8,::1,example.org,10.0.0.0/8"\n', read(conf))
@@ -210,6 +210,16 @@ def test_loopback_ignores_the_environment():
         check(not proxy.connections and "proxy" not in read(fr.log), proxy.asked)
 
 
+def test_a_preloaded_library_sees_connections():
+    """Programs such as proxychains replace connect() to send everything through a proxy."""
+    with Behind() as f, ForwardProxy("http", f.routes) as proxy:
+        token = f.invite("ml")
+        f.prefix[-1] += ":" + os.path.abspath(os.path.join(BIN, "libmeddle.so"))
+        status, said = f.try_join("ml", token, "--proxy", proxy.url,
+                                  MEDDLE=write(os.path.join(f.dir, "meddle"), "no-connect"))
+        check(status == 1 and "cannot be reached" in said and not proxy.connections, said)
+
+
 def test_the_password_changes():
     """The daemon tries a wrong password once, and a corrected file without a restart."""
     with Behind() as f, ForwardProxy("http", f.routes, LOGIN) as proxy:
@@ -253,4 +263,5 @@ if __name__ == "__main__":
     main(test_http_proxy_from_the_environment, test_socks_proxy_that_forbids_other_ports,
          test_a_port_that_is_blocked_by_accident, test_hq_on_port_443_alone,
          test_join_names_the_cause, test_loopback_ignores_the_environment,
-         test_the_password_changes, test_a_password_in_the_settings_is_not_repeated)
+         test_a_preloaded_library_sees_connections, test_the_password_changes,
+         test_a_password_in_the_settings_is_not_repeated)

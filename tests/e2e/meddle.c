@@ -3,6 +3,7 @@
  * The file that MEDDLE names holds one word; without it all is as it is.
  *
  * hup        somebody reloads the daemon before it has done anything
+ * no-connect every connect() fails
  * read-only  the database can only be read
  * quota      half of what is written to the database is, and then nothing more
  * slow-flush a flush of the database takes as long as the file says so */
@@ -16,6 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
 #include <unistd.h>
@@ -43,6 +45,15 @@ static void *next(const char *name)
     if (function == NULL)
         abort();
     return function;
+}
+
+int meddle_connect(int fd, const struct sockaddr *address, socklen_t size) __asm__("connect");
+int meddle_connect(int fd, const struct sockaddr *address, socklen_t size)
+{
+    if (!meddles("no-connect"))
+        return (int)syscall(SYS_connect, fd, address, size);
+    errno = ENETUNREACH;
+    return -1;
 }
 
 /* The first that main calls. */

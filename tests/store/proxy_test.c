@@ -115,6 +115,7 @@ static void test_no_proxy(void **state)
         { "*", "hq.example.org", true },
         { "a,*", "hq.example.org", false },
         { "example.org", "hq.example.org", true },
+        { "*.example.org", "hq.example.org", true },
         { "a , .EXAMPLE.org.", "example.org", true },
         { "example.org", "example.org.", true },
         { "example.org", "badexample.org", false },

@@ -57,7 +57,7 @@ static size_t size_without_dot(const char *name)
 
 static bool name_matches(const char *entry, const char *host)
 {
-    const char *domain = entry + (entry[0] == '.');
+    const char *domain = entry + strspn(entry, "*.");
     const size_t size = size_without_dot(domain);
     const size_t host_size = size_without_dot(host);
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* bypass.h - Decide whether a no_proxy list names a host, by the rules that curl documents.
+/* bypass.h - Decide whether a no_proxy list names a host, much as curl does.
  *
- * Commas or spaces separate the entries. A name matches itself and every name that ends with a
- * dot and that name. An IP address may be followed by /BITS. A list that consists of "*"
+ * Commas or spaces separate the entries. A name matches itself and its subdomains, with or
+ * without "." or "*." in front. An IP address may be followed by /BITS. A list that consists of "*"
  * matches every host. Names are never resolved for the comparison. */
 #ifndef CHAPTERD_PROXY_BYPASS_H
 #define CHAPTERD_PROXY_BYPASS_H

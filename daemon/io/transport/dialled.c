@@ -21,6 +21,8 @@
 #define SUB_GRACE_MS_MAX 15000
 #define TICK_MS 20 /* the precision of the kernel's times */
 #define SLOW_HANDSHAKE_MS 1000
+#define TUNNEL_SHORT_MS (10 * 60000) /* replacing a tunnel more often costs too much data */
+#define TUNNEL_PAUSE_MS (60 * 60000)
 
 #define TROUBLE_EVENTS                                                                         \
     (ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL | ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |              \
@@ -138,20 +140,38 @@ static bool ends_later(struct dial *dial, unsigned event)
     return true;
 }
 
+/* Some proxies close a tunnel after a minute of silence, and a SUB may be silent for days. If
+ * that happens twice in a row while the DEALER stays up, use the first port alone. */
+static void sub_tunnel_closed(struct dialled *dialled, int64_t now_ms)
+{
+    const bool again = dialled->sub_cut;
+
+    dialled->sub_cut =
+        dialled->dealer.up && now_ms - dialled->sub.connected_ms < TUNNEL_SHORT_MS;
+    if (again && dialled->sub_cut) {
+        dialled->sub.trouble = TROUBLE_PROXY_FORBIDS;
+        dialled->sub.redial_at_ms = now_ms + TUNNEL_PAUSE_MS;
+    }
+}
+
 static void failed(struct transport *transport, struct dialled *dialled, struct dial *dial,
                    unsigned event)
 {
-    const bool stranger = dial->connected && !dial->up && !dial->ended;
+    const bool was_up = dial->up || dial->ended;
+    const bool stranger = dial->connected && !was_up;
 
     if (dial->type == ZMQ_DEALER) {
         dialled->denied |= event == ZMQ_EVENT_HANDSHAKE_FAILED_AUTH;
         dialled->turn += stranger;
+        dialled->sub_cut = false;
         if (dial->up)
             dialled->lost_ms = zclock_mono();
     } else if (dial->up) {
         await_sub(dialled, zclock_mono());
     }
     dial_failed(transport, dial, event, dialled->address);
+    if (dialled->proxied && dial->type == ZMQ_SUB && was_up)
+        sub_tunnel_closed(dialled, zclock_mono());
     /* The address accepts connections, and there is no other to try. */
     if (stranger && (dial->type == ZMQ_SUB || reach_is_numeric(dialled->host)))
         dial->lost_address = false;

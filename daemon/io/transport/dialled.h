@@ -33,6 +33,7 @@ struct dialled {
     int64_t lag_ms;       /* how long the DEALER's last handshake took */
     int64_t sub_tried_ms; /* since when the SUB has been trying while the DEALER is up */
     bool one_port;        /* the SUB's trouble is confirmed to be its own */
+    bool sub_cut;         /* the proxy closed the SUB's last tunnel early */
     bool up;              /* derived from the state of both sockets */
     bool up_told;         /* the state that transport_receive() last reported */
     bool bounced;         /* the link went down since that report, even if it is up again */

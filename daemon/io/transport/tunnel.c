@@ -7,12 +7,12 @@
 #include "daemon/io/transport/tunnel.h"
 
 #include <arpa/inet.h>
+#include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <pthread.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
 #define PLACEHOLDER_NETWORK 0xef000000u /* 239.0.0.0/8 */
@@ -84,14 +84,26 @@ static bool hand_over(uint32_t placeholder, int fd)
     return done;
 }
 
+static int (*next_connect)(int fd, const struct sockaddr *address, socklen_t size);
+
+/* A direct system call would bypass a preloaded library, such as proxychains or torsocks. */
+static void find_next_connect(void)
+{
+    *(void **)&next_connect = dlsym(RTLD_NEXT, "connect");
+    ASSERT(next_connect != NULL);
+}
+
 int tunnel_connect(int fd, const struct sockaddr *address, socklen_t size) __asm__("connect");
 
 int tunnel_connect(int fd, const struct sockaddr *address, socklen_t size)
 {
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
     const uint32_t ipv4 = ipv4_of(address, size);
 
-    if ((ntohl(ipv4) & ~PLACEHOLDER_HOSTS) != PLACEHOLDER_NETWORK)
-        return (int)syscall(SYS_connect, fd, address, size);
+    if ((ntohl(ipv4) & ~PLACEHOLDER_HOSTS) != PLACEHOLDER_NETWORK) {
+        (void)pthread_once(&once, find_next_connect);
+        return next_connect(fd, address, size);
+    }
     if (hand_over(ipv4, fd))
         return 0;
     errno = ENETUNREACH;

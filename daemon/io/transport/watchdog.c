@@ -121,7 +121,9 @@ bool watchdog_is_silent(struct transport *transport, struct watchdog *watchdog, 
 {
     if (now_ms >= silence_due_ms(watchdog)) {
         const int64_t dealer_ms = heard_ms(transport, watchdog->dealer, now_ms);
-        const int64_t sub_ms = heard_ms(transport, watchdog->sub, now_ms);
+        /* A proxy answers the keep-alives of a dead tunnel, so only silence reveals it. */
+        const bool proxied = watchdog->dealer->tunnel.placeholder != 0;
+        const int64_t sub_ms = proxied ? 0 : heard_ms(transport, watchdog->sub, now_ms);
 
         watchdog->heard_ms = dealer_ms > sub_ms ? dealer_ms : sub_ms;
     }
