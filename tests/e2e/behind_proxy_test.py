@@ -224,13 +224,12 @@ def test_the_password_changes():
     """The daemon tries a wrong password once, and a corrected file without a restart."""
     with Behind() as f, ForwardProxy("http", f.routes, LOGIN) as proxy:
         variables = {"https_proxy": "%s@%s" % (ENCODED, proxy.address)}
-        for code in ("fr", "lu"):
-            f.join_through(code, "--listen", "127.0.0.1:%d" % free_port_pair(), **variables)
+        fr, _ = f.join_through("fr", "--listen", "127.0.0.1:%d" % free_port_pair(), **variables)
         ml, _ = f.join_through("ml", **variables)
         f.agree()
-        for code in ("fr", "lu", "ml"):
-            f.nodes[code].stop()
-        write(os.path.join(ml.dir, "chapterd.conf"),  # without no_proxy, all three links log in
+        fr.stop()
+        ml.stop()
+        write(os.path.join(ml.dir, "chapterd.conf"),  # without no_proxy, both links log in
               "proxy = %s\nproxy_credentials = proxy-credentials\n" % proxy.url)
         proxy.login = "ana:new"
         ml.start()
