@@ -2,8 +2,8 @@
 /* bypass.h - Decide whether a no_proxy list names a host, much as curl does.
  *
  * Commas or spaces separate the entries. A name matches itself and its subdomains, with or
- * without "." or "*." in front. An IP address may be followed by /BITS. A list that consists of "*"
- * matches every host. Names are never resolved for the comparison. */
+ * without "." or "*." in front. An IP address may be followed by /BITS. A list that consists of
+ * "*" matches every host. Names are never resolved for the comparison. */
 #ifndef CHAPTERD_PROXY_BYPASS_H
 #define CHAPTERD_PROXY_BYPASS_H
 
