@@ -105,7 +105,8 @@ static void send_hello(struct node *node, struct link *link, unsigned kind)
     closure_send(node, link);
     if (brief)
         return;
-    link->hello_due_ms = 0;
+    /* Summaries may be minutes apart, so look again in case this hello is lost. */
+    link->hello_due_ms = link->summaries ? turn_now(node) + BEAT_INTERVAL_MS : 0;
     link->hello_sent_ms = turn_now(node);
     link->summary.sent_ms = turn_now(node);
 }

@@ -180,6 +180,10 @@ void summary_send_news(struct node *node)
 
         link->summary.due |= to_all || vector->changed_ms >= link->summary.sent_ms ||
                              flags_for(node, link) != link->summary.sent_flags;
+        /* A peer that misses both an event and this summary has no reason to answer. */
+        if (link->summaries && link->hello_due_ms == 0 &&
+            memcmp(link->vector, vector->hash, HASH_SIZE) != 0)
+            link->hello_due_ms = turn_now(node) + VECTOR_INTERVAL_MS;
     }
 }
 
