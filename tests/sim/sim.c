@@ -23,7 +23,7 @@ static const struct {
 #ifdef CHAPTERD_BUGS
 #define USAGE_OF_BUGS                                                                          \
     "       sim_bugs --bugs [--seeds N] [--jobs J] makes each deliberate mistake\n"            \
-    "       --bug NAME                             makes that one\n"
+    "       --bug NAME                             makes that one; --bugs begins there\n"
 #else
 #define USAGE_OF_BUGS ""
 #endif
@@ -233,11 +233,12 @@ static void hunt(const struct sim_batch *batch, enum bug bug, struct sim_totals 
 static int try_bugs(const struct options *options)
 {
     struct sim_batch batch = options->batch;
+    const int first = bug_made != 0 ? (int)bug_made : 1;
     int missed = 0;
 
     batch.stop = true;
     batch.quiet = true;
-    for (int bug = 1; bug < BUG_COUNT; bug++) {
+    for (int bug = first; bug < BUG_COUNT; bug++) {
         struct sim_totals totals;
         char failure[512];
         uint64_t seed = 0;
@@ -253,7 +254,7 @@ static int try_bugs(const struct options *options)
                    (unsigned long long)totals.runs, bugs[bug].text);
         fflush(stdout);
     }
-    printf("%d deliberate bugs, %d not caught\n", BUG_COUNT - 1, missed);
+    printf("%d deliberate bugs, %d not caught\n", BUG_COUNT - first, missed);
     return missed == 0 ? 0 : 1;
 }
 
