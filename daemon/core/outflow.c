@@ -11,6 +11,8 @@ void outflow_restart(struct outflow *outflow)
 {
     outflow->acknowledged = 0;
     outflow->sent_to = 0;
+    if (!pace_seems_slow(&outflow->pace))
+        outflow->pace = (struct pace){ 0 };
 }
 
 uint64_t outflow_backlog(const struct outflow *outflow)
@@ -23,9 +25,9 @@ void outflow_sample(struct outflow *outflow, uint64_t acknowledged, uint64_t uns
 {
     const int64_t sample_ms = now_ms - outflow->moved_ms;
 
-    outflow->pace.round_trip_ms = round_trip_ms;
     if (acknowledged < outflow->acknowledged)
         outflow_restart(outflow);
+    outflow->pace.round_trip_ms = round_trip_ms;
     if (acknowledged > outflow->acknowledged && outflow_backlog(outflow) != 0) {
         pace_add(&outflow->pace, acknowledged - outflow->acknowledged,
                  sample_ms < SAMPLE_MS_MAX ? sample_ms : SAMPLE_MS_MAX,

@@ -21,7 +21,7 @@ struct outflow {
     unsigned packed_percent; /* what compression left of recent chunks; 0 if unknown */
 };
 
-/* Forget the positions, but not the speed, because the connection is a new one. */
+/* Begin a new connection. Only a slow speed is kept, because the peer may have moved. */
 void outflow_restart(struct outflow *outflow);
 /* Record the connection's counters. */
 void outflow_sample(struct outflow *outflow, uint64_t acknowledged, uint64_t unsent,

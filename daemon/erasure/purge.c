@@ -297,7 +297,7 @@ static bool is_fetching(const struct node *node, const struct store_staging *sta
 }
 
 /* Check whether the rows belong to a fetch that waits for its peer to return, and this purge
- * confirms nothing about their feed.  On a line that is often cut, they may be hours of work. */
+ * confirms nothing about their feed.  On a poor line, they may be hours of work. */
 static bool is_spared(struct node *node, const struct store_staging *staging)
 {
     const uint32_t index = feeds_find(node, staging->origin);

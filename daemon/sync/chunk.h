@@ -11,9 +11,9 @@
 
 struct node;
 
-/* Write a `changes` message with the generation's rows after *reached, up to fill_size bytes, and
- * advance *reached. `about` has the fields that precede the rows. After the last row, end the
- * message with `head` and set *out_more to false. */
+/* Write a `changes` message with the generation's rows after *reached, up to fill_size bytes,
+ * and advance *reached. `about` has the fields that precede the rows. After the last row, end
+ * the message with `head` and set *out_more to false. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
                         const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, size_t fill_size, uint64_t *reached,

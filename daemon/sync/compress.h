@@ -18,8 +18,9 @@ struct compress_buffer {
 void compress_buffer_done(struct compress_buffer *bytes);
 
 bool compress_is_frame(struct slice message);
-/* Compress a chunk. `thorough` spends more time to save bytes on a slow link. Return false if it should be sent uncompressed. *out must be zeroed before
- * the call and freed after it in either case. */
+/* Compress a chunk. `thorough` spends more time to save bytes on a slow link. Return false if
+ * the chunk should be sent uncompressed. *out must be zeroed before the call and freed after it
+ * in either case. */
 bool compress_chunk(struct slice chunk, bool thorough, struct compress_buffer *out);
 /* Decompress a message. Return INVALID for a malformed frame, or NO_MEMORY. Return TOO_LARGE,
  * before decompressing anything, if the size that the frame declares is over the limit. */

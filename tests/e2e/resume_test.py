@@ -8,7 +8,6 @@ import skips
 from federation import CLEARED, check, main, wait_until
 from network import MISSING, Networked
 
-LINE = {"kbit": 96, "round_trip_s": 0.2}
 MEMBERS = 6000
 OTHER_RECORDS = 20  # the roster, count dates and the like
 PATIENCE_S = 180
@@ -44,7 +43,7 @@ def test_a_snapshot_survives_a_cut_and_a_restart():
         add_members(fr)
         wait_until(lambda: "hq" in fr.json("members", "erase", erased, check=False)["confirmed"],
                    CLEARED, "HQ confirms the erasure", pause=0.2)
-        line.set(**LINE)
+        line.set(kbit=24, round_trip_s=0.4)  # without the names, the members take few bytes
         ml.start()
         count = wait_for_more(ml, 0)
         line.cut()
@@ -67,7 +66,7 @@ def test_hq_fetches_both_tiers_through_cuts():
         ml.add(name="First")
         f.hq_has_all()
         ml.stop()  # the next connection is slow from its start
-        line.set(**LINE)
+        line.set(kbit=96, round_trip_s=0.2)
         ml.start()
         count = before = received(f.hq)
         add_members(ml)

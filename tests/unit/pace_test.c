@@ -120,6 +120,16 @@ static void test_chunks_that_never_leave_are_forgotten(void **state)
     assert_true(outflow_chunk_size(&outflow, 1, false) < outflow_chunk_size(&outflow, 1, true));
 }
 
+static void test_a_new_connection_may_be_slow(void **state)
+{
+    struct outflow outflow = { 0 };
+
+    (void)state;
+    (void)send_for_a_minute(&outflow, 10000000, 1);
+    outflow_sample(&outflow, 300, 0, 600, 70000);
+    assert_true(pace_seems_slow(&outflow.pace));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -128,6 +138,7 @@ int main(void)
         cmocka_unit_test(test_the_measurement_follows_the_link),
         cmocka_unit_test(test_a_link_stays_busy_with_a_short_queue),
         cmocka_unit_test(test_chunks_that_never_leave_are_forgotten),
+        cmocka_unit_test(test_a_new_connection_may_be_slow),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
