@@ -144,6 +144,7 @@ struct request {
     int64_t greeted_ms;      /* when a hello was sent to the peer; 0: not yet */
     uint64_t hellos;         /* the hello counter at that time */
     uint64_t asked;          /* the compaction counter when one was requested */
+    uint64_t backup_bytes;   /* the size of the finished backup; 0: not finished */
 };
 
 /* A command handler writes its result and returns OK.  To park the request, it sets due_ms and

@@ -99,10 +99,13 @@ static void send_error(struct node *node, const struct request *request, enum st
     turn_send(node, request->link, mp_writer_bytes(&writer));
 }
 
-static bool only_reads(const struct request *request)
+/* A request that only reads runs again if its turn fails.  So does a finished backup, because
+ * its file is complete even if the store cannot record that. */
+static bool may_run_again(const struct request *request)
 {
-    return request->command != NULL && request->command->kind != COMMAND_WRITES &&
-           request->command->kind != COMMAND_ACTS;
+    return request->backup_bytes != 0 ||
+           (request->command != NULL && request->command->kind != COMMAND_WRITES &&
+            request->command->kind != COMMAND_ACTS);
 }
 
 /* Queue the reply.  If the turn has already failed, server_fail_all() replies instead. */
@@ -112,7 +115,7 @@ static void answer(struct node *node, struct request *request, enum status statu
     if (request->stage == REQUEST_PARKED)
         node->server->count--;
     request->stage = REQUEST_ANSWERED;
-    if (!only_reads(request)) { /* a read may have to run again */
+    if (!may_run_again(request)) {
         free(request->bytes);
         request->bytes = NULL;
         request->size = 0;
@@ -280,7 +283,7 @@ void server_fail_all(struct node *node, enum status status)
          request = request->next) {
         if (request->stage != REQUEST_ANSWERED)
             continue;
-        if (only_reads(request)) {
+        if (may_run_again(request)) {
             request->stage = REQUEST_PARKED;
             request->due_ms = turn_now(node);
             node->server->count++;

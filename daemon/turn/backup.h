@@ -36,7 +36,6 @@ struct backup_job {
     int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
     struct backup_facts facts;
     int64_t began_ms; /* by clock_boot_ms() */
-    bool noted;       /* its success has been recorded */
     uint64_t size;
     enum status status;
     atomic_bool done;

@@ -69,68 +69,55 @@ static enum status refuse(struct request *request, enum status status)
                          "the daemon cannot write the backup file: %s", status_text(status));
 }
 
-/* Record a backup that has just succeeded.  Returns false if there is none. */
-static bool note_success(struct node *node, struct backup_job *job)
+/* Record a finished backup, and free its job. */
+static enum status finish(struct request *request, const struct backup_job *job)
 {
-    if (job == NULL || !atomic_load(&job->done) || job->status != OK || job->noted)
-        return false;
-    job->noted = true;
-    files_note_backup(node, job->path);
-    last_backup_note(node, &job->facts);
-    return true;
-}
+    struct node *node = request->node;
+    const enum status status = job->status;
 
-static bool has_ended(const struct backup_job *job)
-{
-    return atomic_load(&job->done) && (job->status != OK || job->noted);
+    if (status == OK) {
+        log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)job->size);
+        files_note_backup(node, job->path);
+        last_backup_note(node, &job->facts);
+        if (job->roll != 0 && full_effect(node) == NULL)
+            (void)turn_check(node, roll_custody_note_backup(node, job->roll));
+        request->backup_bytes = job->size;
+    }
+    backup_end(node);
+    return status == OK ? OK : refuse(request, status);
 }
 
 enum status control_backup(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
-    struct backup_job *job = node->jobs->backup;
+    const struct backup_job *job = node->jobs->backup;
     enum status status;
-    uint64_t size;
-    int32_t roll;
 
     if (!request_is_parked(request))
         return AGAIN;
-    /* Reply in the next turn, so that the record is stored first, and so that a full disk
-     * cannot make the command fail. */
-    if (note_success(node, job)) {
-        request->due_ms = turn_now(node);
-        return AGAIN;
-    }
     if (!request->job_asked) {
         /* An existing job belongs to another client, or to a request whose turn failed. */
-        if (job != NULL && !has_ended(job))
+        if (backup_runs(node))
             return request_error(request, REFUSED, "try again when it has finished",
                                  "another backup is in progress");
         backup_end(node);
         return begin(request);
     }
-    if (job == NULL || job->asker != request)
-        return request_error(request, REFUSED, "try again", "the backup was canceled");
-    if (!has_ended(job)) {
-        request->due_ms = turn_now(node) + POLL_MS;
-        return AGAIN;
+    if (request->backup_bytes == 0) {
+        if (job == NULL || job->asker != request)
+            return request_error(request, REFUSED, "try again", "the backup was canceled");
+        if (backup_runs(node)) {
+            request->due_ms = turn_now(node) + POLL_MS;
+            return AGAIN;
+        }
+        if ((status = finish(request, job)) != OK)
+            return status;
     }
-    status = job->status;
-    size = job->size;
-    roll = job->roll;
-    backup_end(node);
-    if (status != OK)
-        return refuse(request, status);
-    /* A full store must not make a finished backup look like a failure. */
-    if (roll != 0 && full_effect(node) == NULL &&
-        (status = roll_custody_note_backup(node, roll)) != OK)
-        return status;
     const size_t map = mp_map_begin(writer);
-    mp_write_key_uint(writer, "bytes", size);
+    mp_write_key_uint(writer, "bytes", request->backup_bytes);
     mp_write_text(writer, "file");
     mp_write_str(writer, ARGUMENT(request, file)->text);
     mp_map_end(writer, map);
-    log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)size);
     return OK;
 }
 
