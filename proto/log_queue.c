@@ -8,6 +8,7 @@
 #include <poll.h>
 #include <pthread.h>
 #include <signal.h>
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,7 +23,7 @@ static struct {
     pthread_cond_t filled;
     log_gap_line *gap_line;
     bool has_thread;
-    bool busy;         /* the thread has work left */
+    atomic_bool busy;  /* the thread has work left */
     uint64_t dropped;  /* in total */
     uint64_t overflow; /* lines dropped after the last one in `bytes` */
     size_t size;
@@ -124,8 +125,17 @@ static void *write_lines(void *unused)
     return unused;
 }
 
+/* The last lines before an abort are those that explain it. */
+static void flush_and_abort(int number)
+{
+    log_queue_flush();
+    (void)raise(number);
+}
+
 void log_queue_start(log_gap_line *gap_line)
 {
+    const struct sigaction on_abort = { .sa_handler = flush_and_abort,
+                                        .sa_flags = (int)SA_RESETHAND };
     struct stat found;
     pthread_t thread;
     sigset_t all;
@@ -143,6 +153,7 @@ void log_queue_start(log_gap_line *gap_line)
         return;
     (void)pthread_detach(thread);
     (void)atexit(log_queue_flush);
+    (void)sigaction(SIGABRT, &on_abort, NULL);
 }
 
 /* --- the callers -------------------------------------------------------------------------- */
@@ -173,19 +184,9 @@ void log_queue_put(const char *line, size_t size)
     (void)pthread_mutex_unlock(&queue.lock);
 }
 
-static bool is_busy(void)
-{
-    bool busy;
-
-    (void)pthread_mutex_lock(&queue.lock);
-    busy = queue.busy;
-    (void)pthread_mutex_unlock(&queue.lock);
-    return busy;
-}
-
 void log_queue_flush(void)
 {
-    for (int i = 0; i < FLUSH_STEPS && is_busy(); i++)
+    for (int i = 0; i < FLUSH_STEPS && queue.busy; i++)
         (void)poll(NULL, 0, FLUSH_STEP_MS);
 }
 

@@ -23,7 +23,8 @@ typedef size_t log_gap_line(uint64_t count, char out[LOG_LINE_SIZE]);
 void log_queue_start(log_gap_line *gap_line);
 /* Log a line that ends with a newline. A line above LOG_LINE_SIZE is dropped. */
 void log_queue_put(const char *line, size_t size);
-/* Give the queued lines up to a second to be written. exit() calls this. */
+/* Give the queued lines up to a second to be written. exit() and abort() call this, and a
+ * signal handler may. */
 void log_queue_flush(void);
 /* Return the number of lines that were dropped or could not be written. */
 uint64_t log_queue_dropped(void);

@@ -2,6 +2,7 @@
 /* status.c - Describe status codes, and abort the program when an assertion fails. */
 #include "chapterd/status.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -23,8 +24,10 @@ const char *status_name(enum status status)
 
 _Noreturn void status_assert_failed(const char *condition, const char *file, int line)
 {
-    /* Bypass `stderr`, which a server replaces with a queue that abort() would discard. */
-    dprintf(STDERR_FILENO, "bug: %s does not hold at %s:%d; please report it\n", condition,
-            file, line);
+    /* Bypass `stderr`, which a server replaces with a queue whose lock this thread may hold.
+     * Do not wait long for a reader that stands still. */
+    if (poll(&(struct pollfd){ STDERR_FILENO, POLLOUT, 0 }, 1, 1000) != 0)
+        dprintf(STDERR_FILENO, "bug: %s does not hold at %s:%d; please report it\n", condition,
+                file, line);
     abort();
 }

@@ -12,6 +12,7 @@
 #include "client/pg/row.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
+#include "proto/log_queue.h"
 #include "proto/words.h"
 
 #define IDLE_MS 2000 /* also check when idle, because the database may have been replaced */
@@ -62,6 +63,7 @@ static void run_done(struct run *run)
 static void end_at_once(int number)
 {
     (void)number;
+    log_queue_flush();
     _exit(EXIT_OK);
 }
 
@@ -336,8 +338,8 @@ enum exit_code pg_run(struct pg *pg)
     CLEANUP(run_done) struct run run = { .has_begun = false };
     int64_t pause_ms = PAUSE_MS_MIN;
 
-    (void)signal(SIGTERM, end_at_once);
-    (void)signal(SIGINT, end_at_once);
+    (void)sigaction(SIGTERM, &(struct sigaction){ .sa_handler = end_at_once }, NULL);
+    (void)sigaction(SIGINT, &(struct sigaction){ .sa_handler = end_at_once }, NULL);
     for (;;) {
         if (one_round(pg, &run)) {
             pause_ms = PAUSE_MS_MIN;

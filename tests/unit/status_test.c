@@ -6,7 +6,10 @@
 
 #include <cmocka.h>
 
+#include <fcntl.h>
 #include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -62,12 +65,44 @@ static void test_a_bug_ends_the_process(void **state)
     assert_non_null(strstr(said, "please report it"));
 }
 
+static void exit_with(int number)
+{
+    exit(number); /* unlike an abort, this writes the coverage data */
+}
+
+static void test_a_bug_does_not_wait_for_the_log(void **state)
+{
+    (void)state;
+    for (int full = 0; full < 2; full++) {
+        static const char filler[4096];
+        int pipes[2];
+        int status;
+        pid_t pid;
+
+        assert_true(pipe(pipes) == 0 && fcntl(pipes[1], F_SETFL, O_NONBLOCK) == 0);
+        while (full && write(pipes[1], filler, sizeof filler) > 0)
+            ;
+        assert_true(fcntl(pipes[1], F_SETFL, 0) == 0 && fflush(NULL) == 0);
+        assert_true((pid = fork()) >= 0);
+        if (pid == 0) {
+            (void)dup2(pipes[1], STDERR_FILENO);
+            (void)sigaction(SIGABRT, &(struct sigaction){ .sa_handler = exit_with }, NULL);
+            (void)alarm(60);
+            status_assert_failed("false", __FILE__, __LINE__);
+        }
+        assert_int_equal(waitpid(pid, &status, 0), pid);
+        assert_true(WIFEXITED(status) && WEXITSTATUS(status) == SIGABRT);
+        assert_true(close(pipes[0]) == 0 && close(pipes[1]) == 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_words),
         cmocka_unit_test(test_unknown),
         cmocka_unit_test(test_a_bug_ends_the_process),
+        cmocka_unit_test(test_a_bug_does_not_wait_for_the_log),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
