@@ -77,6 +77,8 @@ bool store_find_reader(struct store *store, struct store_reader *out);
 enum status store_marker_check(struct store *store, const char *dir,
                                bool *out_copied) MUST_CHECK;
 enum status store_marker_renew(struct store *store, const char *dir) MUST_CHECK;
+/* Read every key in the data file. Return STORE_DAMAGED if one is out of place. */
+enum status store_check_order(struct store *store) MUST_CHECK;
 
 struct store_txn {
     struct store *store;

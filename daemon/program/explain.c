@@ -237,8 +237,7 @@ static void explain_live_copy(const char *dir, const char *quoted,
 {
     say(explanation,
         "the database in %s is damaged because it is a file copy of a running node. Such a "
-        "copy "
-        "(cp, rsync, tar) mixes data from different moments.",
+        "copy (cp, rsync, tar) mixes data from different moments.",
         dir);
     advise(explanation,
            "Use the original directory if it still exists. Otherwise run mv %s %s.before, then "

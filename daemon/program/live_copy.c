@@ -49,7 +49,8 @@ void live_copy_mark(const char *dir)
     if (file_path(path, dir, MARK_NAME) != OK ||
         (fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600)) < 0)
         return;
-    if (!format_mark(fd, mark) || file_write_all(fd, slice_of_text(mark)) != OK)
+    if (!format_mark(fd, mark) || file_write_all(fd, slice_of_text(mark)) != OK ||
+        fsync(fd) != 0)
         live_copy_unmark(dir);
 }
 
@@ -119,7 +120,7 @@ enum status live_copy_check(const char *dir, uint64_t store_size, bool *out_is_c
      * Ending the log removes it, so leave a mark that makes the next start check again. */
     if (look == LIVE_COPY_MAYBE && (status = mark_as_copy(dir)) != OK)
         return status;
-    if ((status = store_end_log(store)) != OK)
+    if ((status = store_check_order(store)) != OK || (status = store_end_log(store)) != OK)
         return status;
     while (status == OK)
         status = recount_next(store, origin);

@@ -290,7 +290,8 @@ static int run_node(struct run *run)
         log_event(
             LOG_WARNING,
             "event=live_copy remedy=\"this directory is a file copy of a running node. Its "
-            "records are intact, but such a copy can be unusable. Make backups with "
+            "shared records are intact, but data that only this node has may be wrong or "
+            "missing. Restore a recent backup instead if you have one. Make backups with "
             "chapterctl backup FILE.\"");
     say_ready(node);
     notify_ready();

@@ -9,6 +9,7 @@ import subprocess
 
 from dated import Dated
 from federation import MENDED, SLOW, Federation, check, main, wait_until
+from trouble_test import Meddle
 
 DAY = 86400
 
@@ -102,8 +103,8 @@ def test_a_restore_and_a_wrong_clock():
         backup(hq, "empty")
         fr = f.join("fr", listen=False)
         check(fr.add(name="Ann")["ok"], "a member")
-        check("No chapter had joined yet" in " ".join(hq.ctl("doctor", check=False)[1].split()),
-              "doctor tells at once what the backup lacks")
+        said = " ".join(hq.ctl("doctor", check=False)[1].split())
+        check("No chapter had joined yet" in said and "chapterctl backup" in said, said)
         backup(fr, "first")
         pass_to(f, "2031-06-12 12:00")
         check(days(hq) == (10, "chapters"), last(hq))
@@ -134,6 +135,18 @@ def test_a_backup_from_the_future():
         f.hq.ctl("clock", "confirm", "2031-05-03")
         check(days(f.hq) == (None, "undated"), last(f.hq))
         check("last backup: age unknown" in f.hq.ctl("status")[1], "status says it")
+
+
+def test_a_backup_that_cannot_be_recorded():
+    """The disk turns read-only unnoticed, so the turn that records the backup fails."""
+    with Federation() as f:
+        meddle = Meddle(f)
+        f.hq.stop()
+        f.hq.start(prefix=meddle.prefix)
+        check(f.hq.add(name="Ann")["ok"], "a member")
+        meddle.begin("read-only")
+        check(os.path.getsize(backup(f.hq, "first")) > 0 and days(f.hq) == (0, None), last(f.hq))
+        meddle.end()
 
 
 # --- file copies -------------------------------------------------------------------------------
@@ -176,12 +189,24 @@ def with_older_history(data):
     return data
 
 
+def with_misplaced_cities(data):
+    """The cities' leaf has as many entries as before, but a search misses one."""
+    size, first = os.sysconf("SC_PAGE_SIZE"), struct.calcsize("NHHHH")
+    data = bytearray(data)
+    for at in range(0, len(data), size):
+        if b"\x81\xa4city\xa4Lyon" in data[at:at + size]:
+            struct.pack_into("HH", data, at + first,
+                             *reversed(struct.unpack_from("HH", data, at + first)))
+    return data
+
+
 def test_file_copies():
     with Federation() as f:
         fr = f.join("fr", listen=False)
-        check(fr.add(name="Annabelle")["ok"] and fr.add(name="Bob")["ok"], "two members")
+        check(fr.add(name="Annabelle", city="Lyon")["ok"] and fr.add(name="Bob", city="Metz")["ok"],
+              "two members")
         backup(fr, "checkpoint")
-        whole, torn, mixed, subtle, bare = (copy_of(fr, "copy-%d" % i) for i in range(5))
+        whole, torn, mixed, local, subtle, bare = (copy_of(fr, "copy-%d" % i) for i in range(6))
         fr.kill()
         crashed = fr.dir + ".crashed"
         os.rename(fr.dir, crashed)
@@ -192,6 +217,8 @@ def test_file_copies():
               "check the disk" not in said, said)
         change_data(mixed, with_older_history)
         check("file copy of a running node" in refusal(f, mixed), "a page from another moment")
+        change_data(local, with_misplaced_cities)
+        check("file copy of a running node" in refusal(f, local), "fields without a signature")
         change_data(crashed, zeroed)
         said = refusal(f, crashed)
         check("check the disk" in said and "cop" not in said.replace(f.dir, ""), said)
@@ -208,6 +235,12 @@ def test_file_copies():
         wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "the copy has recovered")
         backup(fr, "proper")
         check(not told(fr, "notices"), "the remedy ends the notice")
+        fr.kill()
+        check(not told(fr.start(), "notices"), "a crash is no copy")
+        check(fr.add(name="Cleo")["ok"], "a member in the redo log")
+        fr.kill()
+        os.truncate(os.path.join(fr.dir, "running"), 0)
+        check(not told(fr.start(), "notices"), "nor is a power cut that empties the mark")
         fr.stop()
         stopped = copy_of(fr, "stopped")
         shutil.rmtree(fr.dir)
@@ -217,4 +250,4 @@ def test_file_copies():
 
 if __name__ == "__main__":
     main(test_when_a_backup_is_due, test_a_restore_and_a_wrong_clock,
-         test_a_backup_from_the_future, test_file_copies)
+         test_a_backup_from_the_future, test_a_backup_that_cannot_be_recorded, test_file_copies)

@@ -18,10 +18,9 @@
 #include <stdio.h>
 #include <string.h>
 
-#define GRACE_S                                                                                \
-    (7ull * DATE_SECONDS)            /* for a new node, so that setting it up raises no alarm */
-#define OLD_S (35ull * DATE_SECONDS) /* a monthly backup may be a few days late */
-#define AHEAD_S 3600                 /* a clock may be corrected by this much */
+#define GRACE_S (7ull * DATE_SECONDS) /* so that setting up a node raises no alarm */
+#define OLD_S (35ull * DATE_SECONDS)  /* a monthly backup may be a few days late */
+#define AHEAD_S 3600                  /* a clock may be corrected by this much */
 #define STUCK_MS 3600000
 
 enum reason { NOT_DUE, DUE_NONE, DUE_KEYS, DUE_UNDATED, DUE_CHAPTERS, DUE_OLD, DUE_ROLL };
@@ -135,6 +134,14 @@ static const char *risk_of(const struct node *node, const struct verdict *verdic
                            : " If HQ's disk is lost, the federation must be founded again.";
 }
 
+/* A backup that is not due yet has no remedy, so its text gives the advice. */
+static const char *advice_of(const struct verdict *verdict)
+{
+    return verdict->reason == NOT_DUE && (!verdict->exists || verdict->lacks_chapters)
+               ? " Make a backup soon with chapterctl backup FILE."
+               : "";
+}
+
 static void describe(const struct node *node, const struct verdict *verdict,
                      char out_text[BACKUPS_TEXT_SIZE])
 {
@@ -148,8 +155,8 @@ static void describe(const struct node *node, const struct verdict *verdict,
         (void)snprintf(last, sizeof last,
                        "the age of the last backup is unknown, because the date was wrong when "
                        "it was made or is wrong today");
-    (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "%s.%s%s", last, flaw_of(verdict),
-                   risk_of(node, verdict));
+    (void)snprintf(out_text, BACKUPS_TEXT_SIZE, "%s.%s%s%s", last, flaw_of(verdict),
+                   risk_of(node, verdict), advice_of(verdict));
 }
 
 bool backups_describe(struct node *node, char out_text[BACKUPS_TEXT_SIZE])
@@ -223,8 +230,8 @@ void backups_add_notices(struct node *node, struct listing *notices)
     notices->count += write_due(node, false, &notices->items);
     if (node->self->config.live_copy && !node->last_backup->of_this_run)
         write_report(listing_add(notices), false,
-                     "this directory is a file copy of a running node. Its records match what "
-                     "the chapters signed, but other data cannot be checked, and the next such "
-                     "copy may be unusable.",
+                     "this directory is a file copy of a running node. Its shared records are "
+                     "intact, but data that only this node has, such as phone numbers and "
+                     "notes, may be wrong or missing. The next such copy may be unusable.",
                      BACKUPS_REMEDY);
 }
