@@ -352,8 +352,11 @@ void summary_on_message(struct node *node, struct link *link, struct slice messa
         node->turn->counters.messages_malformed++;
         return;
     }
-    if (!link->greeted && !link->dialled) /* this node had dropped the link as silent */
+    /* This node had dropped the link as silent, or the two disagree about their capabilities. */
+    if (link->greeted ? !link->summaries : !link->dialled) {
+        memset(link->vector, 0, HASH_SIZE); /* equal vectors would call the hello off */
         link->hello_due_ms = later(turn_now(node), link->hello_sent_ms + HELLO_RETRY_MS);
+    }
     if (!link->summaries ||
         (summary.entries.count > ENTRIES_FREE && !peer_limits_allow_hello(node, link->peer)))
         return;
