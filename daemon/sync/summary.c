@@ -352,7 +352,7 @@ void summary_on_message(struct node *node, struct link *link, struct slice messa
         node->turn->counters.messages_malformed++;
         return;
     }
-    /* This node had dropped the link as silent, or the two disagree about their capabilities. */
+    /* This node had dropped the link as silent, or the two disagree about summaries. */
     if (link->greeted ? !link->summaries : !link->dialled) {
         memset(link->vector, 0, HASH_SIZE); /* equal vectors would call the hello off */
         link->hello_due_ms = later(turn_now(node), link->hello_sent_ms + HELLO_RETRY_MS);

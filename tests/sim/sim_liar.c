@@ -3,7 +3,8 @@
  * one, and what it sends passes through here.
  *
  * It forges heads and beats of others and proofs of fork, signs two heads for one seq, replays,
- * withholds, trickles, claims what it does not have, hands on wrong lists, and asks for tier hq. */
+ * withholds, trickles, claims what it does not have, hands on wrong lists, and asks for
+ * tier hq. */
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>

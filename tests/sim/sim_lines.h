@@ -2,8 +2,8 @@
 /* sim_lines.h - Model the bandwidth of the nodes' lines, and check what they carry.
  *
  * sim_network.c hands every packet of a connection to sim_line_send().  Between two unlimited
- * lines, the packet departs at once.  Otherwise it departs segment by segment, taking turns with
- * the other streams on the sender's and the receiver's line. */
+ * lines, the packet departs at once.  Otherwise it departs segment by segment, taking turns
+ * with the other streams on the sender's and the receiver's line. */
 #ifndef CHAPTERD_SIM_LINES_H
 #define CHAPTERD_SIM_LINES_H
 

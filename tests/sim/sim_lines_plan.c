@@ -86,7 +86,7 @@ static void add_liar(struct sim_plan *plan, enum sim_fault fault)
     plan->faults |= 1ull << fault;
 }
 
-/* Chapter 1 has the slow line.  It sends or receives an import, as events or after an outage. */
+/* Chapter 1 has the slow line.  It sends or receives an import, at once or after an outage. */
 static void draw_transfer(struct drawing *drawing)
 {
     const uint32_t kind = below(drawing, 5);

@@ -122,10 +122,10 @@ void sim_forget_seen(int index)
 
 int sim_node_of(const char *code)
 {
-    const int number = code[0] == 'c' ? atoi(code + 1) : 0;
+    const long number = code[0] == 'c' ? strtol(code + 1, NULL, 10) : 0;
 
     if (number > 0 && number < world.plan.nodes && strcmp(world.nodes[number].code, code) == 0)
-        return number;
+        return (int)number;
     for (int i = 0; i < world.plan.nodes; i++)
         if (strcmp(world.nodes[i].code, code) == 0)
             return i;
