@@ -8,6 +8,8 @@
 #include "daemon/io/transport/state.h"
 
 #include <arpa/inet.h>
+#include <asm/socket.h>
+#include <linux/filter.h>
 #include <netinet/tcp.h>
 #include <sys/resource.h>
 
@@ -296,6 +298,67 @@ static void test_a_full_queue_gets_more_time(void **state)
     STEP_UNTIL(timeout_s(&dialled->dealer) >= 120, dialled->watchdog.look_at_ms = 0);
 }
 
+/* Make the relay drop the packets of the direct connection, so that none is acknowledged. */
+static void lose_packets(bool lose)
+{
+    struct sock_filter keep = BPF_STMT(BPF_RET | BPF_K, lose ? 0 : UINT32_MAX);
+    const struct sock_fprog filter = { .len = 1, .filter = &keep };
+
+    for (size_t i = 0; i < line.count; i++)
+        if (line.pair[i].port == PORT_ROUTER && line.pair[i].fd[0] >= 0)
+            assert_int_equal(setsockopt(line.pair[i].fd[0], SOL_SOCKET, SO_ATTACH_FILTER,
+                                        &filter, sizeof filter),
+                             0);
+}
+
+static struct connection_state state_of(const struct dial *dial)
+{
+    struct connection_state state;
+
+    assert_true(connection_state(&dial->connection, &state));
+    return state;
+}
+
+/* Let the watchdog look at the transfer once, and then no more. */
+static void look_once(struct watchdog *watchdog)
+{
+    watchdog->look_at_ms = 0;
+    step();
+    step();
+    watchdog->look_at_ms = INT64_MAX;
+}
+
+static void upload_in_vain(struct dialled *dialled)
+{
+    static uint8_t chunk[2048];
+
+    STEP_UNTIL(state_of(&dialled->dealer).traffic.unsent == 0, (void)0);
+    lose_packets(true);
+    assert_int_equal(
+        transport_send(line.fr->transport, line.link, slice_of(chunk, sizeof chunk)), OK);
+    STEP_UNTIL(state_of(&dialled->dealer).traffic.unsent > 0, (void)0);
+    look_once(&dialled->watchdog);
+}
+
+static void test_a_stalled_upload_is_ended_but_a_paused_one_is_not(void **state)
+{
+    struct dialled *dialled = dialled_find(line.fr->transport, line.link);
+    const struct dial *dealer = &dialled->dealer;
+
+    (void)state;
+    (void)await_both();
+    transport_expect(line.fr->transport, line.link, 0, false);
+    upload_in_vain(dialled);
+    lose_packets(false);
+    /* The data arrives while the daemon is too busy to look. */
+    STEP_UNTIL(state_of(dealer).ack_age_ms > 20000 + 4 * state_of(dealer).traffic.round_trip_ms,
+               (void)0);
+    upload_in_vain(dialled);
+    assert_int_equal(line.fr->count[TRANSPORT_DOWN], 0);
+    STEP_UNTIL(line.fr->count[TRANSPORT_DOWN] == 1, dialled->watchdog.look_at_ms = 0);
+    (void)await_both();
+}
+
 static void test_an_idle_listener_sleeps(void **state)
 {
     struct rusage before;
@@ -340,6 +403,7 @@ int main(void)
         LINE(test_a_slow_handshake_is_no_trouble),
         LINE(test_keepalives_are_cheap_and_timely),
         LINE(test_a_full_queue_gets_more_time),
+        LINE(test_a_stalled_upload_is_ended_but_a_paused_one_is_not),
         LINE(test_an_idle_listener_sleeps),
         LINE(test_a_link_that_is_needed_again_is_dialed_at_once),
     };

@@ -69,10 +69,13 @@ static void look_at_transfer(struct watchdog *watchdog, int64_t now_ms)
         watchdog->dealer->connected && connection_state(&watchdog->dealer->connection, &state);
 
     watchdog->look_at_ms = now_ms + TRANSFER_LOOK_MS;
+    /* After a pause of this process, the last acknowledgment may be old and the data new. */
     watchdog->stalled =
-        watchdog->sending && state.traffic.unsent > 0 && !state.held_up &&
+        watchdog->sending && state.traffic.acknowledged == watchdog->acknowledged &&
+        state.traffic.unsent > 0 && !state.held_up &&
         state.ack_age_ms >= STALL_MS + STALL_ROUND_TRIPS * state.traffic.round_trip_ms;
     watchdog->sending = state.traffic.unsent > 0;
+    watchdog->acknowledged = state.traffic.acknowledged;
     if (state.held_up || state.traffic.unsent >= TRANSFER_SIZE_MIN)
         watchdog->transfer_until_ms = now_ms + TRANSFER_MS;
     if (!open || now_ms >= watchdog->transfer_until_ms)

@@ -11,13 +11,13 @@
 struct watchdog {
     const struct dial *dealer;
     const struct dial *sub;
-    int64_t silence_ms; /* see transport_expect() */
-    int64_t heard_ms;   /* silence counts from this time at the earliest */
-    int64_t
-        transfer_until_ms; /* when the DEALER's transfer counts as over; 0 if there is none */
-    int64_t look_at_ms;    /* when to look at the transfer again */
-    bool sending;          /* at the last look, data had yet to be acknowledged */
-    bool stalled;          /* that data has gone unanswered for too long */
+    int64_t silence_ms;        /* see transport_expect() */
+    int64_t heard_ms;          /* silence counts from this time at the earliest */
+    int64_t transfer_until_ms; /* when the DEALER's transfer counts as over; 0: none */
+    int64_t look_at_ms;        /* when to look at the transfer again */
+    uint64_t acknowledged;     /* the DEALER's bytes at the last look */
+    bool sending;              /* at the last look, data had yet to be acknowledged */
+    bool stalled;              /* that data has gone unanswered for too long */
 };
 void watchdog_expect(struct watchdog *watchdog, int64_t silence_ms, int64_t now_ms);
 /* Note that one of the link's sockets has a new TCP connection. */
