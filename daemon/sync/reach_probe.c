@@ -12,7 +12,11 @@
 #include <string.h>
 
 #define LOOK_MS 250
-#define SECOND_PORT_MS 2500 /* a failure of the second port shows within this time */
+/* A probe may take PROBE_MS plus this many round trips of the requester's link. */
+#define PROBE_MS 6000
+#define PROBE_ROUND_TRIPS 20
+#define PROBE_MS_MAX 40000
+#define UNSEEN_MS_MAX (10 * 60000) /* an older result is not worth showing */
 
 /* --- probing for a peer ------------------------------------------------------------------- */
 
@@ -59,6 +63,16 @@ static bool is_its_own_place(struct node *node, const struct link *probed)
            (asker->dialled || strcmp(asker->address, probed->trouble[PORT_ROUTER].at) == 0);
 }
 
+static int64_t allowed_ms(struct node *node, transport_link asker)
+{
+    struct transport_traffic traffic;
+    int64_t time_ms = PROBE_MS;
+
+    if (transport_traffic(node->turn->transport, asker, false, &traffic))
+        time_ms += PROBE_ROUND_TRIPS * traffic.round_trip_ms;
+    return time_ms < PROBE_MS_MAX ? time_ms : PROBE_MS_MAX;
+}
+
 void reach_probe_on_request(struct node *node, struct link *link, struct slice message)
 {
     struct reach_probe *probe = node->reach_probe;
@@ -86,22 +100,37 @@ void reach_probe_on_request(struct node *node, struct link *link, struct slice m
         return;
     }
     probe->runs = true;
-    probe->began_ms = now;
+    probe->ends_ms = now + allowed_ms(node, probe->asker);
     probe->link = probed->handle;
 }
 
-/* A link that was already up has had enough time to show a failure of its second port. */
+/* Return REACHED_NOT_TRIED while the second port has neither answered nor failed. */
+static enum wire_reached second_port(struct node *node, const struct link *link)
+{
+    struct transport_traffic traffic;
+
+    if (link->trouble[PORT_XPUB].kind != TROUBLE_NONE)
+        return reached_of(link->trouble[PORT_XPUB].kind);
+    return transport_traffic(node->turn->transport, link->handle, true, &traffic)
+               ? REACHED
+               : REACHED_NOT_TRIED;
+}
+
 static bool is_over(struct node *node, const struct link *link)
 {
-    const int64_t now = turn_now(node);
+    const enum trouble trouble = link->trouble[PORT_ROUTER].kind;
 
+    if (turn_now(node) >= node->reach_probe->ends_ms)
+        return true;
+    if (link->up)
+        return link->trouble[PORT_XPUB].kind != TROUBLE_NONE ||
+               second_port(node, link) == REACHED;
     /* Always take the full time, so that the timing reveals nothing. */
-    if (!link->up && !is_its_own_place(node, link))
-        return now - node->reach_probe->began_ms >= REACH_PROBE_MS;
-    return link->denied || link->trouble[PORT_ROUTER].kind != TROUBLE_NONE ||
-           (link->up && (link->trouble[PORT_XPUB].kind != TROUBLE_NONE ||
-                         now - link->since_ms >= SECOND_PORT_MS)) ||
-           now - node->reach_probe->began_ms >= REACH_PROBE_MS;
+    if (!is_its_own_place(node, link))
+        return false;
+    /* Silence may be only the delay of a slow line. */
+    return link->denied ||
+           (trouble != TROUBLE_NONE && trouble != TROUBLE_SILENT && trouble != TROUBLE_MUTE);
 }
 
 void reach_probe_turn(struct node *node)
@@ -120,7 +149,7 @@ void reach_probe_turn(struct node *node)
         return;
     probe->runs = false;
     if (link->up) {
-        answer(node, probe->asker, REACHED, reached_of(link->trouble[PORT_XPUB].kind));
+        answer(node, probe->asker, REACHED, second_port(node, link));
     } else if (trouble_is_of_proxy(link->trouble[PORT_ROUTER].kind)) {
         answer(node, probe->asker, REACHED_NOT_TRIED, REACHED_NOT_TRIED);
     } else {
@@ -162,10 +191,12 @@ bool reach_probe_ask(struct node *node)
     struct reach_probe *probe = node->reach_probe;
     const int64_t now = turn_now(node);
     const uint32_t peer = choose_peer(node);
+    const int64_t kept_ms = probe->unseen ? UNSEEN_MS_MAX : REACH_PROBE_PAUSE_MS;
     const struct link *link;
     struct mp_writer *writer;
 
-    if (probe->asked_ms != 0 && now - probe->asked_ms < REACH_PROBE_PAUSE_MS)
+    probe->unseen = false;
+    if (probe->asked_ms != 0 && now - probe->asked_ms < kept_ms)
         return true;
     if (peer == NO_PEER || (link = links_to_peer(node, peer)) == NULL)
         return false;
@@ -195,8 +226,9 @@ void reach_probe_on_outcome(struct node *node, struct link *link, struct slice m
         node->turn->counters.messages_malformed++;
         return;
     }
-    if (!reach_probe_waits(node) || link->peer != probe->asked)
+    if (probe->asked_ms == 0 || probe->answered || link->peer != probe->asked)
         return;
+    probe->unseen = !reach_probe_waits(node) && probed.port[0] != REACHED_NOT_TRIED;
     probe->outcome = probed;
     probe->answered = true;
 }

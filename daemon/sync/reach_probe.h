@@ -20,20 +20,20 @@ struct link;
 struct node;
 
 #define REACH_PROBE_PAUSE_MS 60000
-#define REACH_PROBE_MS 6000        /* the longest that a probe runs */
-#define REACH_PROBE_ANSWER_MS 8000 /* how long the requester waits for the result */
+#define REACH_PROBE_ANSWER_MS 8000 /* how long `doctor` waits for the result */
 
 struct reach_probe {
     /* The probe that this node runs for a peer. */
     int64_t made_ms[ORIGINS_MAX]; /* by peer: when its last probe began; 0: never */
     bool runs;
-    int64_t began_ms;
+    int64_t ends_ms; /* at the latest */
     transport_link asker;
     transport_link link; /* the link that tests the address */
     /* The probe that this node has requested. */
     int64_t asked_ms; /* 0: never */
     uint32_t asked;   /* the peer that was asked */
     bool answered;
+    bool unseen; /* the result came after `doctor` had stopped waiting */
     struct wire_tried outcome;
 };
 
@@ -43,7 +43,8 @@ void reach_probe_turn(struct node *node);
 int64_t reach_probe_next_ms(const struct node *node);
 
 /* Request a probe from a connected peer, preferably HQ, unless one was requested within the
- * last minute. Return false if no connected peer supports probes. */
+ * last minute or a late result has yet to be shown. Return false if no connected peer supports
+ * probes. */
 bool reach_probe_ask(struct node *node);
 /* Check whether this node is still waiting for a result. */
 bool reach_probe_waits(const struct node *node);

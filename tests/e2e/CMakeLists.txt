@@ -3,8 +3,8 @@
 # A file runs in full by default unless it is listed in slow_files or has a quick_NAME list.
 
 # These files run only with tests/run --full.
-set(slow_files churn claims crash hostile_peer idle outside parents pg_once same_answer silence
-    size trouble unreachable upgrade)
+set(slow_files churn claims crash hostile_peer idle long_line outside parents pg_once same_answer
+    silence size trouble unreachable upgrade)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
 set(quick_browser test_members)
@@ -61,7 +61,7 @@ e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test
     epoch_test epoch_test_slow erase_test erase_test_slow erase_reach_test erase_reach_test_slow
     clock_test clock_test_slow explain_test explain_test_slow feeds_test
     idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
-    silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
+    long_line_test silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
     unreachable_test watchdog_test)
 # These keep several processes busy.
 e2e_set(PROCESSORS 4 crash_test faults_test_slow hostile_test_slow import_test_slow upgrade_test)
