@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 #include <pthread.h>
+#include <time.h>
 
 #include "client/pg/sql.h"
 
@@ -14,6 +15,7 @@
  * `watched` and writes to the log only while it holds the mutex. */
 static pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
 static const struct pg *watched;
+static pthread_mutex_t in_libpq = PTHREAD_MUTEX_INITIALIZER;
 
 bool activity_describe(struct pg *pg, int pid, char out_text[PG_TEXT_SIZE])
 {
@@ -86,7 +88,9 @@ static void *watch(void *unused)
             continue;
         told_since_ms = since_ms;
         told_ms = pg_now_ms();
+        (void)pthread_mutex_lock(&in_libpq);
         investigate(since_ms, pid);
+        (void)pthread_mutex_unlock(&in_libpq);
     }
 }
 
@@ -103,7 +107,12 @@ bool activity_watch(struct pg *pg)
 
 void activity_stop(void)
 {
+    const struct timespec limit = { .tv_sec = time(NULL) + 3 };
+
     (void)pthread_mutex_lock(&mutex);
     watched = NULL;
     (void)pthread_mutex_unlock(&mutex);
+    /* exit() frees OpenSSL's data, so let the thread close its connection first. */
+    if (pthread_mutex_timedlock(&in_libpq, &limit) == 0)
+        (void)pthread_mutex_unlock(&in_libpq);
 }

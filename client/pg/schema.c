@@ -96,8 +96,7 @@ static bool is_usable(struct pg *pg, const struct about *about)
     if (about->version < VERSION && about->version != pg->schema)
         pg_log(pg,
                "the schema in %s has version %u. It is kept up to date, but its views can "
-               "%sreturn "
-               "an incomplete mailing list. To migrate it, %s.",
+               "%sreturn an incomplete mailing list. To migrate it, %s.",
                pg->name, about->version,
                about->version == TABLES_FORMER_SCHEMA ? "count differently from chapterctl and "
                                                       : "",
