@@ -17,10 +17,11 @@ LIST = "members@lists.example.org"
 SYNC = os.path.join(SCHEMA, "..", "sync-mailman")
 STAND_IN = """#!/bin/sh
 cd "$(dirname "$0")" && touch list && export LC_ALL=C
+parse() { sed '/^#/d; s/.*<//; s/>.*//'; }
 case $1 in
 members) grep . list || echo "members.lists.example.org has no members" ;;
-addmembers) sort -u -o list list - ;;
-delmembers) grep -vxFf - list >rest; mv rest list ;;
+addmembers) parse | sort -u -o list list - ;;
+delmembers) parse | grep -vxFf - list >rest; mv rest list ;;
 *) exit 2 ;;
 esac
 """
@@ -95,15 +96,23 @@ def test_views_wait_for_the_whole_copy():
         same(addresses(db), ["ann", "bob"])
 
 
-def test_a_node_in_its_first_sync():
+def test_what_leaves_a_copy_complete():
     with Federation() as f, postgres.Server() as server:
+        add(f.hq, "ann")
+        db = server.database("view", f.hq).start().in_step()
+        db.psql("ALTER TABLE about ADD CONSTRAINT stay_complete CHECK (incomplete IS NULL)")
         fr = f.join("fr", start=False)
+        same(addresses(db.in_step()), ["ann"])
         f.hq.stop()
-        db = server.database("view", fr.start()).start()
-        db.logs("do not answer yet")
-        refuses(db, "is incomplete. The node ")
+        new = server.database("new", fr.start()).start()
+        new.logs("do not answer yet")
+        refuses(new, "is incomplete. The node ")
+        same(addresses(db), ["ann"])
         f.hq.start()
-        wait_until(lambda: db.json("status")["incomplete"] is None, 60, "the copy is complete")
+        wait_until(lambda: new.json("status")["incomplete"] is None, 60, "the copy is complete")
+        add(fr, "bob")
+        wait_until(lambda: addresses(db) == ["ann", "bob"], MENDED, "the list has fr's member")
+        check("stay_complete" not in db.log(), db.log())
 
 
 def samples(db):
@@ -124,6 +133,18 @@ def of_version(version, server, like):
     return db
 
 
+def migrate(db):
+    """Run init, check that columns and privileges are kept, and return the former version."""
+    query = ("SELECT attrelid::regclass, attnum, attname, atttypid, attcollation, attacl, relacl"
+             " FROM pg_attribute JOIN pg_class c ON c.oid = attrelid WHERE attnum > 0"
+             " AND relnamespace IN ('chapterd'::regnamespace, 'public'::regnamespace)")
+    db.psql("GRANT SELECT ON mailman TO sympa; GRANT SELECT (email) ON recipients TO sympa")
+    before = set(db.psql(query).stdout.splitlines())
+    former = db.init()["former_version"]
+    same(before - set(db.psql(query).stdout.splitlines()), set())
+    return former
+
+
 def test_migration_and_samples():
     with Federation() as f, postgres.Server() as server:
         add(f.join("fr"), "canary1", "canary2", "canary3")
@@ -133,12 +154,13 @@ def test_migration_and_samples():
         same(samples(db), "0")
         whole, partial = of_version(3, server, db), of_version(2, server, db)
         says(whole.pg("verify"), "incomplete mailing list")
-        same(whole.init()["former_version"], 3)
+        same(migrate(whole), 3)
+        same(whole.psql("SELECT count(DISTINCT email) FROM public.mine").stdout, "3\n")
         same((addresses(whole), samples(whole)), (addresses(db), "0"))
         whole.pg("verify")
         partial.psql("DELETE FROM record; DELETE FROM member; DELETE FROM position"
                      " WHERE chapter = 'fr'")
-        same(partial.init()["former_version"], 2)
+        same(migrate(partial), 2)
         same(samples(partial), "0")
         refuses(partial, "first load has not finished")
 
@@ -148,10 +170,10 @@ def test_mailman():
         return subprocess.run(["mailman", *args], input=line, env=env, check=True, text=True,
                               stdout=subprocess.PIPE).stdout
 
-    def sync(*args, wanted, error=None):
+    def sync(*args, wanted, error=None, code=1):
         run = subprocess.run([SYNC, LIST, state, *args], env=env, capture_output=True, text=True)
         same((run.returncode, run.stderr if error is None else error in run.stderr),
-             (0, "") if error is None else (1, True))
+             (0, "") if error is None else (code, True))
         lines = mailman("members", "--email-only", LIST).splitlines()
         same(sorted(line.split("@")[0] for line in lines if "@" in line), wanted.split())
 
@@ -177,17 +199,27 @@ def test_mailman():
         sync("--start", "present", wanted="ann cat")
         add(f.hq, "dan")
         db.in_step().stop()
+        odd = "TABLE chapterd.mailman UNION VALUES ('#eve@example.org'), ('x<bob@example.org>')"
+        sync("--query", odd + ", (E'x\\nbob@example.org')", wanted="#eve ann cat dan",
+             error="skipped 'x<bob@example.org>'", code=0)
         sync(wanted="ann cat dan")
+        sync("--query", "TABLE chapterd.sympa", wanted="ann cat dan", error="single column")
         sync("--query", "SELECT 1 / 0", wanted="ann cat dan", error="psql failed")
         sync("--query", "TABLE chapterd.mailman LIMIT 0", wanted="ann cat dan", error="one row")
-        db.psql("UPDATE about SET heard = now() - interval '1 hour'")
-        sync(wanted="ann cat dan", error="out of date")
+        mailman("delmembers", "-G", "-f", "-", "-l", LIST,
+                line=mailman("members", "--email-only", LIST))
+        sync(wanted="", error="was empty")
+        os.remove(state)
+        sync("--start", "all", wanted="ann bob cat dan")
+        db.psql("UPDATE about SET heard = now() - interval '1 hour'; DELETE FROM member"
+                " WHERE name = 'ann'")
+        sync(wanted="ann bob cat dan", error="out of date")
         os.truncate(state, len(LIST) + 1)
-        sync(wanted="ann cat dan", error="not a complete state file")
+        sync(wanted="ann bob cat dan", error="not a complete state file")
 
 
 if __name__ == "__main__":
     if not postgres.available():
         finish()
-    main(test_views_wait_for_the_whole_copy, test_a_node_in_its_first_sync,
+    main(test_views_wait_for_the_whole_copy, test_what_leaves_a_copy_complete,
          test_migration_and_samples, test_mailman)

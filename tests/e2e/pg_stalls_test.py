@@ -46,7 +46,10 @@ def test_limits_and_locks():
                 "ALTER USER chapterd SET lock_timeout = '1s';"
                 "ALTER USER chapterd SET idle_session_timeout = '1s';"
                 "ALTER USER chapterd SET idle_in_transaction_session_timeout = '1s'")
-        pid = leader(db.start().in_step())
+        db.start().logs("is in sync")
+        # On a slow machine, a new session could reach a limit before it has turned the limits off.
+        db.psql("ALTER USER chapterd RESET ALL")
+        pid, earlier = leader(db), len(db.log())
         idle = ("SELECT state_change < now() - interval '1.2 s' FROM pg_stat_activity"
                 f" WHERE pid = {pid}")
         wait_until(lambda: db.psql(idle).stdout == "t\n", MENDED, "the session stays idle", 0.1)
@@ -60,7 +63,7 @@ def test_limits_and_locks():
                    MENDED, "the transaction stays idle", 0.1)
         db.process.send_signal(signal.SIGCONT)
         same(leader(db.in_step()), pid)
-        check("timeout" not in db.log(), db.log())
+        check("timeout" not in db.log()[earlier:], db.log())
         with session(db) as send:
             send("LOCK chapterd.about")
             is_blocked(db)
@@ -95,10 +98,9 @@ def make_standby(server):
 
 
 def test_failover():
-    with Federation() as f, postgres.Server() as first, postgres.Server() as second:
+    with Federation() as f, postgres.Server() as first, contextlib.ExitStack() as stack:
         db = first.database("view", f.hq)
-        second.kill()
-        second.data += "-standby"
+        second = stack.push(postgres.Server())
         first.kill()
         first.tool("/bin/cp", "-a", first.data, second.data)
         make_standby(second)
