@@ -54,7 +54,7 @@ static void publish(struct node *node, const char *origin, struct slice message,
 /* Check whether this node's heartbeat goes over the link as a message of its own. */
 static bool needs_own_beat(const struct node *node, const struct link *link)
 {
-    if (!link->summaries) /* R15.9: A peer that has just connected may not have subscribed yet. */
+    if (!link->summaries) /* R15.9: A new peer may not have subscribed yet. */
         return link->dialled ? link->greeted : link->beat_due;
     if (quiet_is_round_link(node, link))
         return false;

@@ -208,7 +208,7 @@ static int in_sandbox(const char *base, const char *backup_dir, bool files,
 {
     char own[256];
     char config[256];
-    const struct sandbox_places places = { own, config, backup_dir };
+    const struct sandbox_places places = { own, config, backup_dir, NULL };
     const pid_t child = fork();
     int status = 0;
 

@@ -55,7 +55,9 @@ static int end_behind_a_full_pipe(void (*end)(void))
     memset(bytes, '\n', sizeof bytes);
     while (write(log[1], bytes, sizeof bytes) > 0)
         ;
-    assert_true(fflush(NULL) == 0 && (child = fork()) >= 0);
+    assert_int_equal(fflush(NULL), 0);
+    child = fork();
+    assert_true(child >= 0);
     if (child == 0) {
         (void)setrlimit(RLIMIT_CORE, &(struct rlimit){ 0, 0 });
         (void)dup2(log[1], STDERR_FILENO);
