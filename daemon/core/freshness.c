@@ -56,6 +56,28 @@ bool freshness_hq_heard(const struct hq_beats *beats, int64_t now_ms)
     return false;
 }
 
+void freshness_note_beat(struct replica_feed *feed, const struct beat *beat, int64_t at_ms)
+{
+    feed->echo_repeats = beat->boot == feed->beat.boot && beat->hq_boot == feed->beat.hq_boot &&
+                         beat->hq_counter == feed->beat.hq_counter;
+    feed->beat = *beat;
+    feed->beat_at_ms = at_ms;
+}
+
+/* R15.7: A chapter misses the others' heartbeats while it hears HQ, so any of them would be new
+ * to it later. Those of an origin that is cut off from HQ differ by repeating their echo. */
+static bool may_be_replayed(const struct replica_feed *feed, const struct hq_beats *beats)
+{
+    if (feed->beat.hq_boot == 0 || feed->echo_repeats)
+        return false;
+    for (size_t i = 0; i < beats->count; i++)
+        if (beats->list[i].boot != feed->beat.hq_boot
+                ? beats->list[i].boot > feed->beat.hq_boot
+                : beats->list[i].counter > feed->beat.hq_counter)
+            return true;
+    return false;
+}
+
 static int64_t fresh_left(int64_t age_ms)
 {
     return age_ms >= 0 && age_ms < BEAT_FRESH_MS ? BEAT_FRESH_MS - age_ms : 0;
@@ -94,7 +116,9 @@ int64_t freshness_left_ms(const struct replica_feed *feed, const struct hq_beats
     if (proven != 0)
         return proven;
     *out_proven = false;
-    return !is_hq && !freshness_hq_heard(beats, now_ms) ? arrived : 0;
+    if (is_hq || freshness_hq_heard(beats, now_ms) || may_be_replayed(feed, beats))
+        return 0;
+    return arrived;
 }
 
 /* R15.7 */

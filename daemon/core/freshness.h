@@ -33,6 +33,9 @@ int64_t freshness_hq_age(const struct hq_beats *beats, uint64_t boot, uint64_t c
  * chapter's heartbeat is enough to make its feed current (R15.7). */
 bool freshness_hq_heard(const struct hq_beats *beats, int64_t now_ms);
 
+/* Record a verified heartbeat of another origin, which is newer than the one held. */
+void freshness_note_beat(struct replica_feed *feed, const struct beat *beat, int64_t at_ms);
+
 /* Return how long another origin's feed stays current without a further heartbeat, or 0 if it
  * is not current. *out_proven is true if the result rests on an echo or on HQ's own word,
  * and false if it rests only on the time of arrival. */

@@ -96,6 +96,7 @@ struct replica_feed {
     /* Used by freshness.h. */
     struct beat beat; /* the newest heartbeat by (boot, counter); boot is 0 if none */
     int64_t beat_at_ms;
+    bool echo_repeats; /* the heartbeat before it had the same boot and the same echo */
     /* HQ's word that the origin had no later head than this one at that time (R15.12). */
     struct confirmation {
         struct replica_claim head; /* seq is 0 if there is none */

@@ -281,8 +281,7 @@ static bool check_signature(struct node *node, uint32_t peer, struct node_feed *
 static void keep(struct node_feed *feed, uint32_t peer, const struct beat *beat,
                  struct slice envelope, int64_t at_ms)
 {
-    feed->replica.beat = *beat;
-    feed->replica.beat_at_ms = at_ms;
+    freshness_note_beat(&feed->replica, beat, at_ms);
     feed->beat_peer = peer;
     memcpy(feed->beat.bytes, envelope.data, envelope.size);
     feed->beat.size = (uint16_t)envelope.size;

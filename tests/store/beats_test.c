@@ -133,6 +133,29 @@ static void a_chapter_is_due_after_hq(void **state)
                     BEAT_INTERVAL_MS + 1000);
 }
 
+/* R15.9: A chapter could hold HQ's answer to its hello back, and pass it on much later. */
+static void a_greeting_counts_only_from_hq(void **state)
+{
+    struct hq *hq = *state;
+    struct replica_feed *of_hq = &feeds_own(hq->node)->replica;
+
+    beat = (struct beat){ .origin = "hq",
+                          .epoch = feeds_own_mark(hq->node)->epoch,
+                          .seq = feeds_own_mark(hq->node)->seq,
+                          .boot = UINT64_C(1) << 40,
+                          .counter = 8,
+                          .hq_boot = UINT64_C(1) << 40,
+                          .hq_counter = 7 };
+    memcpy(beat.federation, hq->node->self->federation, HASH_SIZE);
+    of_hq->own = false;
+    (void)hand_over(hq, "lu", &hq->node->self->identity.sign);
+    assert_int_not_equal(of_hq->beat.boot, beat.boot);
+    (void)hand_over(hq, "hq", &hq->node->self->identity.sign);
+    assert_int_equal(of_hq->beat.boot, beat.boot);
+    assert_int_equal(beats_newest(hq->node, hq->node->feeds->own).size, 0);
+    of_hq->own = true;
+}
+
 int main(void)
 {
 #define HEARD(test) cmocka_unit_test_setup_teardown(test, with_first_beat, hq_free)
@@ -143,6 +166,7 @@ int main(void)
         HEARD(one_that_is_repeated_becomes_no_younger),
         HEARD(news_and_what_others_need_do_not_wait),
         HEARD(a_chapter_is_due_after_hq),
+        HEARD(a_greeting_counts_only_from_hq),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

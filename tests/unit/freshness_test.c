@@ -236,6 +236,39 @@ static void test_confirmations(void **state)
     assert_int_equal(freshness_state(&feed, &beats, false, NOW), STATE_STALE);
 }
 
+static enum feed_state state_with(struct replica_feed *feed, const struct hq_beats *beats,
+                                  uint64_t boot, uint64_t hq_boot, uint64_t hq_counter)
+{
+    struct beat beat = feed->beat;
+
+    beat.boot = boot;
+    beat.counter++;
+    beat.hq_boot = hq_boot;
+    beat.hq_counter = hq_counter;
+    freshness_note_beat(feed, &beat, NOW);
+    return freshness_state(feed, beats, false, NOW);
+}
+
+/* R15.7: While HQ is away, a peer delivers heartbeats from before HQ's last one, (3, 20). */
+static void test_old_heartbeats_while_hq_is_away(void **state)
+{
+    struct hq_beats beats = { .count = 0 };
+    struct replica_feed feed = feed_of("fr");
+
+    (void)state;
+    freshness_note_hq(&beats, 3, 20, NOW - BEAT_FRESH_MS);
+    assert_int_equal(state_with(&feed, &beats, 1, 2, 50), STATE_STALE);
+    assert_int_equal(state_with(&feed, &beats, 1, 3, 8), STATE_STALE);
+    assert_int_equal(state_with(&feed, &beats, 1, 3, 9), STATE_STALE);
+    assert_int_equal(state_with(&feed, &beats, 2, 3, 9), STATE_STALE);
+    /* The origin lost HQ earlier than this node did, and is still running. */
+    assert_int_equal(state_with(&feed, &beats, 2, 3, 9), STATE_CURRENT);
+    /* It heard HQ as long as this node did, or longer, or not at all since its start. */
+    assert_int_equal(state_with(&feed, &beats, 2, 3, 20), STATE_CURRENT);
+    assert_int_equal(state_with(&feed, &beats, 2, 4, 1), STATE_CURRENT);
+    assert_int_equal(state_with(&feed, &beats, 3, 0, 0), STATE_CURRENT);
+}
+
 static void test_names(void **state)
 {
     (void)state;
@@ -257,6 +290,7 @@ int main(void)
         cmocka_unit_test(test_states),
         cmocka_unit_test(test_states_of_ended_feeds),
         cmocka_unit_test(test_confirmations),
+        cmocka_unit_test(test_old_heartbeats_while_hq_is_away),
         cmocka_unit_test(test_names),
     };
 
