@@ -269,6 +269,23 @@ static void test_old_heartbeats_while_hq_is_away(void **state)
     assert_int_equal(state_with(&feed, &beats, 3, 0, 0), STATE_CURRENT);
 }
 
+/* R15.8: HQ's greeting to the origin, (3, 7), never reaches the other chapters. */
+static void test_echo_of_an_unseen_heartbeat(void **state)
+{
+    struct hq_beats beats = { .count = 0 };
+    const struct replica_feed feed = feed_of("fr");
+    bool proven = false;
+
+    (void)state;
+    freshness_note_hq(&beats, 3, 4, NOW - 70000);
+    freshness_note_hq(&beats, 3, 6, NOW - 10000);
+    freshness_note_hq(&beats, 3, 5, NOW - 40000);
+    freshness_note_hq(&beats, 3, 8, NOW);
+    assert_int_equal(freshness_left_ms(&feed, &beats, false, NOW, &proven), 80000);
+    assert_true(proven);
+    assert_int_equal(freshness_left_ms(&feed, &beats, true, NOW, &proven), 0);
+}
+
 static void test_names(void **state)
 {
     (void)state;
@@ -291,6 +308,7 @@ int main(void)
         cmocka_unit_test(test_states_of_ended_feeds),
         cmocka_unit_test(test_confirmations),
         cmocka_unit_test(test_old_heartbeats_while_hq_is_away),
+        cmocka_unit_test(test_echo_of_an_unseen_heartbeat),
         cmocka_unit_test(test_names),
     };
 
