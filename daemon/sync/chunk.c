@@ -7,26 +7,24 @@
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
 
-/* Encode the rows after *reached until the chunk is full. *out_more is false if the rows
- * ended. */
+/* Encode the rows after *reached until the chunk is full. */
 static enum status fill(struct node *node, struct mp_writer *rows, uint32_t generation,
-                        unsigned tiers, size_t fill_size, uint64_t *reached, size_t *out_count,
-                        bool *out_more)
+                        unsigned tiers, size_t fill_size, uint64_t *reached,
+                        struct chunk_result *out)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
     struct store_txn *txn = turn_read(node);
     struct change change;
     enum status status;
-    size_t count = 0;
 
     if (txn == NULL)
         return node->turn->error;
     if ((status = store_cursor_open(txn, generation, tiers, *reached, &cursor)) != OK)
         return status;
-    *out_more = true;
-    while (count < node->self->config.chunk_changes_max && rows->size < fill_size) {
+    *out = (struct chunk_result){ .more = true };
+    while (out->rows < node->self->config.chunk_changes_max && rows->size < fill_size) {
         if ((status = store_cursor_next(&cursor, &change)) == NOT_FOUND) {
-            *out_more = false;
+            out->more = false;
             break;
         }
         if (status != OK)
@@ -35,9 +33,8 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t gene
         if ((change.tiers & tiers) != tiers)
             continue;
         change_write(rows, &change, tiers);
-        count++;
+        out->rows++;
     }
-    *out_count = count;
     return rows->status;
 }
 
@@ -45,19 +42,18 @@ static enum status fill(struct node *node, struct mp_writer *rows, uint32_t gene
 enum status chunk_write(struct node *node, struct mp_writer *writer,
                         const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, size_t fill_size, uint64_t *reached,
-                        bool *out_more)
+                        struct chunk_result *out)
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
-    size_t count = 0;
     enum status status;
 
     mp_writer_init_heap(&rows, EVENT_SIZE_MAX);
-    status = fill(node, &rows, generation, about->tiers, fill_size, reached, &count, out_more);
+    status = fill(node, &rows, generation, about->tiers, fill_size, reached, out);
     if (status != OK)
         return status;
-    wire_write_changes_begin(writer, about, count);
+    wire_write_changes_begin(writer, about, out->rows);
     mp_write_part(writer, &rows);
     wire_write_changes_end(
-        writer, *out_more && !BUG(EVERY_CHUNK_ENDS) ? SLICE_NONE : signed_head_bytes(head));
+        writer, out->more && !BUG(EVERY_CHUNK_ENDS) ? SLICE_NONE : signed_head_bytes(head));
     return OK;
 }

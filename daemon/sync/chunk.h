@@ -11,12 +11,17 @@
 
 struct node;
 
+struct chunk_result {
+    size_t rows;
+    bool more; /* this was not the last chunk */
+};
+
 /* Write a `changes` message with the generation's rows after *reached, up to fill_size bytes,
  * and advance *reached. `about` has the fields that precede the rows. After the last row, end
- * the message with `head` and set *out_more to false. */
+ * the message with `head`. */
 enum status chunk_write(struct node *node, struct mp_writer *writer,
                         const struct wire_changes *about, uint32_t generation,
                         const struct signed_head *head, size_t fill_size, uint64_t *reached,
-                        bool *out_more) MUST_CHECK;
+                        struct chunk_result *out) MUST_CHECK;
 
 #endif

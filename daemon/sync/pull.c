@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* pull.c - Send fetch requests and process the chunks of their answers.
  *
- * An answer of a single chunk is validated and applied like an event. A longer one is staged:
+ * An answer of a single chunk is validated and applied like an event, and so is each step of
+ * an answer on a fast link (sync/step.h). Any other answer is staged:
  *
  *   1. Its chunks are stored in a new generation, so the fetch can resume after a crash.
  *   2. A delta is validated against the local rows and then applied to them.
@@ -109,8 +110,9 @@ static void after_advance(struct node *node, uint32_t peer, uint32_t index, unsi
 
 /* --- a single chunk ----------------------------------------------------------------------- */
 
+/* If `more` steps follow, the request stays open as long as they can be applied. */
 static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
-                          const struct wire_changes *answer)
+                          const struct wire_changes *answer, bool more)
 {
     struct head head;
     unsigned tiers = 0;
@@ -136,10 +138,13 @@ static void finish_direct(struct node *node, uint32_t peer, uint32_t index,
         answer_fails(node, answer->request);
         return;
     }
-    answer_ends(node, answer->request);
+    if (!more)
+        answer_ends(node, answer->request);
     if (events_apply(node, index, tiers, &head, answer->head, &answer->changes, answer->tiers,
                      &applied, &paused) != OK)
         return;
+    if (more && applied != answer->tiers)
+        answer_ends(node, answer->request);
     answer_pauses(node, index, paused);
     tiers &= ~paused;
     if (applied != tiers)
@@ -181,9 +186,25 @@ static void send_credit(struct node *node, const struct link *link, struct repli
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
-void pull_take(struct node *node, const struct link *link, const struct wire_changes *answer,
+/* R12.20: Check whether the chunk is a step that others follow. If so, lower its base to make it
+ * a whole answer. */
+static bool read_as_step(struct wire_changes *chunk)
+{
+    struct head head;
+
+    if (chunk->index != 0 || chunk->since == 0 || chunk->head.size == 0 ||
+        head_read(chunk->head, &head) != OK || head.seq >= chunk->base)
+        return false;
+    chunk->base = head.seq;
+    return true;
+}
+
+void pull_take(struct node *node, const struct link *link, const struct wire_changes *chunk,
                size_t size)
 {
+    struct wire_changes copy = *chunk;
+    const bool more = read_as_step(&copy);
+    const struct wire_changes *answer = &copy;
     struct store_staging staging;
     struct replica_pull *pull;
     struct node_feed *feed;
@@ -207,14 +228,15 @@ void pull_take(struct node *node, const struct link *link, const struct wire_cha
     feed->staging_bytes = continues ? feed->staging_bytes + size : size;
     note_chunk(node, answer, continues ? &staging : NULL);
     if (answer->index == 0 && answer->head.size != 0 && !staged)
-        finish_direct(node, link->peer, index, answer);
+        finish_direct(node, link->peer, index, answer, more);
     else
         staging_add_chunk(node, link->peer, index, answer, answer->index == 0);
-    if (answer->head.size == 0) {
-        if (pull->active)
-            send_credit(node, link, pull);
+    if (more && pull->active)
+        pull->next_index = 0;
+    if ((more || answer->head.size == 0) && pull->active)
+        send_credit(node, link, pull);
+    if (answer->head.size == 0)
         return;
-    }
     watch_note_message(node, link);
     if (feed->replica.tier[TIER_FEDERATION].handovers == 0)
         (void)resume_drop_aside(node, answer->origin);

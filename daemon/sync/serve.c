@@ -11,6 +11,7 @@
 #include "daemon/sync/compress.h"
 #include "daemon/sync/evidence.h"
 #include "daemon/sync/peer_limits.h"
+#include "daemon/sync/step.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -29,6 +30,7 @@
 #define WALK_YIELDS_MS 30000 /* after this long without credit, a new request may replace it */
 #define SERVE_WAIT_MS 20     /* the retry interval for rate-limited peers */
 #define TURN_CHUNKS_MAX 64
+#define TURN_STEPS_MAX 8 /* to one peer */
 
 struct walk {
     transport_link link;
@@ -43,11 +45,15 @@ struct walk {
     uint64_t base;
     uint64_t horizon; /* the highest one with which the answer is still of use */
     uint64_t reached;
+    uint64_t rows;
     uint64_t index;
     uint64_t credit;
     int64_t begun_ms;
-    int64_t active_ms; /* when it last sent a chunk or got credit */
-    bool retained;     /* the walk reads a retained state, which never changes */
+    int64_t active_ms;   /* when it last sent a chunk or got credit */
+    bool is_plain_delta; /* it may be sent in steps (R12.20) */
+    bool asked_as_fast;  /* the requester took the link to be fast */
+    bool knows_speed;    /* it had received a step by then */
+    bool retained;       /* the walk reads a retained state, which never changes */
     struct store_retained state;
 };
 
@@ -158,6 +164,7 @@ static struct walk *walk_new(struct node *node, const struct link *link, uint32_
         walks->link = link->handle;
         walks->link_since_ms = link->since_ms;
         walks->sampled_ms = 0;
+        walks->stepped = false;
         outflow_restart(&walks->outflow);
     }
     walk->link = link->handle;
@@ -236,6 +243,13 @@ static void walk_begin(struct node *node, const struct link *link, uint32_t inde
     if (want->since != 0 && leads_on(node, want, mine) &&
         (want->since >= mine->horizon || resumes(want)))
         walk->since = want->since;
+    /* An older requester cannot take steps, and a recovering origin needs one whole state. */
+    walk->is_plain_delta = walk->since != 0 && want->epoch == mine->epoch && !resumes(want) &&
+                           link->summaries &&
+                           strcmp(node->feeds->peers[link->peer]->code, want->origin) != 0;
+    /* A proxy may hide a slow link from this node, but not from the requester (R12.16). */
+    walk->asked_as_fast = want->credit >= WANT_CREDIT_MAX / 2;
+    walk->knows_speed = node->walks->peers[link->peer].stepped;
     walk->reached = walk->since;
     walk->base = mine->seq;
     walk->horizon = walk->since == 0               ? walk->base
@@ -352,6 +366,32 @@ static bool still_the_same(struct node *node, const struct node_feed *feed,
            mine->horizon <= walk->horizon;
 }
 
+/* R12.20 */
+static bool may_step(const struct node *node, const struct walk *walk)
+{
+    return walk->is_plain_delta && walk->rows == walk->reached - walk->since &&
+           !pace_seems_slow(&node->walks->peers[walk->peer].outflow.pace) &&
+           (walk->index != 0 || walk->asked_as_fast);
+}
+
+/* Only a requester that has received a step knows that its link is fast. It then gets one step
+ * after the other, each numbered as a new answer. */
+static enum status write_step(struct node *node, struct walk *walk, struct wire_changes *chunk,
+                              const struct step *step, struct mp_writer *writer, bool *out_more)
+{
+    const struct node_feed *feed = node->feeds->list[walk->feed];
+    const uint64_t seq = feed->replica.feed.tier[answer_leading_tier(walk->tiers)].seq;
+
+    if (walk->index == 0)
+        chunk->base = walk->knows_speed ? seq : step->to;
+    node->walks->peers[walk->peer].stepped = true;
+    *out_more = step->to < chunk->base;
+    walk->since = walk->reached = step->to;
+    walk->base = seq;
+    walk->begun_ms = turn_now(node);
+    return step_write(node, writer, chunk, step);
+}
+
 /* Write the next chunk as a message and advance the walk. *out_more says whether more chunks
  * follow. */
 static enum status write_chunk(struct node *node, struct walk *walk, size_t fill_size,
@@ -367,13 +407,20 @@ static enum status write_chunk(struct node *node, struct walk *walk, size_t fill
                                   .since = walk->since,
                                   .base = walk->base,
                                   .tiers = walk->tiers };
+    struct chunk_result result;
+    struct step step;
     enum status status;
 
     memcpy(chunk.origin, feed->replica.feed.origin, CODE_SIZE);
+    if (may_step(node, walk) &&
+        step_find(node, &chunk, walk->generation[tier], walk->reached, &step))
+        return write_step(node, walk, &chunk, &step, writer, out_more);
     status = chunk_write(node, writer, &chunk, walk->generation[tier], head, fill_size,
-                         &walk->reached, out_more);
+                         &walk->reached, &result);
     if (status != OK)
         return status;
+    *out_more = result.more;
+    walk->rows += result.rows;
     walk->reached += BUG(WALK_SKIPS_A_ROW);
     walk->index++;
     return OK;
@@ -550,8 +597,16 @@ static bool serve_peer(struct node *node, uint32_t peer, int64_t now)
     return true;
 }
 
-/* Send each peer at most one chunk per turn, so that a large request does not delay the
- * others. */
+static bool is_between_steps(const struct peer_walks *walks)
+{
+    const size_t next = next_walk(walks);
+
+    return next != walks->count && walks->list[next]->index == 0 &&
+           walks->list[next]->knows_speed;
+}
+
+/* Send each peer one chunk per turn, so that a large request does not delay the others. Steps
+ * must keep up with an import, of which a turn signs several. */
 bool serve_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -566,16 +621,18 @@ bool serve_turn(struct node *node)
         const uint32_t peer = (uint32_t)(node->walks->next_peer % peers);
         const struct peer_walks *walks = &node->walks->peers[peer];
 
-        if (chunks == TURN_CHUNKS_MAX) {
+        if (chunks >= TURN_CHUNKS_MAX) {
             look_again_at(node, now);
             return true;
         }
         node->walks->next_peer = peer + 1;
         if (walks->count == 0 && outflow_backlog(&walks->outflow) == 0)
             continue;
-        if (serve_peer(node, peer, now)) {
+        for (int i = 0; i < TURN_STEPS_MAX && serve_peer(node, peer, now); i++) {
             chunks++;
             more |= next_walk(walks) != walks->count;
+            if (!is_between_steps(walks))
+                break;
         }
         if (outflow_backlog(&walks->outflow) != 0)
             look_again_at(node, outflow_sample_at_ms(&walks->outflow, walks->sampled_ms));

@@ -31,6 +31,7 @@ struct peer_walks {
     transport_link link; /* of its newest request; the link that `outflow` describes */
     int64_t link_since_ms;
     bool counted; /* the transport counts that link's bytes */
+    bool stepped; /* that link has carried a step (R12.20) */
     int64_t sampled_ms;
     struct outflow outflow;
 };

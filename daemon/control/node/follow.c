@@ -189,17 +189,18 @@ static enum status write_list(struct request *request, const struct node_feed *f
                                   .since = position->since,
                                   .base = position->base,
                                   .tiers = 1u << tier };
-    bool more = false;
+    struct chunk_result chunk;
     enum status status;
 
     memcpy(about.origin, feed->replica.feed.origin, CODE_SIZE);
     mp_writer_init_heap(&list, EVENT_SIZE_MAX);
-    status = chunk_write(request->node, &list, &about, (uint32_t)position->number,
-                         &feed->stored.tier[tier].head, SERVE_FILL_SIZE, &position->seq, &more);
+    status =
+        chunk_write(request->node, &list, &about, (uint32_t)position->number,
+                    &feed->stored.tier[tier].head, SERVE_FILL_SIZE, &position->seq, &chunk);
     if (status != OK)
         return request_store_error(request, status);
     position->index++;
-    if (!more) {
+    if (!chunk.more) {
         memset(position, 0, sizeof *position);
         position->epoch = mine->epoch;
         position->seq = mine->seq;
