@@ -474,6 +474,23 @@ static void check_durable(const struct sim_node *sim, const char *origin, uint64
                  (unsigned long long)seq, origin);
 }
 
+/* R12.20: a delta may end at an earlier head if no sequence number before it is missing. */
+static bool is_step(const struct wire_changes *chunk, const struct feed_mark *sent,
+                    const struct feed_mark *stored)
+{
+    struct wire_list list = chunk->changes;
+    struct change change;
+    uint64_t seq = sent->seq - list.count;
+
+    if (chunk->since == 0 || sent->epoch != stored->epoch || sent->seq >= stored->seq ||
+        (chunk->index == 0 && seq != chunk->since))
+        return false;
+    while (wire_next_change(&list, chunk->tiers, &change))
+        if (change.seq != ++seq)
+            return false;
+    return true;
+}
+
 static void check_chunk(const struct sim_node *sim, int to, struct slice message)
 {
     struct wire_changes chunk;
@@ -500,7 +517,7 @@ static void check_chunk(const struct sim_node *sim, int to, struct slice message
     if (chunk.head.size == 0 || sim_failed() || head_read(chunk.head, &head) != OK)
         return;
     feed_mark_of(&head, &sent);
-    if (!marks_equal(&sent, &mark))
+    if (!marks_equal(&sent, &mark) && !is_step(&chunk, &sent, &mark))
         sim_fail("%s serves head %llu of %s and stands at %llu", sim->code,
                  (unsigned long long)sent.seq, chunk.origin, (unsigned long long)mark.seq);
 }
