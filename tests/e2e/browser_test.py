@@ -299,6 +299,17 @@ def test_a_day():
             browser.sees(".dues .apart", "37.050")
 
 
+def check_progress_line(browser):
+    progress = {"slow": True, "bytes_per_second": 8000, "done": 7000, "total": 28000,
+                "remaining_seconds": 100}
+    line = browser.driver.execute_async_script("""
+        const [progress, done] = arguments;
+        import(new URL("progress.js", document.querySelector("script[type=module]").src)).then(
+            (module) => done(module.drawReceiving({ progress }).textContent));""", progress)
+    check(line.replace("\u2068", "").replace("\u2069", "") == "Slow connection (about 64 kbit/s). "
+          "7,000 of 28,000 changes received. About 2 minutes remaining.", line)
+
+
 def test_reading():
     with Federation() as f:
         f.hq.add(name="Ann", email="ann@example.org")
@@ -316,6 +327,7 @@ def test_reading():
             browser.sees("h2", "Miembros por país")
             browser.speak("en")
             browser.sees(".news a", "Ann")
+            check_progress_line(browser)
             f.hq.stop()
             browser.sees("[role=alert]", "no answer from a daemon")
 

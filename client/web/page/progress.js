@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* progress.js - the speed, progress and remaining time of a long transfer. */
-import { el, fill } from "./dom.js";
+import { el, fillText } from "./dom.js";
 import { _, n_, number } from "./language.js";
 
 const LONG_SECONDS = 10;
 
 function saySpeed({ slow, bytes_per_second: speed }) {
     return slow && (speed === null ? _("Slow connection.")
-        : fill(_("Slow connection (about {speed} kbit/s)."),
-               { speed: number(Math.ceil(speed / 125)) }));
+        : fillText(_("Slow connection (about {speed} kbit/s)."),
+                   { speed: number(Math.ceil(speed / 125)) }));
 }
 
 function sayRemaining({ remaining_seconds: seconds }) {
     const minutes = Math.ceil(seconds / 60);
 
     return seconds !== null &&
-        fill(n_("About {count} minute remaining.", "About {count} minutes remaining.", minutes),
-             { count: number(minutes) });
+        fillText(n_("About {count} minute remaining.", "About {count} minutes remaining.", minutes),
+                 { count: number(minutes) });
 }
 
 /* Draw nothing for a transfer that is over in a moment. */
@@ -26,7 +26,7 @@ function draw(progress, figures) {
     }
     return el("p", { class: "detail" }, [
         saySpeed(progress),
-        fill(figures, { done: number(progress.done), total: number(progress.total) }),
+        fillText(figures, { done: number(progress.done), total: number(progress.total) }),
         sayRemaining(progress),
     ].filter(Boolean).join(" "));
 }
