@@ -10,6 +10,7 @@ from skips import skip
 
 FIGURES = (r"[Ss]low connection to %s \(about \d+ kbit/s\): \d+ of \d+ changes %s \(\d+%%\), "
            r"about \d+ (s|min) remaining")
+ARRIVING = 'chapterd_feed_arriving{chapter="ml"}'
 dice = random.Random(1)
 
 
@@ -28,6 +29,10 @@ def wait_for_feed(f, origin):
                3 * MENDED, "all have the changes of " + origin.code, 0.2)
 
 
+def metrics(node):
+    return node.ctl("metrics")[1].splitlines()
+
+
 def report(node, subject, peer, verb):
     """Return what the node says about the transfer, if it has all figures."""
     status, why = node.ask("status"), node.ask("explain", chapter=subject)
@@ -35,7 +40,7 @@ def report(node, subject, peer, verb):
     if not all(re.search(FIGURES % (peer, verb), text) for text in texts):
         return None
     return {"status": status, "why": why, "counts": node.ask("counts"),
-            "check": node.json("check", "-w", "1s", check=False)}
+            "check": node.json("check", "-w", "1s", check=False), "metrics": metrics(node)}
 
 
 def check_calm(seen):
@@ -60,16 +65,21 @@ def test_an_import_is_uploaded_once():
         before, served = line.up.bytes, ml.counters()["wants_served"]
         ml.ask("members.apply", ops=members(4000), brief=True)
 
-        check_calm(wait_until(lambda: report(ml, "ml", "HQ", "sent"), MENDED, "ml tells", 0.2))
+        at_ml = wait_until(lambda: report(ml, "ml", "HQ", "sent"), MENDED, "ml tells", 0.2)
+        check_calm(at_ml)
+        check("chapterd_delivering 1" in at_ml["metrics"], at_ml["metrics"])
         at_hq = wait_until(lambda: report(f.hq, "ml", "ml", "received"), MENDED, "HQ tells", 0.2)
         check_calm(at_hq)
         check(at_hq["counts"]["incomplete"], at_hq["counts"])
+        check(ARRIVING + " 1" in at_hq["metrics"], at_hq["metrics"])
         wait_for_feed(f, ml)
         sent, served = line.up.bytes - before, ml.counters()["wants_served"] - served
         print("the import cost %d kB in %d answers" % (sent // 1000, served))
         check(sent < 300000, "%d bytes; the events for four peers take 1,300,000" % sent)
         check(served <= 2 * SLOW, "the other chapters get it from HQ, but %d were served" % served)
         check(not f.hq.ask("counts")["incomplete"], "the counts are complete again")
+        check(ARRIVING + " 0" in metrics(f.hq), "nothing is arriving at HQ")
+        wait_until(lambda: "chapterd_delivering 0" in metrics(ml), MENDED, "ml is done", 0.2)
 
 
 def test_a_first_sync_does_not_look_complete():
@@ -89,6 +99,7 @@ def test_a_first_sync_does_not_look_complete():
         for command in (["counts"], ["members", "list", "--limit", "1"]):
             _, _, warning = ml.ctl(*command)
             check("incomplete" in warning or feed(ml, "fr")["members"] == 12000, command)
+        line.set()  # the rest would only be waiting
         wait_for_feed(f, fr)
         _, out, warning = ml.ctl("counts")
         check(out.startswith("12000 memberships") and not warning, out + warning)
