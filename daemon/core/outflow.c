@@ -5,6 +5,7 @@
 #define SETTLE_MS 1000     /* by then a chunk has reached the connection or was dropped */
 #define SAMPLE_MS_MAX 5000 /* a longer silence is an outage, and says nothing about the speed */
 #define PACKED_PERCENT_GUESS 35
+#define PLAIN_PARTS 4       /* an uncompressed chunk takes this fraction of a turn */
 #define RATIO_SIZE_MIN 2048 /* a smaller chunk says little about compression */
 
 void outflow_restart(struct outflow *outflow)
@@ -70,5 +71,9 @@ size_t outflow_chunk_size(const struct outflow *outflow, size_t answers, bool pa
     const unsigned percent =
         outflow->packed_percent != 0 ? outflow->packed_percent : PACKED_PERCENT_GUESS;
 
-    return pace_chunk_size(&outflow->pace, answers, packs ? percent : 100);
+    if (packs)
+        return pace_chunk_size(&outflow->pace, answers, percent);
+    /* Only compression gains from large chunks. An older requester, which waits 5 s for each,
+     * needs the rest of that time for the queue and for lost packets. */
+    return pace_chunk_size(&outflow->pace, PLAIN_PARTS * answers, 100);
 }

@@ -120,6 +120,15 @@ static void test_chunks_that_never_leave_are_forgotten(void **state)
     assert_true(outflow_chunk_size(&outflow, 1, false) < outflow_chunk_size(&outflow, 1, true));
 }
 
+static void test_uncompressed_chunks_take_under_a_second(void **state)
+{
+    struct outflow outflow = { 0 };
+
+    (void)state;
+    (void)send_for_a_minute(&outflow, 8000, 1);
+    assert_in_range(outflow_chunk_size(&outflow, 1, false), 4000, 8000);
+}
+
 static void test_a_new_connection_may_be_slow(void **state)
 {
     struct outflow outflow = { 0 };
@@ -138,6 +147,7 @@ int main(void)
         cmocka_unit_test(test_the_measurement_follows_the_link),
         cmocka_unit_test(test_a_link_stays_busy_with_a_short_queue),
         cmocka_unit_test(test_chunks_that_never_leave_are_forgotten),
+        cmocka_unit_test(test_uncompressed_chunks_take_under_a_second),
         cmocka_unit_test(test_a_new_connection_may_be_slow),
     };
 
