@@ -496,6 +496,97 @@ static bool somebody_is_better(struct replica *replica, uint32_t index, int tier
            !replica->peers[peer]->silent;
 }
 
+/* Return the peer's preference if it could take over the fetch now. */
+static int preference_of_rival(const struct replica *replica, uint32_t index, int tier,
+                               uint32_t peer, int64_t now_ms)
+{
+    int64_t at_ms = INT64_MAX;
+
+    return is_ready(replica->peers[peer], index, tier, now_ms, &at_ms)
+               ? preference_of(replica, index, tier, peer)
+               : PREFER_NOBODY;
+}
+
+/* From now on, judge a replaced source by what it delivered and not by its round trip. */
+static void remember_speed(struct replica *replica, const struct source *source)
+{
+    pace_set(&replica->peers[source->peer - 1]->pace, source->bytes, source->spent_ms);
+}
+
+static void hand_over(struct replica *replica, struct replica_feed *feed, int tier,
+                      uint32_t peer, int64_t now_ms)
+{
+    struct replica_tier *state = &feed->tier[tier];
+
+    end_pull(replica, &feed->pull[tier]);
+    begin_source(replica, &state->source, peer, now_ms);
+    state->source.keeps = true;
+    state->handovers++;
+}
+
+/* R12.20: Let the source rest, and try the best other peer. Later trials take them in turn. */
+static void begin_trial_if_due(struct replica *replica, uint32_t index, int tier,
+                               int64_t now_ms)
+{
+    struct replica_feed *feed = replica->feeds[index];
+    struct replica_tier *state = &feed->tier[tier];
+    const size_t start = state->tried_peer + 1;
+    int best = PREFER_NOBODY;
+
+    if (!feed->pull[tier].active || state->source.tiers != TIERS_FEDERATION ||
+        !source_is_due_for_trial(&state->source, state->trials))
+        return;
+    for (size_t k = 0; k < replica->peer_count; k++) {
+        const uint32_t i = (uint32_t)((start + k) % replica->peer_count);
+        const int sum = preference_of_rival(replica, index, tier, i, now_ms);
+
+        if (sum <= best || i + 1 == state->source.peer ||
+            !has_room(replica, replica->peers[i], rows_from(replica, index, tier, i)))
+            continue;
+        best = sum;
+        state->tried_peer = i;
+        if (state->trials != 0)
+            break;
+    }
+    if (best == PREFER_NOBODY)
+        return;
+    state->trials++;
+    state->resting = state->source;
+    state->resting.asked_ms = 0;
+    state->resting.keeps = true;
+    hand_over(replica, feed, tier, state->tried_peer, now_ms);
+}
+
+static bool source_is_ready(const struct replica *replica, uint32_t index, int tier,
+                            int64_t now_ms)
+{
+    const uint32_t peer = replica->feeds[index]->tier[tier].source.peer - 1;
+
+    return preference_of_rival(replica, index, tier, peer, now_ms) != PREFER_NOBODY;
+}
+
+/* R12.20: Return to the resting source, unless the peer on trial has proved faster. */
+static void end_trial_if_due(struct replica *replica, uint32_t index, int tier, int64_t now_ms)
+{
+    struct replica_feed *feed = replica->feeds[index];
+    struct replica_tier *state = &feed->tier[tier];
+    bool going;
+
+    if (state->resting.peer == 0)
+        return;
+    going = state->source.keeps && source_is_ready(replica, index, tier, now_ms);
+    if (going && state->source.spent_ms < SOURCE_TRIAL_MS)
+        return;
+    if (going && source_wins_trial(&state->source, &state->resting)) {
+        remember_speed(replica, &state->resting);
+    } else {
+        end_pull(replica, &feed->pull[tier]);
+        state->source = state->resting;
+        begin_source(replica, &state->source, state->source.peer - 1, now_ms);
+    }
+    state->resting = (struct source){ 0 };
+}
+
 /* R12.18: Hand the fetch to the next peer in turn that outruns its source. */
 static void hand_over_if_outrun(struct replica *replica, uint32_t index, int tier,
                                 int64_t now_ms)
@@ -509,25 +600,19 @@ static void hand_over_if_outrun(struct replica *replica, uint32_t index, int tie
     state->rivals_at_ms = now_ms + RIVALS_MS;
     for (size_t k = 0; k + 1 < replica->peer_count; k++) {
         const uint32_t i = (uint32_t)((state->source.peer + k) % replica->peer_count);
-        int64_t at_ms = INT64_MAX;
 
-        if (preference_of(replica, index, tier, i) == PREFER_NOBODY ||
-            !is_ready(replica->peers[i], index, tier, now_ms, &at_ms) ||
+        if (preference_of_rival(replica, index, tier, i, now_ms) == PREFER_NOBODY ||
             !source_is_outrun(&state->source, &replica->peers[i]->pace,
                               rows_from(replica, index, tier, i)))
             continue;
-        end_pull(replica, &feed->pull[tier]);
-        /* From now on, judge the source by what it delivered and not by its round trip. */
-        pace_set(&replica->peers[state->source.peer - 1]->pace, state->source.bytes,
-                 state->source.spent_ms);
+        remember_speed(replica, &state->source);
         /* Only the origin has the hq tier, so its answer goes on for the sake of that tier. */
         if (state->source.tiers == TIERS_BOTH)
             feed->tier[TIER_HQ].source = state->source;
-        begin_source(replica, &state->source, i, now_ms);
-        state->source.keeps = true;
-        state->handovers++;
+        hand_over(replica, feed, tier, i, now_ms);
         return;
     }
+    begin_trial_if_due(replica, index, tier, now_ms);
 }
 
 static void time_out(struct replica *replica, uint32_t index, struct replica_pull *pull,
@@ -550,7 +635,7 @@ static void watch_pull(struct replica *replica, uint32_t index, int tier, int64_
     struct replica_pull *pull = &feed->pull[tier];
     const struct replica_peer *peer = replica->peers[pull->peer];
 
-    source_count(&feed->tier[tier].source, peer->received, false, now_ms);
+    source_count(&feed->tier[tier].source, peer->received, SOURCE_ASKED, now_ms);
     if (now_ms >= late_at_ms(replica, pull) && !BUG(NO_TIMEOUT))
         time_out(replica, index, pull, now_ms);
     else if (somebody_is_better(replica, index, tier, now_ms))
@@ -600,16 +685,6 @@ static bool may_soon_ask_for_both(const struct replica_feed *feed, int64_t now_m
            can_ask_for_both(feed, TIER_FEDERATION, !feed->own);
 }
 
-static bool source_is_ready(const struct replica *replica, uint32_t index, int tier,
-                            int64_t now_ms)
-{
-    const uint32_t peer = replica->feeds[index]->tier[tier].source.peer - 1;
-    int64_t at_ms = INT64_MAX;
-
-    return preference_of(replica, index, tier, peer) != PREFER_NOBODY &&
-           is_ready(replica->peers[peer], index, tier, now_ms, &at_ms);
-}
-
 /* R12.17: Choose the source of an interrupted fetch, or wait for it. Otherwise choose anew. */
 static bool choose_source(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
                           uint32_t *out_peer, int64_t *out_at_ms)
@@ -625,7 +700,7 @@ static bool choose_source(struct replica *replica, uint32_t index, int tier, int
         return false;
     if (!source->keeps)
         return true;
-    source_count(source, source->counted_bytes, true, now_ms);
+    source_count(source, source->counted_bytes, SOURCE_AWAY, now_ms);
     *out_at_ms = now_ms + RETRY_MS_MIN;
     return !source_is_awaited(source);
 }
@@ -659,7 +734,7 @@ static void start_if_due(struct replica *replica, uint32_t index, int tier, int6
      * being slow with others. */
     if (state->source.peer != peer + 1)
         begin_source(replica, &state->source, peer, now_ms);
-    source_count(&state->source, replica->peers[peer]->received, false, now_ms);
+    source_count(&state->source, replica->peers[peer]->received, SOURCE_BUSY, now_ms);
     hand_over_if_outrun(replica, index, tier, now_ms);
 }
 
@@ -690,6 +765,7 @@ static void plan(struct replica *replica, int64_t now_ms, struct replica_effects
         for (int tier = 0; tier < TIERS_PUBLISHED; tier++) {
             const struct replica_pull *pull = &replica->feeds[i]->pull[tier];
 
+            end_trial_if_due(replica, i, tier, now_ms);
             /* With all slots taken, the planner runs again when one is free. */
             if (!pull->active && replica->pulls < PULLS_MAX)
                 start_if_due(replica, i, tier, now_ms, effects);
@@ -732,7 +808,8 @@ static void on_chunk(struct replica *replica, const struct replica_input *input,
         source->reached = input->since;
     if (input->seq > source->reached) {
         source->seqs += input->seq - source->reached;
-        replica->run_seqs += input->seq - source->reached;
+        if (replica->feeds[index]->tier[TIER_FEDERATION].resting.peer == 0)
+            replica->run_seqs += input->seq - source->reached;
         source->reached = input->seq;
     }
     source->seqs_ms += now_ms - pull->heard_ms;
@@ -835,6 +912,8 @@ static void on_advanced(struct replica *replica, const struct replica_input *inp
         state->mismatches = 0;
         state->behind_since_ms = 0;
         state->handovers = 0;
+        state->trials = 0;
+        state->resting = (struct source){ 0 };
         state->search_at_ms = 0;
         state->source.keeps = false;
         /* A source that delivers only a little at a time stays charged with its time. */

@@ -3,13 +3,16 @@
  *
  * No chunk can be verified before the last one, so a slow honest peer looks like one that
  * trickles data on purpose. A source therefore keeps its fetch, also across cuts, until another
- * peer promises to be much faster. core/replica.c calls these pure functions. */
+ * peer promises to be much faster, or proves faster in a short trial. Only a trial shows whether
+ * the source or this node's own line is slow. core/replica.c calls these pure functions. */
 #ifndef CHAPTERD_SOURCE_H
 #define CHAPTERD_SOURCE_H
 
 #include "daemon/core/pace.h"
 
-#define SOURCE_TURN_MS 20000     /* the least time that a source gets */
+#define SOURCE_TURN_MS 20000    /* the least time that a source gets */
+#define SOURCE_UNTRIED_MS 90000 /* a shorter fetch is not worth the cost of a trial */
+#define SOURCE_TRIAL_MS 15000
 #define SOURCE_WAIT_MS_MAX 30000 /* the longest wait for a source that was cut off */
 #define SOURCE_ROW_BYTES 64      /* the presumed size of a compressed row */
 
@@ -19,6 +22,7 @@ struct source {
     unsigned tiers;
     bool keeps;         /* it is asked next, because it has sent part of its answer */
     int64_t spent_ms;   /* for which it has held the fetch */
+    int64_t asked_ms;   /* for which its requests have run since the last trial */
     int64_t waited_ms;  /* for which another peer could have been asked since its last chunk */
     int64_t counted_ms; /* when those times were last updated */
     uint64_t bytes;     /* received from it in spent_ms, for any request */
@@ -28,15 +32,26 @@ struct source {
     int64_t seqs_ms;               /* ... and the time for which its requests ran */
 };
 
+enum source_state {
+    SOURCE_ASKED, /* a request is in progress */
+    SOURCE_BUSY,  /* with the requests for other feeds */
+    SOURCE_AWAY   /* it cannot be asked at present */
+};
+
 /* Charge the source for the time since the last call, and credit it with the bytes. `received`
- * is the peer's running total. `waiting` says that the source cannot be asked at present. */
-void source_count(struct source *source, uint64_t received, bool waiting, int64_t now_ms);
+ * is the peer's running total. */
+void source_count(struct source *source, uint64_t received, enum source_state state,
+                  int64_t now_ms);
 /* Check whether the source has had its turn. The turn doubles with each handover, so that
  * peers that take turns finish in the end. */
 bool source_had_turn(const struct source *source, uint32_t handovers);
 /* Check whether the source should hand over to a rival with that pace, whose answer would have
  * at most `rows` rows. */
 bool source_is_outrun(const struct source *source, const struct pace *rival, uint64_t rows);
+/* Check whether it is time to try another peer, after that many trials. */
+bool source_is_due_for_trial(const struct source *source, uint32_t trials);
+/* Check whether the peer on trial has delivered fast enough to replace the source. */
+bool source_wins_trial(const struct source *tried, const struct source *source);
 /* Check whether a source that cannot be asked is still worth waiting for. */
 bool source_is_awaited(const struct source *source);
 

@@ -50,7 +50,9 @@ static uint64_t distance(uint64_t from, uint64_t to)
 
 static bool of_tier(const struct replica_feed *feed, int tier, struct progress *out)
 {
-    const struct source *source = &feed->tier[tier].source;
+    const struct replica_tier *state = &feed->tier[tier];
+    /* The rows of a peer on trial will probably be discarded. */
+    const struct source *source = state->resting.peer != 0 ? &state->resting : &state->source;
     const bool active = feed->pull[tier].active;
 
     if (!active && !(source->keeps && source->base != 0))

@@ -55,8 +55,8 @@ static enum status put_as(struct node *node, struct store_staging *staging, unsi
 }
 
 /* Bring back the peer's own rows if they were set aside, and set another peer's aside. There is
- * one place for them, and the rows that came first keep it. */
-static enum status swap_aside(struct node *node, const uint8_t key[KEY_SIZE],
+ * one place for them, so the rows of a third peer are dropped. */
+static enum status swap_aside(struct node *node, const uint8_t key[KEY_SIZE], bool apart,
                               const char *origin)
 {
     struct store_staging present, aside;
@@ -67,8 +67,10 @@ static enum status swap_aside(struct node *node, const uint8_t key[KEY_SIZE],
 
     if (has_present && is_from(&present, key))
         return OK;
-    if (!returns && (has_aside || !has_present))
+    if (!returns && (!apart || !has_present))
         return OK;
+    if (!returns && has_aside && (status = answer_drop_staging(node, &aside)) != OK)
+        return status;
     if (turn_write(node) == NULL)
         return node->turn->error;
     status = returns ? put_as(node, &aside, TIERS_FEDERATION)
@@ -85,8 +87,8 @@ enum status resume_want(struct node *node, const uint8_t key[KEY_SIZE], bool apa
     struct store_staging staging;
     enum status status;
 
-    if (apart && want->tiers == TIERS_FEDERATION &&
-        (status = swap_aside(node, key, want->origin)) != OK)
+    if (want->tiers == TIERS_FEDERATION &&
+        (status = swap_aside(node, key, apart, want->origin)) != OK)
         return status;
     if (!find(node, want->origin, want->tiers, &staging))
         return OK;

@@ -87,8 +87,11 @@ static void test_an_outrun_source_keeps_its_rows(void **state)
     assert_int_equal(asked_since(hq, liar, true, 0, 0), 7);
     assert_int_equal(asked_since(hq, honest, true, 0, 0), 500);
     assert_int_equal(asked_since(hq, liar, true, 0, 0), 7);
-    assert_int_equal(asked_since(hq, third, true, 0, 0), 0);
     assert_int_equal(asked_since(hq, honest, true, 0, 0), 500);
+    /* A second trial must not cost the source its rows, nor must a restart during it. */
+    assert_int_equal(asked_since(hq, third, true, 0, 0), 0);
+    stage(hq, third, 1, 0, 9);
+    assert_int_equal(asked_since(hq, honest, false, 0, 0), 500);
     assert_int_equal(asked_since(hq, liar, true, 0, 0), 0);
     assert_ok(resume_drop_aside(hq->node, "fr"));
     assert_int_equal(asked_since(hq, honest, true, 0, 0), 0);

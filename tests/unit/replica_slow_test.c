@@ -393,16 +393,84 @@ static void test_the_only_source_is_never_dropped(void **state)
     assert_int_equal(w->wants, 1);
 }
 
-static void test_peers_on_one_slow_line_leave_each_other_alone(void **state)
+static void test_peers_on_one_slow_line_are_only_tried(void **state)
 {
     struct world *w = *state;
+    int64_t tried_ms = 0;
 
     for (uint32_t peer = 0; peer < 4; peer++) {
         connect_peer(w, peer, SLOW_MS, 1000);
         claim(w, peer, 1, ROWS);
     }
-    pass(w, 1500000);
+    pass(w, SOURCE_UNTRIED_MS);
     assert_int_equal(w->wants, 1);
+    while (w->now < 1500000) {
+        pass(w, STEP_MS);
+        tried_ms += is_asked(w, HQ, 1) ? 0 : STEP_MS;
+    }
+    assert_int_equal(tried_ms, 2 * SOURCE_TRIAL_MS);
+    assert_int_equal(w->wants, 5);
+    assert_true(w->last.apart);
+}
+
+/* Let peer 2 become the source of feed 1 before HQ offers it too. */
+static void begin_with_a_chapter(struct world *w, uint64_t speed, uint64_t speed_of_hq)
+{
+    connect_peer(w, 2, SLOW_MS, speed);
+    claim(w, 2, 1, ROWS);
+    pass(w, STEP_MS);
+    connect_peer(w, HQ, SLOW_MS, speed_of_hq);
+    claim(w, HQ, 1, ROWS);
+}
+
+static void test_a_source_that_leaves_the_line_idle_is_replaced(void **state)
+{
+    struct world *w = *state;
+
+    begin_with_a_chapter(w, 3500, 8000);
+    connect_peer(w, 3, SLOW_MS, 3500); /* an accomplice */
+    claim(w, 3, 1, ROWS);
+    assert_in_range(time_until_asked(w, HQ), SOURCE_UNTRIED_MS, SOURCE_UNTRIED_MS + 2000);
+    pass(w, 3 * SOURCE_UNTRIED_MS);
+    assert_true(is_asked(w, HQ, 1));
+    assert_int_equal(w->wants, 2);
+}
+
+static void test_a_trial_ends_when_its_peer_fails(void **state)
+{
+    struct world *w = *state;
+
+    begin_with_a_chapter(w, 2000, 8000);
+    (void)time_until_asked(w, HQ);
+    chunk(w, 1, 5, false);
+    cut(w, HQ);
+    pass(w, STEP_MS);
+    assert_true(is_asked(w, 2, 1));
+    assert_true(w->feeds[1].tier[TIER_FEDERATION].source.reached > 5);
+    connect_peer(w, HQ, SLOW_MS, 8000);
+    claim(w, HQ, 1, ROWS);
+    (void)time_until_asked(w, HQ);
+    tell(w, (struct replica_input){ .kind = INPUT_FAILED, .request = w->last.request });
+    pass(w, STEP_MS);
+    assert_true(is_asked(w, 2, 1));
+}
+
+static void test_a_feed_that_waited_its_turn_is_not_tried_at_once(void **state)
+{
+    struct world *w = *state;
+
+    connect_peer(w, HQ, SLOW_MS, 2000);
+    connect_peer(w, 2, SLOW_MS, 2000);
+    for (uint32_t feed = 3; feed < 6; feed++)
+        claim(w, HQ, feed, ROWS);
+    claim(w, 2, 5, ROWS);
+    pass(w, 2 * SOURCE_UNTRIED_MS);
+    chunk(w, 3, ROWS, true);
+    feed_advance(&w->feeds[3].feed, TIERS_FEDERATION,
+                 &(struct head){ .epoch = 1, .seq = ROWS });
+    pass(w, SOURCE_UNTRIED_MS / 2);
+    assert_true(is_asked(w, HQ, 5));
+    assert_int_equal(w->wants, 3);
 }
 
 static void test_tricklers_hand_over(void **state)
@@ -417,8 +485,8 @@ static void test_tricklers_hand_over(void **state)
     claim(w, HQ, 1, ROWS);
     assert_in_range(time_until_asked(w, 2), SOURCE_TURN_MS, SOURCE_TURN_MS + 2000);
     assert_true(w->last.apart);
-    /* The second is not much slower than the link to HQ seems, so it is given longer. */
-    assert_true(time_until_asked(w, HQ) < 1800000);
+    /* The second is not much slower than the link to HQ seems, so it takes a trial. */
+    assert_true(time_until_asked(w, HQ) <= SOURCE_UNTRIED_MS + 2000);
     assert_int_equal(w->wants, 3);
 }
 
@@ -499,7 +567,10 @@ int main(void)
         TEST(test_an_abandoned_answer_is_resumed_at_once),
         TEST(test_a_source_is_awaited_for_a_while),
         TEST(test_the_only_source_is_never_dropped),
-        TEST(test_peers_on_one_slow_line_leave_each_other_alone),
+        TEST(test_peers_on_one_slow_line_are_only_tried),
+        TEST(test_a_source_that_leaves_the_line_idle_is_replaced),
+        TEST(test_a_trial_ends_when_its_peer_fails),
+        TEST(test_a_feed_that_waited_its_turn_is_not_tried_at_once),
         TEST(test_tricklers_hand_over),
         TEST(test_padding_does_not_pass_for_speed),
         TEST(test_a_trickler_gains_nothing_by_cuts),
