@@ -61,7 +61,11 @@ def test_an_import_is_uploaded_once():
         line = f.add_line("ml")
         ml = f.join("ml", listen=False)
         f.agree(origins=5)
-        line.set(kbit=96, round_trip_s=0.1)
+        ml.stop()  # on a connection that began fast, all chunks may leave at once
+        line.set(kbit=64, round_trip_s=0.3)
+        ml.start()
+        wait_until(lambda: [peer["state"] for peer in ml.status()["peers"]] == 4 * ["up"],
+                   MENDED, "ml is connected again", 0.2)
         before, served = line.up.bytes, ml.counters()["wants_served"]
         ml.ask("members.apply", ops=members(4000), brief=True)
 
@@ -72,6 +76,7 @@ def test_an_import_is_uploaded_once():
         check_calm(at_hq)
         check(at_hq["counts"]["incomplete"], at_hq["counts"])
         check(ARRIVING + " 1" in at_hq["metrics"], at_hq["metrics"])
+        line.set()
         wait_for_feed(f, ml)
         sent, served = line.up.bytes - before, ml.counters()["wants_served"] - served
         print("the import cost %d kB in %d answers" % (sent // 1000, served))
@@ -90,7 +95,7 @@ def test_a_first_sync_does_not_look_complete():
         for _ in range(3):
             fr.ask("members.apply", ops=members(4000), brief=True)
         f.agree()
-        f.add_line("ml", kbit=80, round_trip_s=0.3)
+        line = f.add_line("ml", kbit=80, round_trip_s=0.3)
         ml = f.join("ml", listen=False)
         check(ml.ask("counts")["incomplete"], "with the roster alone, the counts are incomplete")
         check(ml.ask("status")["node"]["state"] == "catching-up", "and the node is not ok")
