@@ -18,7 +18,9 @@
 #define FIRST_BEAT_SPREAD_MS 10 /* per feed, so that not all chapters send at once */
 /* A quiet link is tested only once HQ is lost. Both waits together stay below 90 s. */
 #define CHAPTER_SILENCE_MS 40000
-#define FIRST_ROUND_WAIT_MS 2000 /* how long a restarting chapter tries HQ alone */
+/* How long a restarting chapter tries HQ alone. The handshake on a slow line takes seconds. */
+#define HQ_FAILS_WAIT_MS 2000
+#define HQ_SILENT_WAIT_MS 15000
 
 bool quiet_is_round_link(const struct node *node, const struct link *link)
 {
@@ -49,12 +51,27 @@ bool quiet_dials_only_hq(const struct node *node)
     return node->self->keeps_restarting && !node->self->is_hq && !node->quiet->dials_all;
 }
 
+static bool hq_may_answer(const struct node *node)
+{
+    for (size_t i = 0; i < node->links->count; i++) {
+        const struct link *link = &node->links->list[i];
+        const enum trouble trouble = link->trouble[PORT_ROUTER].kind;
+
+        if (links_is_to_hq(node, link) && !link->denied && !quiet_hq_is_older(node) &&
+            (trouble == TROUBLE_NONE || trouble == TROUBLE_SILENT || trouble == TROUBLE_MUTE))
+            return true;
+    }
+    return false;
+}
+
 static int64_t dials_all_ms(const struct node *node)
 {
     if (!quiet_dials_only_hq(node))
         return INT64_MAX;
+    if (node->quiet->hears_hq)
+        return node->self->started_ms + QUIET_INTERVAL_MS;
     return node->self->started_ms +
-           (node->quiet->hears_hq ? QUIET_INTERVAL_MS : FIRST_ROUND_WAIT_MS);
+           (hq_may_answer(node) ? HQ_SILENT_WAIT_MS : HQ_FAILS_WAIT_MS);
 }
 
 void quiet_note_round(struct node *node, int64_t at_ms)
