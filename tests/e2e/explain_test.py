@@ -52,6 +52,16 @@ def becomes(node, chapter, cause, seconds, *texts):
     return seen["last"]
 
 
+def becomes_unreachable(node, peer, *texts):
+    """Check the texts in the daemon's answer. chapterctl replaces them as soon as the first attempt
+    to reconnect has failed."""
+    result = becomes(node, peer.code, "unreachable", 45)
+    answer = node.ask("explain", chapter=peer.code)["text"]
+    for text in ("127.0.0.1:%d" % peer.port, *texts):
+        check(text in answer, "no %r in: %s" % (text, answer))
+    return result
+
+
 def path_of(result, chapter):
     return [p for p in result["path"] if p["chapter"] == chapter]
 
@@ -115,7 +125,7 @@ def test_killed_chapter():
         killed = time.monotonic()
         # lu dials fr: the lost link tells at once, or, if a last beat came over others after that,
         # when the next one does not come; long before it counts as stale
-        result = becomes(lu, "fr", "unreachable", 45, "127.0.0.1:%d" % fr.port, "stale in")
+        result = becomes_unreachable(lu, fr, "stale in")
         # 90 s after a beat of HQ that fr has heard: each may be 30 s old
         check(result["state"] == "current" and
               29 - (time.monotonic() - killed) < result["fresh_seconds"] <= 90, result)
@@ -150,8 +160,7 @@ def test_hq_away():
         settled(f)
         f.hq.kill()
         killed = time.monotonic()
-        result = becomes(lu, "hq", "unreachable", 45, "127.0.0.1:%d" % f.hq.port,
-                         "keep working without")
+        result = becomes_unreachable(lu, f.hq, "keep working without")
         check(result["state"] == "current", result)
         becomes(lu, "lu", "hq-away", 10, "still reach the other chapters")
         wait_until(lambda: explain(lu, "lu")["remedy"].startswith("at hq: chapterctl status"), HEARD,
