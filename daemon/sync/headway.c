@@ -166,3 +166,8 @@ bool headway_is_uploading(const struct node *node)
 {
     return is_recent(node, &node->headway->to_hq);
 }
+
+bool headway_hq_goes_first(const struct node *node)
+{
+    return headway_is_uploading(node) && node->walks->deferred_until_ms != 0;
+}

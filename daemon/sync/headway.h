@@ -30,6 +30,8 @@ void headway_turn(struct node *node);
 bool headway_is_arriving(const struct node *node, uint32_t index);
 /* Check whether HQ is receiving this chapter's feed in a long answer. */
 bool headway_is_uploading(const struct node *node);
+/* Check whether the other chapters are made to wait for that answer (R11.5). */
+bool headway_hq_goes_first(const struct node *node);
 /* Describe that answer. Return false if there is none at the moment. */
 bool headway_upload(const struct node *node, struct progress *out);
 

@@ -3,6 +3,7 @@
 #include "daemon/sync/summary.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/beats.h"
+#include "daemon/sync/headway.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/quiet.h"
 #include "daemon/sync/vector.h"
@@ -100,9 +101,11 @@ static void list_current(struct node *node, uint8_t bits[WIRE_GROUPS_MAX][WIRE_B
                                      slice_of(bits[i], (vector->count + 7) / 8) };
 }
 
+/* An upload to HQ also explains why hashes differ, because the other chapters must wait. */
 static bool is_fetching(const struct node *node)
 {
-    return node->feeds->replica.pulls + node->feeds->replica.lingering != 0;
+    return node->feeds->replica.pulls + node->feeds->replica.lingering != 0 ||
+           headway_hq_goes_first(node);
 }
 
 static unsigned flags_for(const struct node *node, const struct link *link)

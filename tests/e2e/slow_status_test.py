@@ -67,6 +67,7 @@ def test_an_import_is_uploaded_once():
         wait_until(lambda: [peer["state"] for peer in ml.status()["peers"]] == 4 * ["up"],
                    MENDED, "ml is connected again", 0.2)
         before, served = line.up.bytes, ml.counters()["wants_served"]
+        hellos = ml.counters()["hellos"]
         ml.ask("members.apply", ops=members(4000), brief=True)
 
         at_ml = wait_until(lambda: report(ml, "ml", "HQ", "sent"), MENDED, "ml tells", 0.2)
@@ -76,12 +77,13 @@ def test_an_import_is_uploaded_once():
         check_calm(at_hq)
         check(at_hq["counts"]["incomplete"], at_hq["counts"])
         check(ARRIVING + " 1" in at_hq["metrics"], at_hq["metrics"])
-        line.set()
         wait_for_feed(f, ml)
         sent, served = line.up.bytes - before, ml.counters()["wants_served"] - served
         print("the import cost %d kB in %d answers" % (sent // 1000, served))
         check(sent < 300000, "%d bytes; the events for four peers take 1,300,000" % sent)
         check(served <= 2 * SLOW, "the other chapters get it from HQ, but %d were served" % served)
+        hellos = ml.counters()["hellos"] - hellos
+        check(hellos <= 4 * SLOW, "%d hellos, each as long as the list of chapters" % hellos)
         check(not f.hq.ask("counts")["incomplete"], "the counts are complete again")
         check(ARRIVING + " 0" in metrics(f.hq), "nothing is arriving at HQ")
         wait_until(lambda: "chapterd_delivering 0" in metrics(ml), MENDED, "ml is done", 0.2)
