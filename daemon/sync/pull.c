@@ -186,8 +186,8 @@ static void send_credit(struct node *node, const struct link *link, struct repli
     turn_send(node, link->handle, mp_writer_bytes(writer));
 }
 
-/* R12.20: Check whether the chunk is a step that others follow. If so, lower its base to make it
- * a whole answer. */
+/* R12.20: Check whether the chunk is a step that others follow. If so, lower its base to make
+ * it a whole answer. */
 static bool read_as_step(struct wire_changes *chunk)
 {
     struct head head;

@@ -13,8 +13,9 @@
 
 #define ROW_OVERHEAD 64 /* as in own/write.c */
 
-/* Find the last row of a full message. The origin fills its batches by the same measure, so each
- * of them fits. Return false if the rows end or skip a number before an ordinary chunk is full. */
+/* Find the last row of a full message. The origin fills its batches by the same measure, so
+ * each of them fits. Return false if the rows end or skip a number before an ordinary chunk is
+ * full. */
 static bool find_full(struct node *node, uint32_t generation, unsigned tiers, uint64_t since,
                       uint64_t *out_seq)
 {
@@ -37,8 +38,8 @@ static bool find_full(struct node *node, uint32_t generation, unsigned tiers, ui
     return true;
 }
 
-/* Find the newest stored head in [first, last]. Only the epoch in force is sure to have a single
- * history, and the roster may have retired a head's key. */
+/* Find the newest stored head in [first, last]. Only the epoch in force is sure to have a
+ * single history, and the roster may have retired a head's key. */
 static bool find_head(struct node *node, const struct wire_changes *about, uint64_t first,
                       uint64_t last, struct step *out)
 {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* step.h - Send a long delta in steps that each end at a head, so that it is not staged (R12.20).
+/* step.h - Send a long delta in steps that each end at a head (R12.20).
  *
  * A requester can neither use nor pass on staged rows before the last chunk, and many of them
  * make it copy the whole feed. On a fast link, sync/serve.c therefore sends a large import in
@@ -18,8 +18,8 @@ struct step {
     struct signed_head head;
 };
 
-/* Find the furthest stored head that one message can reach from `reached`. `about` describes the
- * answer's next chunk. Its earlier chunks must have had a row for each sequence number. */
+/* Find the furthest stored head that one message can reach from `reached`. `about` describes
+ * the answer's next chunk. Its earlier chunks must have had a row for each sequence number. */
 bool step_find(struct node *node, const struct wire_changes *about, uint32_t generation,
                uint64_t reached, struct step *out);
 /* Write the step as a `changes` message, in the turn that found it. */
