@@ -30,6 +30,7 @@ POOR = {"kbit": 16, "round_trip_s": 0.6, "loss": 0.03}
 CUT_EVERY_S, CUT_FOR_S = 120, 5
 RESTART_EVERY_S = 10
 PATIENCE_S = 3600
+STARTS_AT_ONCE = 20  # all daemons share this machine's cores
 
 
 def report(what: str, value: str) -> None:
@@ -47,9 +48,11 @@ def populate(f: Networked, chapters: int, members: int) -> None:
         sampled = [row["id"] for row in csv.DictReader(file)][:chapters]
     codes = sampled + [f"c{n:03}" for n in range(chapters - len(sampled))]
     generate(os.path.join(f.dir, "samples"), ",".join(sampled), members)
-    for first in range(0, len(codes), 100):
-        batch = codes[first:first + 100]
-        f.all_have_roster(f.join_all(batch[::2], batch[1::2]), PATIENCE_S)
+    nodes = [f.join(code, listen=number % 2 == 0, start=False) for number, code in enumerate(codes)]
+    for first in range(0, len(nodes), STARTS_AT_ONCE):
+        batch = [node.start(wait=False) for node in nodes[first:first + STARTS_AT_ONCE]]
+        f.all_answer(batch, PATIENCE_S)
+        f.all_have_roster(batch, PATIENCE_S)
     for code in sampled:
         f.nodes[code].ctl("import", os.path.join(f.dir, "samples", code + ".csv"), "--apply",
                           timeout=300)
