@@ -524,7 +524,7 @@ static void hand_over(struct replica *replica, struct replica_feed *feed, int ti
     state->handovers++;
 }
 
-/* R12.20: Let the source rest, and try the best other peer. Later trials take them in turn. */
+/* R12.21: Let the source rest, and try the best other peer. Later trials take them in turn. */
 static void begin_trial_if_due(struct replica *replica, uint32_t index, int tier,
                                int64_t now_ms)
 {
@@ -565,7 +565,7 @@ static bool source_is_ready(const struct replica *replica, uint32_t index, int t
     return preference_of_rival(replica, index, tier, peer, now_ms) != PREFER_NOBODY;
 }
 
-/* R12.20: Return to the resting source, unless the peer on trial has proved faster. */
+/* R12.21: Return to the resting source, unless the peer on trial has proved faster. */
 static void end_trial_if_due(struct replica *replica, uint32_t index, int tier, int64_t now_ms)
 {
     struct replica_feed *feed = replica->feeds[index];

@@ -12,6 +12,7 @@ Needs root and a release build. CHAPTERD_BIN names another build. Bytes are thos
 packets. Every second chapter listens, so each chapter dials HQ and three other chapters."""
 
 import argparse
+import contextlib
 import csv
 import os
 import subprocess
@@ -42,12 +43,20 @@ def generate(directory: str, chapters: str, members: int) -> None:
                     str(members), "--out", directory], check=True, stdout=subprocess.DEVNULL)
 
 
+def prefer(pid: int) -> None:
+    """Give a process's threads the processor first, as if they had a machine of their own."""
+    for thread in os.listdir(f"/proc/{pid}/task"):
+        with contextlib.suppress(PermissionError):
+            os.setpriority(os.PRIO_PROCESS, int(thread), -20)
+
+
 def populate(f: Networked, chapters: int, members: int) -> None:
     """Join that many chapters, and import the sample members at the first 85."""
     with open(os.path.join(SAMPLES, "chapters.csv"), encoding="utf-8", newline="") as file:
         sampled = [row["id"] for row in csv.DictReader(file)][:chapters]
     codes = sampled + [f"c{n:03}" for n in range(chapters - len(sampled))]
     generate(os.path.join(f.dir, "samples"), ",".join(sampled), members)
+    prefer(f.hq.process.pid)
     nodes = [f.join(code, listen=number % 2 == 0, start=False) for number, code in enumerate(codes)]
     for first in range(0, len(nodes), STARTS_AT_ONCE):
         batch = [node.start(wait=False) for node in nodes[first:first + STARTS_AT_ONCE]]

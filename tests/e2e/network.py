@@ -183,6 +183,8 @@ class Line:
             direction.in_flight.append((direction.busy_until + self.round_trip_s / 2, packet))
 
     def run(self):
+        with contextlib.suppress(PermissionError):  # a line does not slow down on a busy machine
+            os.setpriority(os.PRIO_PROCESS, threading.get_native_id(), -20)
         directions = {d.source: d for d in (self.down, self.up)}
         poller = select.poll()
         for descriptor in (*directions, self.stop_read):
