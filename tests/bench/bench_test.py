@@ -13,6 +13,7 @@ sys.path.insert(0, HERE)
 from figures import FIGURES  # noqa: E402
 from measures import SLOW, check  # noqa: E402
 from federation import main  # noqa: E402
+from network import MISSING  # noqa: E402
 from postgres import TOOLS  # noqa: E402
 from skips import not_applicable, skip  # noqa: E402
 
@@ -54,6 +55,17 @@ def test_beside_postgresql():
     check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 3, run.stdout + run.stderr)
 
 
+def test_lines():
+    if MISSING:
+        skip(MISSING)
+        return
+    for measure, words in (("idle", "HQ, per day"), ("slow", "that the bytes need")):
+        run = subprocess.run(
+            [sys.executable, os.path.join(HERE, "lines.py"), measure, "--nodes", "3", "--members",
+             "300", "--seconds", "1"], capture_output=True, text=True, timeout=200 * SLOW)
+        check(run.returncode == 0 and words in run.stdout, run.stdout + run.stderr)
+
+
 def test_what_is_refused():
     for args, words in ((["--only", "speed"], "no measure speed"), (["--runs", "0"], "at least 1"),
                         (["--members", "1000000000000"], "GB free")):
@@ -63,4 +75,4 @@ def test_what_is_refused():
 
 
 if __name__ == "__main__":
-    main(test_what_is_refused, test_a_small_run, test_beside_postgresql)
+    main(test_what_is_refused, test_a_small_run, test_beside_postgresql, test_lines)
