@@ -117,6 +117,8 @@ struct transport_traffic {
  * back while the link is up. Return false if they are unknown. */
 bool transport_traffic(struct transport *transport, transport_link link, bool published,
                        struct transport_traffic *out);
+/* Return the bytes that this process holds in memory for sending on the link. */
+size_t transport_queued(struct transport *transport, transport_link link);
 /* Close a link. A dialled link does not reconnect. */
 void transport_hang_up(struct transport *transport, transport_link link);
 /* Check whether an incoming link has been closed or is unknown. */

@@ -29,6 +29,9 @@
 #define WALK_IDLE_MS 600000
 #define WALK_YIELDS_MS 30000 /* after this long without credit, a new request may replace it */
 #define SERVE_WAIT_MS 20     /* the retry interval for rate-limited peers */
+/* No chunk joins a link's send queue above this size, whatever the credit and the speed. */
+#define QUEUED_BYTES_MAX ((size_t)2 * 1024 * 1024)
+#define STALLED_MS 1000 /* look this rarely at a queue that has been full for this long */
 #define TURN_CHUNKS_MAX 64
 #define TURN_STEPS_MAX 8 /* to one peer */
 
@@ -559,14 +562,28 @@ static void sample(struct node *node, struct peer_walks *walks, int64_t now)
         outflow_restart(&walks->outflow);
 }
 
+/* The outflow describes only the link of the peer's newest request, and its window follows a
+ * speed that the peer controls. The limit on the queue therefore applies to every link. */
+static bool may_send(struct node *node, const struct walk *walk)
+{
+    const struct peer_walks *walks = &node->walks->peers[walk->peer];
+    const int64_t now = turn_now(node);
+
+    if (walk->credit == 0 || (walk->link == walks->link && !outflow_has_room(&walks->outflow)))
+        return false;
+    if (transport_queued(node->turn->transport, walk->link) <= QUEUED_BYTES_MAX)
+        return true;
+    look_again_at(node,
+                  now + (now - walk->active_ms < STALLED_MS ? SERVE_WAIT_MS : STALLED_MS));
+    return false;
+}
+
 /* Return the position of the walk whose turn it is, or the count if none can send. */
-static size_t next_walk(const struct peer_walks *walks)
+static size_t next_walk(struct node *node, const struct peer_walks *walks)
 {
     size_t i = 0;
 
-    while (i < walks->count &&
-           (walks->list[i]->credit == 0 ||
-            (walks->list[i]->link == walks->link && !outflow_has_room(&walks->outflow))))
+    while (i < walks->count && !may_send(node, walks->list[i]))
         i++;
     return i;
 }
@@ -581,7 +598,7 @@ static bool serve_peer(struct node *node, uint32_t peer, int64_t now)
     for (size_t i = walks->count; i-- > 0;)
         if (now - walks->list[i]->active_ms > WALK_IDLE_MS)
             walk_end(node, walks, i);
-    if ((next = next_walk(walks)) == walks->count)
+    if ((next = next_walk(node, walks)) == walks->count)
         return false;
     if (!rate_has(&node->peer_limits->peers[peer].bytes, &all_chunks, now)) {
         look_again_at(node, now + SERVE_WAIT_MS);
@@ -597,9 +614,9 @@ static bool serve_peer(struct node *node, uint32_t peer, int64_t now)
     return true;
 }
 
-static bool is_between_steps(const struct peer_walks *walks)
+static bool is_between_steps(struct node *node, const struct peer_walks *walks)
 {
-    const size_t next = next_walk(walks);
+    const size_t next = next_walk(node, walks);
 
     return next != walks->count && walks->list[next]->index == 0 &&
            walks->list[next]->knows_speed;
@@ -630,8 +647,8 @@ bool serve_turn(struct node *node)
             continue;
         for (int i = 0; i < TURN_STEPS_MAX && serve_peer(node, peer, now); i++) {
             chunks++;
-            more |= next_walk(walks) != walks->count;
-            if (!is_between_steps(walks))
+            more |= next_walk(node, walks) != walks->count;
+            if (!is_between_steps(node, walks))
                 break;
         }
         if (outflow_backlog(&walks->outflow) != 0)

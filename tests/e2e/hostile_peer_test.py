@@ -65,7 +65,7 @@ def seen_after(f, at):
     return time.monotonic() - begun
 
 
-def withstand(f, name, strike, seconds=SECONDS):
+def withstand(f, name, strike, seconds=SECONDS, memory_max=MORE_MEMORY_MAX):
     """HQ under attack: its memory, and how soon others see what is written."""
     before = f.hq.private_memory()
     cut = f.hq.counters()["cut_connections"]
@@ -83,7 +83,7 @@ def withstand(f, name, strike, seconds=SECONDS):
     print("        %-28s %7d blows, memory +%5.1f MB, seen after %3.0f ms (at most %.0f), %d"
           " connections cut" % (name, attack.blows, peak / 1e6, 1000 * statistics.median(took),
                                 1000 * max(took), cut), flush=True)
-    check(peak < MORE_MEMORY_MAX, "%s: %.1f MB more memory" % (name, peak / 1e6))
+    check(peak < memory_max, "%s: %.1f MB more memory" % (name, peak / 1e6))
     check(statistics.median(took) < SEEN_MAX_S, "%s: writes are seen after %.1f s" % (
         name, statistics.median(took)))
     return cut
@@ -156,6 +156,14 @@ def test_storms_of_wants():
             # it has as many as it may have, and not one more
             wait_until(lambda: f.hq.counters()["cut_connections"] >= 17, 10,
                        "17 of 20 connections are cut")
+        with Peer(f, "es") as peer:
+            # None of these is cut, so each keeps what was queued for it.
+            sockets = [peer.dial("hq", **nobody_reads()) for _ in range(3)]
+            for socket in sockets:
+                socket.send(peer.hello())
+            withstand(f, "the same on 3 connections",
+                      lambda n: put(sockets[n % 3], peer.want(n + 1, "hq")),
+                      memory_max=MORE_MEMORY_MAX / 3)
         with Peer(f, "ch") as peer:
             socket = peer.dial("hq", **nobody_reads())
             socket.send(peer.hello())

@@ -158,6 +158,14 @@ bool transport_traffic(struct transport *transport, transport_link link, bool pu
     return false;
 }
 
+/* A message leaves the process as soon as it is sent. */
+size_t transport_queued(struct transport *transport, transport_link link)
+{
+    (void)transport;
+    (void)link;
+    return 0;
+}
+
 bool transport_is_gone(struct transport *transport, transport_link link)
 {
     (void)transport;

@@ -511,6 +511,14 @@ bool transport_traffic(struct transport *transport, transport_link link, bool pu
     return true;
 }
 
+/* A message leaves the process as soon as it is sent. */
+size_t transport_queued(struct transport *transport, transport_link link)
+{
+    (void)transport;
+    (void)link;
+    return 0;
+}
+
 bool transport_is_gone(struct transport *transport, transport_link link)
 {
     const struct sim_connection *connection = connection_of(link);

@@ -78,6 +78,35 @@ static void test_a_peer_that_does_not_read_holds_bounded_memory(void **state)
     stranger_close(&stalled);
 }
 
+static void test_the_connections_of_a_key_share_one_limit(void **state)
+{
+    static uint8_t bytes[MESSAGE_SIZE_MAX];
+    struct world *world = *state;
+    struct end *hq = &world->end[0];
+    struct stranger stalled[CONNECTIONS_OF_KEY_MAX];
+    transport_link links[CONNECTIONS_OF_KEY_MAX];
+    size_t queued = 0;
+
+    open_listening(hq);
+    for (int i = 0; i < CONNECTIONS_OF_KEY_MAX; i++) {
+        size_t sent = 0;
+
+        stalled[i] = open_stalled(world, ZMQ_DEALER);
+        assert_int_equal(zmq_send(stalled[i].socket, "x", 1, 0), 1);
+        await(world, hq, TRANSPORT_PEER, i + 1);
+        links[i] = hq->last[TRANSPORT_PEER].link;
+        while (transport_send(hq->transport, links[i], slice_of(bytes, sizeof bytes)) == OK)
+            assert_true((sent += sizeof bytes) < 2 * QUEUE_BYTES_MAX);
+        assert_true(sent >= QUEUE_BYTES_ASSURED);
+    }
+    for (int i = 0; i < CONNECTIONS_OF_KEY_MAX; i++)
+        queued += transport_queued(hq->transport, links[i]);
+    assert_in_range(queued, QUEUE_BYTES_MAX / 2,
+                    QUEUE_BYTES_MAX + (CONNECTIONS_OF_KEY_MAX - 1) * QUEUE_BYTES_ASSURED);
+    for (int i = 0; i < CONNECTIONS_OF_KEY_MAX; i++)
+        stranger_close(&stalled[i]);
+}
+
 static void test_only_the_subscriber_that_lags_is_disconnected(void **state)
 {
     static uint8_t bytes[MESSAGE_SIZE_MAX];
@@ -185,6 +214,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         LINKED(test_a_beat_of_every_chapter_fits_every_queue),
         LINKED(test_a_peer_that_does_not_read_holds_bounded_memory),
+        LINKED(test_the_connections_of_a_key_share_one_limit),
         LINKED(test_only_the_subscriber_that_lags_is_disconnected),
         LINKED(test_leftovers_of_all_chapters_displace_nobody),
     };

@@ -92,6 +92,16 @@ struct peer *peers_find(struct peers *peers, transport_link link)
                                                                            : NULL;
 }
 
+size_t peers_queued(const struct peers *peers, const uint8_t key[KEY_SIZE])
+{
+    size_t bytes = 0;
+
+    for (size_t i = 0; i < peers->high; i++)
+        if (peers->peer[i].link != 0 && memcmp(peers->peer[i].key, key, KEY_SIZE) == 0)
+            bytes += queue_bytes(peers->peer[i].queue);
+    return bytes;
+}
+
 void peers_forget(struct peers *peers, struct peer *peer)
 {
     const uint16_t place = (uint16_t)(peer - peers->peer + 1);

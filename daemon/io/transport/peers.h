@@ -40,6 +40,8 @@ struct peers {
 struct peer *peers_meet(struct peers *peers, struct slice routing_id,
                         const uint8_t key[KEY_SIZE], uint64_t *serial, bool *out_new);
 struct peer *peers_find(struct peers *peers, transport_link link); /* NULL if it is gone */
+/* Return the bytes in the send queues of all connections of a key. */
+size_t peers_queued(const struct peers *peers, const uint8_t key[KEY_SIZE]);
 void peers_forget(struct peers *peers, struct peer *peer);
 void peers_forget_all(struct peers *peers);
 /* Close the least recently used connection of the newest peer's key, if that key has more than

@@ -15,8 +15,11 @@
  * just half of the queue free. That half must hold one heartbeat per chapter, because all
  * chapters answer HQ's heartbeat at once. */
 #define QUEUE_MESSAGES_MAX (2 * (ORIGINS_MAX + 128))
-/* For each link, and for all subscribers together. */
+/* For each dialled link, for the incoming links of a key together, and for all subscribers
+ * together. */
 #define QUEUE_BYTES_MAX ((size_t)64 * 1024 * 1024)
+/* An incoming link may queue this much even if the other links of its key fill the limit. */
+#define QUEUE_BYTES_ASSURED (QUEUE_BYTES_MAX / 16)
 
 struct queue; /* NULL is an empty queue */
 /* Copy the data into a frame, which counts toward the queue until it is sent or closed. Return

@@ -30,6 +30,14 @@ static bool is_full(const struct queue *queue, struct slice data)
     return queue_bytes(queue) + data.size > QUEUE_BYTES_MAX;
 }
 
+/* The incoming connections of a key share one limit. Each may always queue a little, so that a
+ * dead connection does not block the one that replaces it. */
+static bool is_key_full(const struct peers *peers, const struct peer *peer, struct slice data)
+{
+    return queue_bytes(peer->queue) + data.size > QUEUE_BYTES_ASSURED &&
+           peers_queued(peers, peer->key) + data.size > QUEUE_BYTES_MAX;
+}
+
 /* Return 0 or an errno. EHOSTUNREACH means that the link is closed. */
 static int send_to(struct transport *transport, transport_link link, struct slice data)
 {
@@ -53,7 +61,7 @@ static int send_to(struct transport *transport, transport_link link, struct slic
     }
     if ((peer = peers_find(peers, link)) == NULL)
         return EHOSTUNREACH;
-    if (!local && is_full(peer->queue, data))
+    if (!local && is_key_full(peers, peer, data))
         return EAGAIN;
     if (peer->unanswered != 0)
         peer->unanswered--;
@@ -135,6 +143,16 @@ bool transport_is_gone(struct transport *transport, transport_link link)
 
     return peer == NULL ||
            (peer->connection.port != 0 && !connection_is_open(&peer->connection));
+}
+
+size_t transport_queued(struct transport *transport, transport_link link)
+{
+    const struct peer *peer = peers_find(&transport->peers, link);
+    const struct dialled *dialled = dialled_find(transport, link);
+
+    if (dialled != NULL)
+        return queue_bytes(dialled->dealer.queue);
+    return peer != NULL ? queue_bytes(peer->queue) : 0;
 }
 
 bool transport_traffic(struct transport *transport, transport_link link, bool published,
