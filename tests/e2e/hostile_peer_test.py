@@ -156,14 +156,6 @@ def test_storms_of_wants():
             # it has as many as it may have, and not one more
             wait_until(lambda: f.hq.counters()["cut_connections"] >= 17, 10,
                        "17 of 20 connections are cut")
-        with Peer(f, "es") as peer:
-            # None of these is cut, so each keeps what was queued for it.
-            sockets = [peer.dial("hq", **nobody_reads()) for _ in range(3)]
-            for socket in sockets:
-                socket.send(peer.hello())
-            withstand(f, "the same on 3 connections",
-                      lambda n: put(sockets[n % 3], peer.want(n + 1, "hq")),
-                      memory_max=MORE_MEMORY_MAX / 3)
         with Peer(f, "ch") as peer:
             socket = peer.dial("hq", **nobody_reads())
             socket.send(peer.hello())
@@ -187,6 +179,20 @@ def test_storms_of_wants():
 
             withstand(f, "wants, all is read", ask_and_read)
             check(got[0] > 1e6, "wants were not answered")
+        f.end_well()
+
+
+def test_unread_answers():
+    """On a new HQ, because memory that an earlier storm has freed would hide the growth."""
+    with Battlefield() as f:
+        with Peer(f, "es") as peer:
+            # None of these is cut, so each keeps what was queued for it.
+            sockets = [peer.dial("hq", **nobody_reads()) for _ in range(3)]
+            for socket in sockets:
+                socket.send(peer.hello())
+            withstand(f, "unread wants, 3 connections",
+                      lambda n: put(sockets[n % 3], peer.want(n + 1, "hq")),
+                      memory_max=MORE_MEMORY_MAX / 3)
         f.end_well()
 
 
@@ -290,5 +296,5 @@ def test_subscribers_that_stop():
 
 
 if __name__ == "__main__":
-    main(test_storms_of_wants, test_bombs, test_floods, test_forgeries_and_new_epochs,
-         test_subscribers_that_stop)
+    main(test_storms_of_wants, test_unread_answers, test_bombs, test_floods,
+         test_forgeries_and_new_epochs, test_subscribers_that_stop)
