@@ -85,6 +85,8 @@ static void test_what_hq_lacks(void **state)
     monotonic_ms += 9999;
     assert_at_hq(hq, 5, 14, "none", ""); /* news of it may be on the way */
     monotonic_ms++;
+    assert_at_hq(hq, 5, 15, "hq-away", "HQ has not answered since");
+    hq_has(hq, first); /* HQ answers, but without the changes */
     assert_at_hq(hq, 5, 15, "not-taken",
                  "5 changes have been waiting for up to 15 s to reach HQ");
     assert_true(has_alarm(hq, "5 changes have been waiting"));

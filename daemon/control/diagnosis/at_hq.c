@@ -21,8 +21,8 @@
  * sends its version vector within a second. */
 #define LATE_MS 15000
 #define LATE_SLOW_MS 120000 /* on a slow connection, the confirmation may wait in a queue */
-#define REPLY_MS                                                                               \
-    3000 /* a message that arrives sooner may have left HQ before the change came */
+/* A message that arrives sooner may have left HQ before the change came. */
+#define REPLY_MS 3000
 
 /* Count the changes that HQ is missing.  Returns 0 if HQ is in another epoch, where they cannot
  * be counted. */
