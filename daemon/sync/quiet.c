@@ -13,6 +13,11 @@
  * short cut then costs the other chapters nothing. */
 #define LINK_WAIT_MS 500
 #define ROUND_WAIT_MS 5000
+/* On a slow line, the heartbeats that replace HQ's summaries would crowd out HQ itself. So wait
+ * as long as they would take: per feed, two rounds of a heartbeat on each of four links. */
+#define SLOW_LINE_BYTES_PER_S 8000
+#define LOSS_BYTES_PER_FEED 2000
+#define SLOW_WAIT_MS_MAX 60000
 /* The first heartbeat after the loss waits until the other chapters have subscribed. */
 #define FIRST_BEAT_AFTER_MS 1000
 #define FIRST_BEAT_SPREAD_MS 10 /* per feed, so that not all chapters send at once */
@@ -85,9 +90,29 @@ void quiet_note_confirmations(struct node *node)
     node->quiet->decided = true;
 }
 
+/* Return how much longer HQ may take on this chapter's line. The line is at least as fast as
+ * the fastest peer. A peer without a round trip is unmeasured, or on the local network. */
+static int64_t slow_wait_ms(const struct node *node)
+{
+    uint64_t speed = 0;
+    int64_t wait_ms;
+
+    for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++) {
+        const struct pace *pace = &node->feeds->peers[i]->pace;
+
+        if (pace->round_trip_ms != 0 && pace_speed(pace) > speed)
+            speed = pace_speed(pace);
+    }
+    if (speed == 0 || speed >= SLOW_LINE_BYTES_PER_S)
+        return 0;
+    wait_ms = (int64_t)(node->feeds->replica.feed_count * LOSS_BYTES_PER_FEED * 1000 / speed);
+    return wait_ms < SLOW_WAIT_MS_MAX ? wait_ms : SLOW_WAIT_MS_MAX;
+}
+
 static int64_t lost_at_ms(const struct node *node)
 {
-    return node->quiet->missed_ms + (links_to_hq(node) != NULL ? ROUND_WAIT_MS : LINK_WAIT_MS);
+    return node->quiet->missed_ms + slow_wait_ms(node) +
+           (links_to_hq(node) != NULL ? ROUND_WAIT_MS : LINK_WAIT_MS);
 }
 
 static void beat_soon(struct node *node)
@@ -114,6 +139,8 @@ static void follow_hq(struct node *node)
         quiet->missed_ms = now;
     quiet->hq_lost = (hq != NULL && !hq->summaries) ||
                      (quiet->missed_ms != 0 && (was_lost || now >= lost_at_ms(node)));
+    if (!quiet->hears_hq && slow_wait_ms(node) != 0)
+        quiet->decided = false; /* subscribing to every origin takes seconds on such a line */
     quiet->decided |= quiet->hq_lost;
     if (quiet->hq_lost && !was_lost && !quiet_hq_is_older(node))
         beat_soon(node);

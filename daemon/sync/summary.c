@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/headway.h"
+#include "daemon/sync/patience.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/quiet.h"
 #include "daemon/sync/vector.h"
@@ -249,18 +250,22 @@ static void note_agreement(struct node *node, struct link *link)
 }
 
 /* Return when hashes that still differ call for a full hello. The entries in the summaries
- * normally explain a difference, and fetching ends it. */
+ * normally explain a difference, and fetching ends it. On a slow link, the last hello or its
+ * answer may still be under way. */
 static int64_t hello_at_ms(struct node *node, const struct link *link)
 {
     const struct link_summary *state = &link->summary;
-    const int64_t soonest =
-        link->hello_sent_ms != 0 ? link->hello_sent_ms + state->pause_ms : 0;
+    const int64_t soonest = link->hello_sent_ms != 0
+                                ? link->hello_sent_ms + patience_ms(node, link, state->pause_ms)
+                                : 0;
     const int64_t latest = later(state->checked_ms, link->hello_sent_ms) + QUIET_INTERVAL_MS;
     const int64_t settled =
         later(state->changed_ms, vector_of(node)->changed_ms) + HELLO_RETRY_MS;
 
+    if (!state->listed && link->dialled)
+        return soonest;
     if (!state->listed) /* the dialling node goes first, so that they do not both ask */
-        return link->dialled ? soonest : later(soonest, link->since_ms + VECTOR_INTERVAL_MS);
+        return later(soonest, link->since_ms + patience_ms(node, link, VECTOR_INTERVAL_MS));
     if (is_fetching(node) || (state->peer_flags & WIRE_FETCHING) || settled > latest)
         return latest;
     return later(soonest, settled + (link->dialled ? 0 : HELLO_RETRY_MS));

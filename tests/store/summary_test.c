@@ -2,6 +2,7 @@
 /* summary_test.c - Check which summaries make a feed current at a chapter, and for how long.
  * The fixture's HQ stands in for that chapter. */
 #include "daemon/io/clock.h"
+#include "daemon/sync/patience.h"
 #include "daemon/sync/summary.h"
 #include "daemon/sync/vector.h"
 #include "daemon/turn/feeds.h"
@@ -109,6 +110,32 @@ static void one_feed_that_is_behind_leaves_the_others_current(void **state)
     assert_int_equal(state_after(*state, "lu", 0), STATE_CURRENT);
 }
 
+/* Check whether differing hashes call for a full hello on a link that came up after_ms ago. */
+static bool needs_hello(struct hq *hq, const char *peer, bool dialled, int64_t after_ms)
+{
+    struct link link = { .peer = feeds_make_peer(hq->node, peer),
+                         .dialled = dialled,
+                         .since_ms = monotonic_ms,
+                         .hello_sent_ms = dialled ? monotonic_ms : 0,
+                         .summary.pause_ms = HELLO_RETRY_MS };
+
+    monotonic_ms += after_ms;
+    return summary_needs_hello(hq->node, &link);
+}
+
+static void a_hello_gets_time_to_cross_a_slow_link(void **state)
+{
+    struct hq *hq = *state;
+
+    pace_set(&hq->node->feeds->peers[feeds_make_peer(hq->node, "fr")]->pace, 20000, 10000);
+    assert_true(needs_hello(hq, "lu", true, HELLO_RETRY_MS));
+    assert_false(needs_hello(hq, "fr", true, HELLO_RETRY_MS));
+    assert_true(needs_hello(hq, "fr", true, HELLO_RETRY_MS + PATIENCE_EXTRA_MS_MAX));
+    assert_true(needs_hello(hq, "lu", false, VECTOR_INTERVAL_MS));
+    assert_false(needs_hello(hq, "fr", false, VECTOR_INTERVAL_MS));
+    assert_true(needs_hello(hq, "fr", false, VECTOR_INTERVAL_MS + PATIENCE_EXTRA_MS_MAX));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, as_chapter, hq_free)
 
 int main(void)
@@ -119,6 +146,7 @@ int main(void)
         TEST(a_summary_for_another_run_confirms_nothing),
         TEST(a_summary_about_unknown_heads_confirms_nothing),
         TEST(one_feed_that_is_behind_leaves_the_others_current),
+        TEST(a_hello_gets_time_to_cross_a_slow_link),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
