@@ -28,7 +28,7 @@ WIDE = sys.maxsize > 2**32  # the stores are of a machine with 64-bit addresses
 FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
                  if name.startswith("store-"))
 # keys that store 1's version did not tell
-ADDED_TO_COUNTS = {"missing": 0, "revoked": 0, "source": "now"}
+ADDED_TO_COUNTS = {"incomplete": False, "missing": 0, "revoked": 0, "source": "now"}
 
 
 def own_network():
