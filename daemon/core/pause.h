@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* pause.h - Compute the exponential backoff after a failed fetch from a peer.
  *
- * core/replica.c keeps a separate backoff for each peer, so a peer that advertises data it does
+ * core/attempt.c keeps a separate backoff for each peer, so a peer that advertises data it does
  * not have cannot delay fetches from the others. The functions are pure. */
 #ifndef CHAPTERD_PAUSE_H
 #define CHAPTERD_PAUSE_H

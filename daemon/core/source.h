@@ -4,7 +4,7 @@
  * No chunk can be verified before the last one, so a slow honest peer looks like one that
  * trickles data on purpose. A source therefore keeps its fetch, also across cuts, until another
  * peer promises to be much faster, or proves faster in a short trial. Only a trial shows
- * whether the source or this node's own line is slow. core/replica.c calls these pure
+ * whether the source or this node's own line is slow. The planner calls these pure
  * functions. */
 #ifndef CHAPTERD_SOURCE_H
 #define CHAPTERD_SOURCE_H
