@@ -62,15 +62,17 @@ e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test
     clock_test clock_test_slow explain_test explain_test_slow feeds_test
     idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
     long_line_test silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
-    unreachable_test watchdog_test)
+    unreachable_test watchdog_test behind_proxy_test long_line_test quiet_test resume_test
+    slow_status_test)
 # These keep several processes busy.
 e2e_set(PROCESSORS 4 crash_test faults_test_slow hostile_test_slow import_test_slow upgrade_test)
 # These measure speed or overload the machine, so they run alone.
 e2e_set(RUN_SERIAL TRUE churn_test hostile_peer_test parents_test size_test strangers_test
     strangers_test_slow)
 # The longest tests start first, so that none of them is left to run alone at the end.
-e2e_set(COST 300 explain_test_slow silence_test)
-e2e_set(COST 100 browser_test_slow epoch_test_slow guides_test idle_test unreachable_test)
+e2e_set(COST 300 explain_test_slow long_line_test silence_test)
+e2e_set(COST 100 browser_test_slow epoch_test_slow guides_test idle_test unreachable_test
+    quiet_test resume_test slow_status_test)
 
 # These have 86 daemons, and their own timeouts add up to more than the usual limit.
 e2e_set(TIMEOUT 900 churn_test size_test)
