@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* pace.h - Measure the speed of a connection, and derive timeouts, sizes and windows from it.
  *
- * core/replica.c keeps one measurement for the answers that arrive from each peer, and
+ * core/replica.h keeps one measurement for the answers that arrive from each peer, and
  * sync/serve.c one for the answers that it sends to each peer. The functions are pure. */
 #ifndef CHAPTERD_PACE_H
 #define CHAPTERD_PACE_H

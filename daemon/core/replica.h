@@ -9,7 +9,8 @@
  *
  * The module is a pure state machine. turn/feeds.c passes each input and the time to
  * replica_step(), which updates the caller's structs and returns effects for the node to carry
- * out. Its parts are target.c, choice.c, planner.c, supervise.c and attempt.c. */
+ * out. Its parts are replica_step.c, target.c, choice.c, planner.c, supervise.c and
+ * attempt.c. */
 #ifndef CHAPTERD_REPLICA_H
 #define CHAPTERD_REPLICA_H
 

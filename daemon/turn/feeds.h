@@ -53,7 +53,7 @@ struct node_feed {
 /* The state of every origin and every peer. */
 struct feeds {
     struct node_feed *list[ORIGINS_MAX];
-    struct replica_feed *pointers[ORIGINS_MAX]; /* point into `list`, for core/replica.c */
+    struct replica_feed *pointers[ORIGINS_MAX]; /* point into `list`, for core/replica.h */
     struct replica_peer *peers[ORIGINS_MAX];
     struct feed_code {
         char code[CODE_SIZE];

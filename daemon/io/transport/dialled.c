@@ -94,7 +94,7 @@ static void hurry_others(struct transport *transport, const struct dialled *firs
         struct dialled *other = transport->dialled[i];
 
         if (other->dealer.need == BACKOFF_NEEDED && other->dealer.lost_address &&
-            guard_admits(transport, other->key))
+            bans_admit(&transport->bans, other->key))
             other->dealer.redial_at_ms = now_ms;
     }
 }
@@ -492,7 +492,7 @@ void transport_expect(struct transport *transport, transport_link link, int64_t 
     if (dialled == NULL)
         return;
     if (!spare && dialled->dealer.need == BACKOFF_SPARE &&
-        guard_admits(transport, dialled->key)) {
+        bans_admit(&transport->bans, dialled->key)) {
         dial_hurry(&dialled->dealer, now_ms);
         dial_hurry(&dialled->sub, now_ms);
     }

@@ -16,37 +16,6 @@
 #define LAG_CHECK_BYTES (QUEUE_BYTES_MAX / 8)
 #define NOBODY UINT16_MAX
 
-/* --- banned keys -------------------------------------------------------------------------- */
-
-static struct pause *pause_of(struct transport *transport, const uint8_t key[KEY_SIZE])
-{
-    for (size_t i = 0; i < PAUSES_MAX; i++)
-        if (memcmp(transport->guard.pause[i].key, key, KEY_SIZE) == 0)
-            return &transport->guard.pause[i];
-    return NULL;
-}
-
-bool guard_admits(struct transport *transport, const uint8_t key[KEY_SIZE])
-{
-    const struct pause *pause = pause_of(transport, key);
-
-    return pause == NULL || zclock_mono() >= pause->until_ms;
-}
-
-static void pause_key(struct transport *transport, const uint8_t key[KEY_SIZE],
-                      int64_t pause_ms)
-{
-    struct pause *pause = pause_of(transport, key);
-
-    for (size_t i = 0; i < PAUSES_MAX && pause == NULL; i++)
-        if (transport->guard.pause[i].until_ms <= zclock_mono())
-            pause = &transport->guard.pause[i];
-    if (pause == NULL)
-        pause = &transport->guard.pause[transport->guard.pause_next++ % PAUSES_MAX];
-    memcpy(pause->key, key, KEY_SIZE);
-    pause->until_ms = zclock_mono() + pause_ms;
-}
-
 /* --- subscribers -------------------------------------------------------------------------- */
 
 static void forget(struct subscriber *subscriber)
@@ -235,7 +204,7 @@ void guard_forget_all(struct transport *transport)
 
 void transport_cut(struct transport *transport, const uint8_t key[KEY_SIZE], int64_t pause_ms)
 {
-    pause_key(transport, key, pause_ms);
+    bans_add(&transport->bans, key, pause_ms);
     for (size_t i = 0; i < LINKS_MAX; i++) {
         struct subscriber *subscriber = &transport->guard.subscriber[i];
 

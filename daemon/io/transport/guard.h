@@ -2,16 +2,13 @@
 /* guard.h - Track subscribers, and temporarily ban peers that misbehave.
  *
  * sources.c calls guard_subscriptions() when subscriptions arrive on the XPUB socket. A peer
- * that sends too many is disconnected and banned for a minute. zap.c checks the bans at each
- * handshake. */
+ * that sends too many is disconnected and banned for a minute. */
 #ifndef CHAPTERD_TRANSPORT_GUARD_H
 #define CHAPTERD_TRANSPORT_GUARD_H
 
 #include "daemon/io/transport/connection.h"
 #include "daemon/io/transport/interest.h"
 #include "daemon/io/transport/queue.h"
-
-#define PAUSES_MAX 64
 
 struct subscriber {
     uint64_t since; /* order of arrival; 0 if the slot is free */
@@ -20,10 +17,6 @@ struct subscriber {
     unsigned subscriptions;
     bool replaced; /* its key has connected again */
     uint64_t due;  /* the bytes that it would have acknowledged without any lag */
-};
-struct pause {
-    uint8_t key[KEY_SIZE];
-    int64_t until_ms;
 };
 struct guard {
     struct subscriber subscriber[LINKS_MAX];
@@ -36,13 +29,9 @@ struct guard {
     uint16_t wanted_by[INTEREST_BUCKETS];
     struct queue *published;
     uint64_t published_bytes; /* since the last check for laggards */
-    struct pause pause[PAUSES_MAX];
-    size_t pause_next;
     uint8_t flood_key[KEY_SIZE];
     bool flood; /* a flood by flood_key has yet to be reported */
 };
-/* Return false while the key is banned. */
-bool guard_admits(struct transport *transport, const uint8_t key[KEY_SIZE]);
 /* Read the subscriptions that XPUB has received, and disconnect any key that sent too many. */
 void guard_subscriptions(struct transport *transport);
 /* Note a published message. If the queues hold more than QUEUE_BYTES_MAX, disconnect the

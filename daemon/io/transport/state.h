@@ -3,7 +3,7 @@
  *
  * These are the files' layers, lowest first:
  *
- *   1. link, status, socket, backoff, queue
+ *   1. link, status, bans, socket, backoff, queue
  *   2. connection, keepalive, accept_limit
  *   3. peers, dialled, watchdog, guard, zap, listen, control
  *   4. sources
@@ -11,6 +11,7 @@
 #ifndef CHAPTERD_TRANSPORT_STATE_H
 #define CHAPTERD_TRANSPORT_STATE_H
 
+#include "daemon/io/transport/bans.h"
 #include "daemon/io/transport/dialled.h"
 #include "daemon/io/transport/guard.h"
 #include "daemon/io/transport/peers.h"
@@ -35,6 +36,7 @@ struct transport {
     struct peers peers;
     struct peers clients;
     struct guard guard;
+    struct bans bans;
     struct accept_limit *accept_limit; /* NULL if the node does not listen */
     struct dialled *dialled[LINKS_MAX];
     size_t dialled_count;

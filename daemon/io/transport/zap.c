@@ -53,7 +53,7 @@ static bool zap_admits(struct transport *transport, zmq_msg_t frame[ZAP_FRAMES],
         port = PORT_XPUB;
     else
         return false;
-    return guard_admits(transport, zmq_msg_data(&frame[ZAP_KEY])) &&
+    return bans_admit(&transport->bans, zmq_msg_data(&frame[ZAP_KEY])) &&
            transport->admit(transport->admit_context, port, zmq_msg_data(&frame[ZAP_KEY]));
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* replica.c - Update the state of the fetches from each input. */
+/* replica_step.c - Update the state of the fetches from each input. */
 #include "daemon/core/replica.h"
 #include "daemon/core/attempt.h"
 #include "daemon/core/choice.h"
