@@ -18,7 +18,7 @@ struct wire_refusal;
 /* Run the fetch planner and send its requests. */
 void pull_plan(struct node *node);
 /* Process one chunk of an answer. `size` is the size of the message that carried it. */
-void pull_take(struct node *node, const struct link *link, const struct wire_changes *answer,
+void pull_take(struct node *node, const struct link *link, const struct wire_changes *chunk,
                size_t size);
 void pull_refused(struct node *node, uint32_t peer, const struct wire_refusal *refusal);
 

@@ -290,7 +290,7 @@ bool summary_needs_hello(struct node *node, struct link *link)
         link->summary.pause_ms *= 2;
     if (link->summary.pause_ms > QUIET_INTERVAL_MS)
         link->summary.pause_ms = QUIET_INTERVAL_MS;
-    return true;
+    return !BUG(VECTOR_IGNORED);
 }
 
 void summary_note_hello(struct node *node, struct link *link, const struct wire_hello *hello,
@@ -329,7 +329,7 @@ static void compare_hashes(struct node *node, struct link *link, const uint8_t h
                                : vector_match(node, link);
     if (link->summary.agreed)
         note_agreement(node, link);
-    else if (!BUG(VECTOR_IGNORED))
+    else
         link->hello_due_ms = turn_now(node); /* summary_needs_hello() decides */
 }
 

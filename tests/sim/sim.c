@@ -166,7 +166,7 @@ static int minimise(const struct options *options)
 /* Where the mistakes show that few runs meet.  If the nodes have changed so that one does not
  * show there any more, it is searched for like all others. */
 static const uint64_t likely_seeds[BUG_COUNT] = {
-    [BUG_BATCH_KEPT] = 394,          [BUG_CENSUS_KEPT] = 147,
+    [BUG_BATCH_KEPT] = 394,          [BUG_CENSUS_KEPT] = 199,
     [BUG_FREEZE_FORGOTTEN] = 340,    [BUG_FROZEN_TAKEN] = 51,
     [BUG_FROZEN_SERVED] = 340,       [BUG_UNREAD_ROSTER_SIGNS] = 42,
     [BUG_REFUSED_BATCH_OPEN] = 1119, [BUG_TIERS_NOT_PUT_ANEW] = 152,
