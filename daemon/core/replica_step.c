@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* replica_step.c - Update the state of the fetches from each input. */
-#include "daemon/core/replica.h"
 #include "daemon/core/attempt.h"
 #include "daemon/core/choice.h"
 #include "daemon/core/planner.h"
+#include "daemon/core/replica.h"
 #include "daemon/core/target.h"
 #include "proto/bug.h"
 
