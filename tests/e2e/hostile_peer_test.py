@@ -20,7 +20,9 @@ from peer import EPOCH_REQUEST, EVENT, Peer, SignKey, pack
 ATTACKERS = ["at", "be", "ch", "de", "es", "fi", "gr", "hu", "it"]
 SECONDS = 2.5
 MEMBERS = 8000  # of HQ's feed: what can be asked for, in chunks as large as they get
-MORE_MEMORY_MAX = 96e6 * (1 if SLOW == 1 else 4)
+MORE_MEMORY_MAX = 96e6
+# The address sanitizer holds back 256 MiB of freed memory, whatever the program itself keeps.
+SANITIZER_MEMORY = 0 if SLOW == 1 else 288e6
 SEEN_MAX_S = 1.0 * SLOW
 
 
@@ -83,7 +85,7 @@ def withstand(f, name, strike, seconds=SECONDS, memory_max=MORE_MEMORY_MAX):
     print("        %-28s %7d blows, memory +%5.1f MB, seen after %3.0f ms (at most %.0f), %d"
           " connections cut" % (name, attack.blows, peak / 1e6, 1000 * statistics.median(took),
                                 1000 * max(took), cut), flush=True)
-    check(peak < memory_max, "%s: %.1f MB more memory" % (name, peak / 1e6))
+    check(peak < memory_max + SANITIZER_MEMORY, "%s: %.1f MB more memory" % (name, peak / 1e6))
     check(statistics.median(took) < SEEN_MAX_S, "%s: writes are seen after %.1f s" % (
         name, statistics.median(took)))
     return cut
