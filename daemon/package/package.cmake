@@ -70,7 +70,7 @@ that talk to the chapterd daemon on the same machine.")
 set(CPACK_DEBIAN_PG_PACKAGE_NAME chapterd-pg)
 set(CPACK_DEBIAN_PG_PACKAGE_SECTION database)
 set(CPACK_DEBIAN_PG_PACKAGE_SHLIBDEPS ON)
-set(CPACK_DEBIAN_PG_PACKAGE_DEPENDS "chapterd (>= ${PROJECT_VERSION})")
+set(CPACK_DEBIAN_PG_PACKAGE_DEPENDS "chapterd (>= ${PROJECT_VERSION}), python3") # for sync-mailman
 set(CPACK_DEBIAN_PG_PACKAGE_SUGGESTS postgresql)
 set(CPACK_DEBIAN_PG_DESCRIPTION
 "PostgreSQL mirror of a federation's membership data
