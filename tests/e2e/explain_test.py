@@ -284,20 +284,27 @@ def test_behind():
         fr, lu = f.join("fr"), f.join("lu", listen=False)
         settled(f)
         lu.stop()
+        first = fr.add(name="First")["id"]
         for _ in range(3):
             check(all(r["ok"] for r in fr.apply([{"op": "put", "fields": {"name": "M"}}] * 10000)),
                   "fr writes")
+        # An overwritten change makes this one long fetch, instead of short steps (R12.20).
+        check(fr.apply([{"op": "put", "id": first, "fields": {"name": "M"}}])[0]["ok"], "edit")
 
         def fetches():
             result = lu.ask("explain", 30, chapter="fr")
+            # From the first chunk on, the text gives the progress.
+            texts = ("fetching the missing data from", "changes received")
             return (result["cause"] == "behind" and
-                    "fetching the missing data from" in result["text"] and result)
+                    any(text in result["text"] for text in texts) and result)
 
         lu.start(wait=False)
         with Slowed(lu.process.pid, run_ms=2):  # what it lacks takes a while
             result = wait_until(fetches, 30, "lu is behind and fetches", 0.001)
         check("changes behind fr" in result["text"], result)
-        check(result["state"] == "behind" and result["behind_changes"] > 0, result)
+        # A peer's claim starts the fetch, but only a heartbeat or HQ proves "behind" (R15.7).
+        states = ("behind", "stale") if result["heard_seconds"] is None else ("behind",)
+        check(result["state"] in states and result["behind_changes"] > 0, result)
         check(result["remedy"] == "chapterctl wait --chapter fr", result)
         becomes(lu, "fr", "none", 60)
 

@@ -47,6 +47,9 @@ def test_narrowed_and_widened():
         check(shown["hq"]["country"] == "FR" and "joined" not in shown["hq"], shown["hq"])
         check(shown["fr"]["country"] == "FR" and shown["fr"]["joined"] == PERSON["joined"],
               shown["fr"])
+        # The new horizon takes a seq of its own, on a timer.
+        last = max(m["seq"] for m in fr.ask("members.list", chapter="fr")["members"])
+        wait_until(lambda: fr.feeds()["fr"][1] > last, 30, "fr moves its horizon")
         # new ones follow, and nothing else was put anew
         other = fr.add(**PERSON)["id"]
         f.agree()
