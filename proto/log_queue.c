@@ -57,7 +57,7 @@ static bool write_all(const char *bytes, size_t size)
 
 /* Make the log ready for the next line: end a line that a full disk cut short, and say how many
  * lines are missing. */
-static bool mend(void)
+static bool prepare_output(void)
 {
     char line[LOG_LINE_SIZE];
 
@@ -72,7 +72,7 @@ static bool mend(void)
 
 static bool write_line(const char *line, size_t size)
 {
-    const bool written = mend() && write_all(line, size);
+    const bool written = prepare_output() && write_all(line, size);
 
     output.untold += !written;
     return written;
@@ -111,7 +111,7 @@ static void write_next(void)
     if (size != 0)
         lost = !write_line(line, size);
     else
-        (void)mend(); /* the next line tries again */
+        (void)prepare_output(); /* the next line tries again */
     (void)pthread_mutex_lock(&queue.lock);
     queue.dropped += lost;
     queue.busy = queue.size != 0 || queue.overflow != 0;

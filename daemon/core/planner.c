@@ -117,7 +117,7 @@ static bool may_soon_ask_for_both(const struct replica_feed *feed, int64_t now_m
            can_ask_for_both(feed, TIER_FEDERATION, !feed->own);
 }
 
-/* R12.17: Choose the source of an interrupted fetch, or wait for it. Otherwise choose anew. */
+/* R12.17: Choose the source of an interrupted fetch, or wait for it. Otherwise choose again. */
 static bool choose_source(struct replica *replica, uint32_t index, int tier, int64_t now_ms,
                           uint32_t *out_peer, int64_t *out_at_ms)
 {

@@ -16,7 +16,7 @@
 struct quiet {
     bool hears_hq;          /* HQ's summaries arrive, with its heartbeats */
     bool hq_lost;           /* they have failed to, or HQ sends none */
-    bool decided;           /* HQ has confirmed feeds or is lost; a slow line decides anew */
+    bool decided;           /* HQ has confirmed feeds or is lost; reset on a slow line */
     bool needs_beats;       /* this chapter, or one that dials it, needs signed heartbeats */
     bool dials_all;         /* a chapter that keeps restarting has begun to dial the others */
     int64_t heard_until_ms; /* when HQ's next round is overdue */

@@ -16,7 +16,7 @@ enum backoff_cause {
     BACKOFF_AWAY,      /* no TCP connection */
     BACKOFF_HANDSHAKE, /* a failed handshake or a lost connection */
     BACKOFF_REFUSED,   /* the peer rejected this node's key */
-    BACKOFF_FORBIDDEN  /* a proxy's rules forbid the connection, probably for good */
+    BACKOFF_FORBIDDEN  /* a proxy's rules forbid the connection, probably always */
 };
 enum backoff_need {
     BACKOFF_NEEDED,
