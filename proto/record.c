@@ -169,34 +169,32 @@ void member_facts_of(struct slice value, struct member_facts *out_facts)
 
 void roster_entry_write(struct mp_writer *writer, const struct roster_entry *entry)
 {
-    const bool listens = entry->address[0] != '\0';
-    const bool has_country = entry->country[0] != '\0';
     const bool closed = entry->closed_seq != 0;
-    const bool hq_apart = closed && !sodium_is_zero(entry->closed_hq_hash, HASH_SIZE);
-    const bool ended = entry->until_seq != 0;
     const bool former = !sodium_is_zero(entry->former_key, KEY_SIZE);
     const bool rotated = former && entry->former_epoch != 0;
-    const bool former_ended = rotated && entry->former_seq != 0;
 
-    mp_write_map(writer, 9u + listens + has_country + former + rotated + former_ended +
-                             hq_apart + (closed ? 2u : 0u) + (ended ? 2u : 0u));
-    if (listens)
+    const size_t map = mp_map_begin(writer);
+    if (entry->address[0] != '\0')
         mp_write_key_text(writer, "address", entry->address);
     mp_write_key_uint(writer, "bytes_max", entry->bytes_max);
     if (closed) {
         mp_write_text(writer, "closed_hash");
         mp_write_bin(writer, entry->closed_hash, HASH_SIZE);
-        if (hq_apart) {
+        if (!sodium_is_zero(entry->closed_hq_hash, HASH_SIZE)) {
             mp_write_text(writer, "closed_hq_hash");
             mp_write_bin(writer, entry->closed_hq_hash, HASH_SIZE);
         }
         mp_write_key_uint(writer, "closed_seq", entry->closed_seq);
     }
     mp_write_key_text(writer, "code", entry->code);
-    if (has_country)
+    if (entry->country[0] != '\0')
         mp_write_key_text(writer, "country", entry->country);
     mp_write_text(writer, "curve_key");
     mp_write_bin(writer, entry->curve_key, KEY_SIZE);
+    if (entry->custody)
+        mp_write_key_bool(writer, "custody", true);
+    if (entry->dissolved != 0)
+        mp_write_key_uint(writer, "dissolved", entry->dissolved);
     mp_write_key_uint(writer, "epoch", entry->epoch);
     if (rotated)
         mp_write_key_uint(writer, "former_epoch", entry->former_epoch);
@@ -204,18 +202,25 @@ void roster_entry_write(struct mp_writer *writer, const struct roster_entry *ent
         mp_write_text(writer, "former_key");
         mp_write_bin(writer, entry->former_key, KEY_SIZE);
     }
-    if (former_ended)
+    if (rotated && entry->former_seq != 0)
         mp_write_key_uint(writer, "former_seq", entry->former_seq);
     mp_write_key_uint(writer, "instance", entry->instance);
+    if (entry->into[0] != '\0')
+        mp_write_key_text(writer, "into", entry->into);
     mp_write_key_text(writer, "name", entry->name);
     mp_write_key_uint(writer, "records_max", entry->records_max);
+    if (entry->region[0] != '\0')
+        mp_write_key_text(writer, "region", entry->region);
     mp_write_text(writer, "sign_key");
     mp_write_bin(writer, entry->sign_key, KEY_SIZE);
     mp_write_key_text(writer, "state", state_names[entry->state]);
-    if (!ended)
-        return;
-    mp_write_key_uint(writer, "until_epoch", entry->until_epoch);
-    mp_write_key_uint(writer, "until_seq", entry->until_seq);
+    if (entry->is_group)
+        mp_write_key_text(writer, "type", "group");
+    if (entry->until_seq != 0) {
+        mp_write_key_uint(writer, "until_epoch", entry->until_epoch);
+        mp_write_key_uint(writer, "until_seq", entry->until_seq);
+    }
+    mp_map_end(writer, map);
 }
 
 static void read_state(struct mp_reader *reader, struct roster_entry *entry)
@@ -256,6 +261,16 @@ static unsigned read_roster_field(struct mp_reader *reader, struct slice key,
         entry->closed_seq = mp_read_uint(reader, UINT64_MAX);
     else if (slice_is_text(key, "country"))
         mp_read_text(reader, entry->country, sizeof entry->country);
+    else if (slice_is_text(key, "custody"))
+        entry->custody = mp_read_bool(reader);
+    else if (slice_is_text(key, "dissolved"))
+        entry->dissolved = mp_read_uint(reader, UINT64_MAX);
+    else if (slice_is_text(key, "into"))
+        mp_read_text(reader, entry->into, sizeof entry->into);
+    else if (slice_is_text(key, "region"))
+        mp_read_text(reader, entry->region, sizeof entry->region);
+    else if (slice_is_text(key, "type"))
+        entry->is_group = slice_is_text(mp_read_str(reader, RECORD_SIZE_MAX), "group");
     else if (slice_is_text(key, "former_epoch"))
         entry->former_epoch = mp_read_uint(reader, UINT64_MAX);
     else if (slice_is_text(key, "former_key"))

@@ -130,6 +130,7 @@ void member_facts_of(struct slice federation_value, struct member_facts *out_fac
 
 /* A roster entry is the federation value of a record of type chapter in HQ's feed. */
 enum chapter_state { CHAPTER_ENROLLED, CHAPTER_SUSPENDED, CHAPTER_REVOKED };
+#define REGION_SIZE 64 /* with the NUL */
 struct roster_entry {
     char code[CODE_SIZE];
     char name[NAME_SIZE_MAX];
@@ -158,6 +159,13 @@ struct roster_entry {
      * head is named and nothing more is accepted. */
     uint64_t until_epoch;
     uint64_t until_seq;
+    char region[REGION_SIZE]; /* "" if the chapter is in no region */
+    bool is_group;            /* an interest group, whose members also belong to a chapter */
+    /* Only for a revoked chapter (section 25). */
+    bool custody; /* HQ signs the feed */
+    uint64_t
+        dissolved; /* when HQ dissolved the chapter, in seconds since 1970; 0: it has not */
+    char into[CODE_SIZE]; /* the chapter to which its members are offered; "" if none */
 };
 void roster_entry_write(struct mp_writer *writer, const struct roster_entry *entry);
 enum status roster_entry_read(struct slice federation_value,
