@@ -46,6 +46,32 @@ void transfer_new_member(const struct transfer *transfer, uint8_t out_id[ID_SIZE
     uuid_mark_v8(out_id);
 }
 
+/* --- fields that are left out ------------------------------------------------------------- */
+
+void transfer_hash_name(const struct transfer *transfer, struct slice name,
+                        uint8_t out_hash[TRANSFER_NAME_HASH_SIZE])
+{
+    uint8_t hash[ID_SIZE];
+
+    crypto_generichash(hash, sizeof hash, name.data, name.size, transfer->id, ID_SIZE);
+    memcpy(out_hash, hash, TRANSFER_NAME_HASH_SIZE);
+}
+
+bool transfer_leaves_out(const struct transfer *transfer, struct slice name)
+{
+    uint8_t hash[TRANSFER_NAME_HASH_SIZE];
+
+    /* The same number may mean someone else in the new chapter. */
+    if (slice_is_text(name, "external_id"))
+        return true;
+    if (transfer->without.size != 0)
+        transfer_hash_name(transfer, name, hash);
+    for (size_t at = 0; at < transfer->without.size; at += sizeof hash)
+        if (memcmp(transfer->without.data + at, hash, sizeof hash) == 0)
+            return true;
+    return false;
+}
+
 /* --- records ------------------------------------------------------------------------------ */
 
 static void write_bin(struct mp_writer *writer, const char *key, const void *data, size_t size)
@@ -63,12 +89,17 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
                     const char *origin)
 {
     const bool old = strcmp(origin, transfer->from) == 0;
+    const bool has_for = old && transfer->dissolved[0] != '\0';
+    const bool has_without = has_box(transfer) && transfer->without.size != 0;
 
-    mp_write_map(writer, 5u + (has_box(transfer) ? 3 : 0) + (transfer->why != WHY_NONE));
+    mp_write_map(writer, 5u + (has_box(transfer) ? 3 : 0) + (transfer->why != WHY_NONE) +
+                             has_for + has_without);
     if (!old)
         mp_write_key_uint(writer, "answers", transfer->answers);
     if (has_box(transfer))
         mp_write_key_uint(writer, "asked", transfer->asked_ms);
+    if (has_for)
+        mp_write_key_text(writer, "for", transfer->dissolved);
     mp_write_key_text(writer, "from", transfer->from);
     if (has_box(transfer))
         write_bin(writer, "key", transfer->key, KEY_SIZE);
@@ -81,6 +112,8 @@ void transfer_write(struct mp_writer *writer, const struct transfer *transfer,
     mp_write_key_text(writer, "to", transfer->to);
     if (transfer->why != WHY_NONE)
         mp_write_key_text(writer, "why", whys[transfer->why]);
+    if (has_without)
+        write_bin(writer, "without", transfer->without.data, transfer->without.size);
 }
 
 /* Return the index of the key's value in words, or 0 if it is not one of them. */
@@ -112,17 +145,35 @@ static bool get_bin(struct slice map, const char *key, uint8_t *out, size_t size
     return reader.status == OK;
 }
 
+static bool read_for(struct slice value, struct transfer *transfer)
+{
+    return mp_map_get(value, "for").size == 0 ||
+           (strcmp(transfer->from, "hq") == 0 && get_code(value, "for", transfer->dissolved));
+}
+
+static bool read_without(struct slice value, struct transfer *transfer)
+{
+    const struct slice raw = mp_map_get(value, "without");
+    struct mp_reader reader;
+
+    if (raw.size == 0)
+        return true;
+    mp_reader_init(&reader, raw);
+    transfer->without = mp_read_bin(&reader, TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE);
+    return reader.status == OK && transfer->without.size % TRANSFER_NAME_HASH_SIZE == 0;
+}
+
 static bool read_old(struct slice value, struct transfer *transfer)
 {
     struct mp_reader reader;
 
-    if (!get_bin(value, "member", transfer->member, ID_SIZE))
+    if (!get_bin(value, "member", transfer->member, ID_SIZE) || !read_for(value, transfer))
         return false;
     if (!has_box(transfer))
         return transfer->state == TRANSFER_WITHDRAWN || transfer->state == TRANSFER_REFUSED;
     mp_reader_init(&reader, mp_map_get(value, "sealed"));
     transfer->sealed = mp_read_bin(&reader, TRANSFER_SEALED_MAX);
-    return transfer->sealed.size > crypto_box_SEALBYTES &&
+    return transfer->sealed.size > crypto_box_SEALBYTES && read_without(value, transfer) &&
            get_bin(value, "key", transfer->key, KEY_SIZE) &&
            mp_map_get_uint(value, "asked", &transfer->asked_ms);
 }

@@ -31,6 +31,8 @@ enum transfer_why { WHY_NONE, WHY_DECLINED, WHY_UNREADABLE, WHY_UNFIT, WHY_COUNT
 #define TRANSFER_PLAIN_MAX (62 * TRANSFER_PADDING)
 #define TRANSFER_SEALED_MAX (TRANSFER_PLAIN_MAX + 48)
 #define TRANSFER_FIELDS_MAX (TRANSFER_PLAIN_MAX - 128) /* this many bytes always fit */
+#define TRANSFER_WITHOUT_MAX 32 /* fields that one transfer can leave out */
+#define TRANSFER_NAME_HASH_SIZE 8
 
 struct transfer {
     uint8_t id[ID_SIZE];
@@ -42,9 +44,11 @@ struct transfer {
     uint64_t since; /* when this state began, in seconds since 1970 by the writer's clock */
     /* Only in the old chapter's record. */
     uint8_t member[ID_SIZE];
-    struct slice sealed;   /* the box; empty if there is none */
-    uint8_t key[KEY_SIZE]; /* the public key for which the box is sealed */
-    uint64_t asked_ms;     /* when it asked if the new chapter is online; 0: not yet */
+    char dissolved[CODE_SIZE]; /* the dissolved chapter for which HQ acts; empty if none */
+    struct slice without;      /* hashes of the names of the fields that the box leaves out */
+    struct slice sealed;       /* the box; empty if there is none */
+    uint8_t key[KEY_SIZE];     /* the public key for which the box is sealed */
+    uint64_t asked_ms;         /* when it asked if the new chapter is online; 0: not yet */
     /* Only in the new chapter's record. */
     /* the sequence number of the old chapter's record that this one answers */
     uint64_t answers;
@@ -58,6 +62,11 @@ void transfer_mark_id(struct transfer *transfer);
 /* Derive the member's id at the new chapter.  The id is deterministic, so a restored node that
  * admits the member again does not create a duplicate. */
 void transfer_new_member(const struct transfer *transfer, uint8_t out_id[ID_SIZE]);
+/* Hash a field's name for transfer->without. */
+void transfer_hash_name(const struct transfer *transfer, struct slice name,
+                        uint8_t out_hash[TRANSFER_NAME_HASH_SIZE]);
+/* Check whether the field stays out of the box. */
+bool transfer_leaves_out(const struct transfer *transfer, struct slice name);
 
 /* Encode the value of tier federation for the feed of origin, one of the two chapters. */
 void transfer_write(struct mp_writer *writer, const struct transfer *transfer,

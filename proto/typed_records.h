@@ -10,7 +10,8 @@
 #include "proto/record.h"
 
 #define TYPED_RECORDS_PREFIX_SIZE 4
-#define TYPED_RECORDS_MAX 2000 /* per type and feed; any more are replicated but not read */
+/* Per type and feed, except for transfers.  Any more are replicated but not read. */
+#define TYPED_RECORDS_MAX 2000
 
 /* Turn 16 bytes into an id of the given type.  90 of the original bits are kept. */
 void typed_records_mark_id(enum record_type type, uint8_t id[ID_SIZE]);

@@ -68,6 +68,9 @@ static enum exit_code list(struct session *session, json_t *args)
         json_t *transfer = json_array_get(transfers, i);
 
         waiting += json_is_true(json_object_get(transfer, "waits"));
+        if (json_is_string(json_object_get(transfer, "for")))
+            (void)json_object_set_new(
+                transfer, "from", json_sprintf("%s (dissolved)", json_text(transfer, "for")));
         (void)json_object_update_missing(transfer, json_object_get(transfer, "fields"));
     }
     code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], transfers);

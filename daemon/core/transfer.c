@@ -55,7 +55,7 @@ static enum transfer_step after_release(const struct transfer_view *view)
 
 enum transfer_step transfer_next_at_old(const struct transfer_view *view)
 {
-    if (view->damaged)
+    if (view->damaged || view->old.dissolved[0] != '\0') /* dissolution/ takes those steps */
         return STEP_WAIT;
     switch (view->old.state) {
     case TRANSFER_OFFERED:

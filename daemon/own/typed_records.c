@@ -73,7 +73,8 @@ bool typed_records_next(struct typed_records *records, struct change *out_record
     struct store_txn *txn = generation == 0 ? NULL : turn_read(node);
     uint8_t id[ID_SIZE];
 
-    while (txn != NULL && !node->turn->failed && records->count < TYPED_RECORDS_MAX &&
+    while (txn != NULL && !node->turn->failed &&
+           (records->count < TYPED_RECORDS_MAX || records->type == RECORD_TRANSFER) &&
            store_next_id(txn, generation, records->after, id) == OK &&
            memcmp(id, records->after, TYPED_RECORDS_PREFIX_SIZE) == 0) {
         memcpy(records->after, id, ID_SIZE);

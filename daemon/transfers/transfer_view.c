@@ -150,7 +150,7 @@ bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
 
     while (transfer_view_next(&records, out_view))
-        if (!transfer_view_is_incoming(node, out_view) &&
+        if (!transfer_view_is_incoming(node, out_view) && out_view->old.dissolved[0] == '\0' &&
             memcmp(out_view->old.member, member, ID_SIZE) == 0)
             return true;
     return false;

@@ -120,6 +120,11 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
     return turn_check(node, store_put_private(&node->turn->txn, transfer.id, fields));
 }
 
+enum status transfers_wipe_later(struct node *node)
+{
+    return typed_records_wipe(node);
+}
+
 /* Write the transfer record without its sealed box, or remove it for TRANSFER_NONE. */
 static enum status put_unsealed(struct node *node, const struct transfer *transfer,
                                 enum transfer_state state)
@@ -131,7 +136,7 @@ static enum status put_unsealed(struct node *node, const struct transfer *transf
     if (status != OK || transfer->sealed.size == 0)
         return status;
     status = turn_check(node, store_put_private(&node->turn->txn, transfer->id, SLICE_NONE));
-    return status == OK ? typed_records_wipe(node) : status;
+    return status == OK ? transfers_wipe_later(node) : status;
 }
 
 static bool was_released(const struct transfer_view *view)

@@ -20,6 +20,9 @@ struct transfers {
 void transfers_turn(struct node *node);
 int64_t transfers_next_ms(const struct node *node);
 
+/* Purge the sealed box that was just removed from every node's files, once its batch is over. */
+enum status transfers_wipe_later(struct node *node) MUST_CHECK;
+
 /* Check whether any member of this chapter has been transferred, or a transfer is under way. */
 bool transfers_ever(struct node *node);
 /* Get the chapter to which a former member was transferred.  Returns NOT_FOUND for any other

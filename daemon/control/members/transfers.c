@@ -66,6 +66,7 @@ static void write_transfer(struct mp_writer *writer, struct node *node,
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "fields");
     write_fields(writer, incoming ? fields : SLICE_NONE);
+    value_write_key_text(writer, "for", slice_of_text(view->old.dissolved));
     mp_write_key_text(writer, "from", transfer->from);
     mp_write_text(writer, "id");
     value_write_uuid(writer, transfer->id);
@@ -201,6 +202,11 @@ static enum status withdraw(struct request *request, const struct transfer_view 
     if (transfer_view_is_incoming(request->node, view))
         return request_error(request, REFUSED, LISTER " refuse ID",
                              "only %s can withdraw its offer", view->old.from);
+    if (view->old.dissolved[0] != '\0')
+        return request_error(
+            request, REFUSED, "chapterctl chapters dissolve CODE",
+            "this transfer is part of dissolving %s and cannot be withdrawn by itself",
+            view->old.dissolved);
     if (view->old.state == TRANSFER_WITHDRAWN)
         return request_error(request, REFUSED, LISTER,
                              "the transfer is already withdrawn. It stays in the list while "
