@@ -192,17 +192,22 @@ void tally_record_write(struct mp_writer *writer, struct tally_record *record,
     if (key != NULL)
         memcpy(record->tally.key, key->public_key, KEY_SIZE);
 
-    mp_write_map(writer, 2u + (record->chapters.size != 0) + (record->waiting != 0));
+    const size_t map = mp_map_begin(writer);
     if (record->chapters.size != 0) {
         mp_write_text(writer, "chapters");
         mp_write_raw(writer, record->chapters);
     }
     mp_write_text(writer, "detail");
     mp_write_bin(writer, bytes, detail.size);
+    if (record->groups.size != 0) {
+        mp_write_text(writer, "groups");
+        mp_write_raw(writer, record->groups);
+    }
     mp_write_text(writer, "tally");
     mp_write_bin(writer, envelope, tally_sign(&record->tally, key, envelope));
     if (record->waiting != 0)
         mp_write_key_uint(writer, "waiting", record->waiting);
+    mp_map_end(writer, map);
 }
 
 static struct slice binary_of(struct slice map, const char *key)
@@ -218,6 +223,7 @@ enum status tally_record_read(struct slice value, struct tally_record *out)
     memset(out, 0, sizeof *out);
     out->envelope = binary_of(value, "tally");
     out->chapters = mp_map_get(value, "chapters");
+    out->groups = mp_map_get(value, "groups");
     (void)mp_map_get_uint(value, "waiting", &out->waiting);
     if (tally_read(out->envelope, &out->tally) != OK)
         return INVALID;

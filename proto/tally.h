@@ -57,6 +57,7 @@ struct tally_record {
     struct slice envelope;
     /* in HQ's own tally, [code, ...] of the chapters taking part; else empty */
     struct slice chapters;
+    struct slice groups; /* likewise, the interest groups (R23.23) */
 };
 
 /* Compute tally.key, tally.active and tally.detail, then sign and encode the record.  If key is

@@ -64,6 +64,32 @@ static inline void check_tally(const struct vector *vector)
     assert_int_equal(record.figures.by_country[figures_country("FR")][0], 2);
 }
 
+#define OPENING_CHAPTERS "\222\242fr\242hq"
+#define OPENING_GROUPS "\221\245youth"
+
+static inline void make_opening(struct vector *vector)
+{
+    struct tally_record *record = &vector_day.records[0];
+    struct mp_writer writer;
+
+    sample_day_init(&vector_day);
+    memcpy(record->tally.code, "hq", sizeof "hq");
+    record->chapters = slice_of_text(OPENING_CHAPTERS);
+    record->groups = slice_of_text(OPENING_GROUPS);
+    begin_bytes(vector, &writer);
+    tally_record_write(&writer, record, &vector_day.next);
+    end_bytes(vector, &writer);
+}
+
+static inline void check_opening(const struct vector *vector)
+{
+    struct tally_record record;
+
+    assert_int_equal(tally_record_read(vector_bytes(vector), &record), OK);
+    assert_true(slice_is_text(record.chapters, OPENING_CHAPTERS));
+    assert_true(slice_is_text(record.groups, OPENING_GROUPS));
+}
+
 static inline void make_day(struct vector *vector)
 {
     struct mp_writer writer;

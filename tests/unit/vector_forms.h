@@ -110,6 +110,18 @@ static inline void make_revoked_entry(struct vector *vector)
     end_bytes(vector, &writer);
 }
 
+static inline void make_group_entry(struct vector *vector)
+{
+    struct roster_entry entry = sample_get()->entries[1];
+    struct mp_writer writer;
+
+    memcpy(entry.region, "Europe", sizeof "Europe");
+    entry.is_group = true;
+    begin_bytes(vector, &writer);
+    roster_entry_write(&writer, &entry);
+    end_bytes(vector, &writer);
+}
+
 static inline void make_change(struct vector *vector, int i)
 {
     struct mp_writer writer;

@@ -35,6 +35,10 @@ FORM("roster-entry-revoked", "roster",
      "# takes a head beyond that.",
      make_revoked_entry, check_revoked_entry, LABELS("roster entry"))
 
+FORM("roster-entry-group", "roster",
+     "# The entry of roster-entry.hex as an interest group in the region Europe.",
+     make_group_entry, check_group_entry, LABELS("roster entry"))
+
 FORM(
     "member", "mp",
     "# A member's record as a change of both tiers: [type, id, seq, value of tier federation,\n"
@@ -266,6 +270,11 @@ FORM("tally", "day",
      "# fr's tally of 2027-07-01: three active individuals, two of them of FR, and a lapsed\n"
      "# affiliate.  certificate.hex shows the envelope's parts.",
      make_tally, check_tally, LABELS("tally record"))
+
+FORM("tally-opening", "day",
+     "# HQ's tally, which opens the count date for the participants fr and hq.  The interest\n"
+     "# group youth is reported separately.",
+     make_opening, check_opening, LABELS("tally record"))
 
 FORM("day", "day",
      "# That day in HQ's feed, closed.  certificate.hex shows the result's parts.", make_day,

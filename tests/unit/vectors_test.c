@@ -99,6 +99,16 @@ static void check_revoked_entry(const struct vector *vector)
     assert_int_equal(again_roster(vector_bytes(vector)), AGAIN_SAME);
 }
 
+static void check_group_entry(const struct vector *vector)
+{
+    struct roster_entry entry;
+
+    assert_int_equal(roster_entry_read(vector_bytes(vector), &entry), OK);
+    assert_string_equal(entry.region, "Europe");
+    assert_true(entry.is_group);
+    assert_int_equal(again_roster(vector_bytes(vector)), AGAIN_SAME);
+}
+
 static void read_change(const struct vector *vector, struct change *out_change)
 {
     struct mp_reader reader;
