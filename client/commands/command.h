@@ -560,7 +560,7 @@
       "Example:\n"                                                                             \
       "  chapterctl chapters show fr\n")                                                       \
     X(CHAPTERS, command_invite, "invite", "",                                                  \
-      "CHAPTER [--name N] [--country CC] [--ttl 72h]"                                          \
+      "CHAPTER [--name N] [--country CC] [--region NAME] [--type group] [--ttl 72h]"           \
       " [--records-max N] [--bytes-max SIZE] [--approve]",                                     \
       "invite a new chapter to join the federation (HQ)", 0,                                   \
       "Prints a token, which the new chapter uses once with chapterd join. CHAPTER is\n"       \
@@ -568,6 +568,8 @@
       "\n"                                                                                     \
       "  --name N          set the chapter's full name\n"                                      \
       "  --country CC      set the chapter's country, such as FR\n"                            \
+      "  --region NAME     put the chapter in a region, such as Europe\n"                      \
+      "  --type group      invite an interest group (see chapters edit)\n"                     \
       "  --ttl TIME        set how long the token is valid (default: 72h)\n"                   \
       "  --records-max N   limit the number of records that the chapter may have\n"            \
       "                    (default: 200000)\n"                                                \
@@ -591,17 +593,22 @@
       "The invitation's token stops working. To find the ID, run chapterctl invite\n"          \
       "list.\n")                                                                               \
     X(CHAPTERS, command_chapters_edit, "chapters", "edit",                                     \
-      "CHAPTER [--name N] [--country CC] [--records-max N] [--bytes-max N]",                   \
-      "change a chapter's name, country or size limits (HQ)", 0,                               \
+      "CHAPTER [--name N] [--country CC] [--region NAME] [--type group|chapter]"               \
+      " [--records-max N] [--bytes-max N]",                                                    \
+      "change a chapter's name, region, type or limits (HQ)", 0,                               \
       "  --name N         set the chapter's full name\n"                                       \
       "  --country CC     set the chapter's country, such as FR\n"                             \
+      "  --region NAME    put the chapter in a region, or in none with --region ''\n"          \
+      "  --type group     mark an interest group, whose members also belong to a\n"            \
+      "                   chapter. From the next count date, it is reported separately\n"      \
+      "                   and left out of dues and elections. To undo: --type chapter\n"       \
       "  --records-max N  limit the number of records that the chapter may have (0:\n"         \
       "                   no limit)\n"                                                         \
       "  --bytes-max N    limit the space that the chapter's data may take on each\n"          \
       "                   node (0: no limit)\n"                                                \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
-      "  chapterctl chapters edit fr --records-max 500000\n")                                  \
+      "  chapterctl chapters edit fr --region Europe\n")                                       \
     X(CHAPTERS, command_chapters_suspend, "chapters", "suspend", "CHAPTER",                    \
       "temporarily stop accepting a chapter's changes (HQ)", 0,                                \
       "Disconnects the chapter from all other nodes. Its members stay on record and\n"         \

@@ -7,6 +7,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
+#include "client/commands/regions.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -20,8 +21,30 @@ static const struct table_column chapter_columns[] = {
     { "ADDRESS", "address", NULL, 0, 6 },
     { "EPOCH", "epoch", NULL, COLUMN_RIGHT, 7 },
     { "SIGN KEY", "sign_key", NULL, COLUMN_VERBOSE, 9 },
-    { "CURVE KEY", "curve_key", NULL, COLUMN_VERBOSE, 8 }
+    { "CURVE KEY", "curve_key", NULL, COLUMN_VERBOSE, 8 },
+    { "REGION", "region", NULL, COLUMN_IF_USED, 2 },
+    { "TYPE", "type", NULL, COLUMN_IF_USED, 1 },
+    { "DISSOLVED", "dissolved", NULL, COLUMN_IF_USED, 4 },
+    { "INTO", "into", NULL, COLUMN_IF_USED, 3 }
 };
+
+/* Print the reply's notes as warnings, and remove them from it. */
+static void take_notes(const struct options *options, json_t *result)
+{
+    const json_t *notes = json_object_get(result, "notes");
+
+    for (size_t i = 0; i < json_array_size(notes); i++)
+        if (json_is_string(json_array_get(notes, i)))
+            report_warning(options, "%s", json_string_value(json_array_get(notes, i)));
+    (void)json_object_del(result, "notes");
+}
+
+/* Scripts know only the state "revoked", so only people see "dissolved". */
+static void name_dissolved(const struct options *options, json_t *chapter)
+{
+    if (options->form == OUTPUT_TEXT && json_text(chapter, "dissolved")[0] != '\0')
+        (void)json_object_set_new(chapter, "state", json_string("dissolved"));
+}
 
 /* Request an invitation token.  Only the token goes to stdout, so that it can be piped.  The
  * instructions go to stderr. */
@@ -36,6 +59,7 @@ static enum exit_code ask_token(struct session *session, const char *command,
     (void)json_object_set_new(arguments->args, "chapter", json_string(arguments->words[0]));
     if ((code = session_request(session, command, arguments->args, &result)) != EXIT_OK)
         return code;
+    take_notes(options, result);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else if (options->form == OUTPUT_CSV)
@@ -55,6 +79,8 @@ enum exit_code command_invite(struct session *session, int argc, char **argv)
 {
     static const struct argument_rule rules[] = { { "--name", "name", ARGUMENT_TEXT },
                                                   { "--country", "country", ARGUMENT_TEXT },
+                                                  { "--region", "region", ARGUMENT_TEXT },
+                                                  { "--type", "type", ARGUMENT_TEXT },
                                                   { "--ttl", "ttl_s", ARGUMENT_SECONDS },
                                                   { "--records-max", "records_max",
                                                     ARGUMENT_COUNT },
@@ -173,7 +199,7 @@ enum exit_code command_chapters_list(struct session *session, int argc, char **a
 {
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    const json_t *chapters;
+    json_t *chapters;
     json_t *result = NULL;
     enum exit_code code;
 
@@ -182,19 +208,24 @@ enum exit_code command_chapters_list(struct session *session, int argc, char **a
     if ((code = session_request(session, "chapters.list", arguments.args, &result)) != EXIT_OK)
         return code;
     chapters = json_object_get(result, "chapters");
-    if (options->form == OUTPUT_JSON)
+    for (size_t i = 0; i < json_array_size(chapters); i++)
+        name_dissolved(options, json_array_get(chapters, i));
+    if (options->form == OUTPUT_JSON) {
         print_json(stdout, chapters);
-    else
+    } else {
+        regions_hide_unused_type(chapters);
         code =
             table_print_objects(options, chapter_columns,
                                 sizeof chapter_columns / sizeof chapter_columns[0], chapters);
+    }
     json_decref(result);
     return code;
 }
 
-static const char *const chapter_order[] = { "chapter",   "name",      "country",
-                                             "state",     "address",   "records_max",
-                                             "bytes_max", "until_seq", NULL };
+static const char *const chapter_order[] = { "chapter", "name",        "country",   "state",
+                                             "address", "records_max", "bytes_max", "until_seq",
+                                             "region",  "type",        "dissolved", "into",
+                                             NULL };
 
 /* Ask the user before an irreversible action. */
 typedef bool confirmation(struct session *session, const char *code);
@@ -207,7 +238,7 @@ static enum exit_code ask_of_chapter(struct session *session, int argc, char **a
 {
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    const json_t *chapter;
+    json_t *chapter;
     json_t *result = NULL;
     enum exit_code code;
 
@@ -220,6 +251,8 @@ static enum exit_code ask_of_chapter(struct session *session, int argc, char **a
     if ((code = session_request(session, command, arguments.args, &result)) != EXIT_OK)
         return code;
     chapter = json_object_get(result, "chapter");
+    take_notes(options, result);
+    name_dissolved(options, chapter);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, chapter);
     else if (done == NULL || options->form == OUTPUT_CSV)
@@ -256,6 +289,8 @@ enum exit_code command_chapters_edit(struct session *session, int argc, char **a
     static const struct argument_rule rules[] = {
         { "--name", "name", ARGUMENT_TEXT },
         { "--country", "country", ARGUMENT_TEXT },
+        { "--region", "region", ARGUMENT_TEXT },
+        { "--type", "type", ARGUMENT_TEXT },
         { "--records-max", "records_max", ARGUMENT_COUNT },
         { "--bytes-max", "bytes_max", ARGUMENT_SIZE }
     };

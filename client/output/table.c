@@ -25,6 +25,7 @@ struct table {
     const struct options *options;
     const struct table_column *columns;
     size_t column_count;
+    bool unused[COLUMNS_MAX];
     struct libscols_table *scols;
     struct libscols_line *line;
     bool failed;
@@ -33,6 +34,8 @@ struct table {
 
 static bool is_shown(const struct table *table, const struct table_column *column)
 {
+    if ((column->flags & COLUMN_IF_USED) != 0 && table->unused[column - table->columns])
+        return false;
     return (column->flags & COLUMN_VERBOSE) == 0 || table->options->verbose ||
            table->options->form == OUTPUT_CSV;
 }
@@ -57,8 +60,19 @@ static void add_columns(struct table *table)
     }
 }
 
-struct table *table_new(const struct options *options, const struct table_column *columns,
-                        size_t count)
+static bool is_used(const json_t *array, const char *key)
+{
+    for (size_t i = 0; i < json_array_size(array); i++) {
+        const json_t *value = json_object_get(json_array_get(array, i), key);
+
+        if (value != NULL && !json_is_null(value))
+            return true;
+    }
+    return false;
+}
+
+struct table *table_new_for(const struct options *options, const struct table_column *columns,
+                            size_t count, const json_t *array)
 {
     struct table *table = calloc(1, sizeof *table);
 
@@ -67,6 +81,9 @@ struct table *table_new(const struct options *options, const struct table_column
     table->options = options;
     table->columns = columns;
     table->column_count = count;
+    for (size_t i = 0; i < count && i < COLUMNS_MAX; i++)
+        table->unused[i] =
+            (columns[i].flags & COLUMN_IF_USED) != 0 && !is_used(array, columns[i].key);
     if ((table->scols = scols_new_table()) == NULL) {
         free(table);
         return NULL;
@@ -76,6 +93,12 @@ struct table *table_new(const struct options *options, const struct table_column
     (void)scols_table_set_termforce(table->scols, SCOLS_TERMFORCE_NEVER);
     add_columns(table);
     return table;
+}
+
+struct table *table_new(const struct options *options, const struct table_column *columns,
+                        size_t count)
+{
+    return table_new_for(options, columns, count, NULL);
 }
 
 void table_free(struct table **table)
@@ -456,7 +479,7 @@ enum exit_code table_print_objects(const struct options *options,
                                    const struct table_column *columns, size_t count,
                                    const json_t *array)
 {
-    struct table *table = table_new(options, columns, count);
+    struct table *table = table_new_for(options, columns, count, array);
     enum exit_code code;
 
     for (size_t i = 0; i < json_array_size(array); i++)

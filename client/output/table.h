@@ -24,6 +24,7 @@ struct table_column {
 #define COLUMN_RIGHT 1u   /* numbers; in CSV, a negative one is not marked as text */
 #define COLUMN_VERBOSE 2u /* only with -v */
 #define COLUMN_SHRINKS 4u /* may be cut short on a narrow terminal: names */
+#define COLUMN_IF_USED 8u /* table_new_for() omits it if no row has a value */
 
 struct table;
 
@@ -31,6 +32,10 @@ struct table;
  * accept a NULL table, and table_print() reports the error. */
 struct table *table_new(const struct options *options, const struct table_column *columns,
                         size_t count);
+/* Create a table for an array of objects, which decides about COLUMN_IF_USED.  No row is added
+ * yet. */
+struct table *table_new_for(const struct options *options, const struct table_column *columns,
+                            size_t count, const json_t *array);
 void table_free(struct table **table);
 /* Start a new row, which table_cell() then fills.  Cells of columns that are not shown are
  * ignored. */

@@ -104,7 +104,7 @@
     X("web.serve", control_web_serve, TAKES(address) | TAKES(confirm), TAKES(address), ACTS)   \
     X("invite", control_invite,                                                                \
       TAKES(chapter) | TAKES(name) | TAKES(country) | TAKES(ttl_s) | TAKES(records_max) |      \
-          TAKES(bytes_max) | TAKES(approve),                                                   \
+          TAKES(bytes_max) | TAKES(approve) | TAKES(region) | TAKES(type),                     \
       TAKES(chapter), ACTS)                                                                    \
     X("invite.approve", control_invite_approve, TAKES(invitation), TAKES(invitation), WRITES)  \
     X("invite.list", control_invite_list, 0, 0, READS)                                         \
@@ -112,7 +112,8 @@
     X("chapters.list", control_chapters_list, 0, 0, SHOWS)                                     \
     X("chapters.show", control_chapters_show, TAKES(chapter), TAKES(chapter), SHOWS)           \
     X("chapters.edit", control_chapters_edit,                                                  \
-      TAKES(chapter) | TAKES(name) | TAKES(country) | TAKES(records_max) | TAKES(bytes_max),   \
+      TAKES(chapter) | TAKES(name) | TAKES(country) | TAKES(records_max) | TAKES(bytes_max) |  \
+          TAKES(region) | TAKES(type),                                                         \
       TAKES(chapter), WRITES)                                                                  \
     X("chapters.rekey", control_chapters_rekey,                                                \
       TAKES(chapter) | TAKES(ttl_s) | TAKES(approve), TAKES(chapter), ACTS)                    \

@@ -84,6 +84,7 @@ enum argument_form {
     X(rates, FORM_MAP)                                                                         \
     X(records_max, FORM_UINT)                                                                  \
     X(recovery, FORM_TEXT)                                                                     \
+    X(region, FORM_TEXT)                                                                       \
     X(search, FORM_TEXT)                                                                       \
     X(secret, FORM_TEXT)                                                                       \
     X(since, FORM_TIME)                                                                        \
@@ -92,6 +93,7 @@ enum argument_form {
     X(timeout_ms, FORM_UINT)                                                                   \
     X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \
+    X(type, FORM_TEXT)                                                                         \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)                                                                          \
     X(without, FORM_LIST)                                                                      \

@@ -139,6 +139,31 @@ static void read_chapters(struct slice chapters, struct day *out)
         out->result.count = 0;
 }
 
+size_t ledger_index_of(const struct day *day, const char *code)
+{
+    size_t index = 0;
+
+    while (index < day->result.count && strcmp(day->tallies[index].code, code) != 0)
+        index++;
+    return index;
+}
+
+/* A restored HQ may have opened the date twice, and closed it with other participants. */
+static void read_groups(struct slice groups, struct ledger_day *out)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, groups);
+    for (size_t left = mp_read_array(&reader, ORIGINS_MAX); left > 0; left--) {
+        char *code = out->groups[out->group_count];
+
+        envelope_read_code(&reader, code);
+        out->group_count += ledger_index_of(&out->day, code) == out->day.result.count;
+    }
+    if (mp_reader_finish(&reader) != OK)
+        out->group_count = 0;
+}
+
 enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *out)
 {
     char name[META_NAME_SIZE];
@@ -162,7 +187,24 @@ enum status ledger_get_day(struct node *node, int32_t date, struct ledger_day *o
     out->opened_s = opening.record.tally.at;
     if (!out->day.closed)
         read_chapters(opening.record.chapters, &out->day);
+    read_groups(opening.record.groups, out);
     return OK;
+}
+
+bool ledger_has_group(const struct ledger_day *held, const char *code)
+{
+    for (size_t i = 0; i < held->group_count; i++)
+        if (strcmp(held->groups[i], code) == 0)
+            return true;
+    return false;
+}
+
+enum status ledger_get_group(struct node *node, int32_t date, const char *code,
+                             struct ledger_entry *out)
+{
+    const enum status status = ledger_get(node, date, code, LEDGER_FIRST, out);
+
+    return status == OK && out->comparison.verdict >= VERDICT_DIFFERENT ? NOT_FOUND : status;
 }
 
 static bool counts(const struct day *day, size_t index, enum ledger_slot slot,

@@ -42,6 +42,9 @@ struct ledger_day {
     bool opened;
     uint64_t opened_s;
     bool closed_twice; /* HQ's feed has a result that differs from the first */
+    /* The interest groups of that date, which are not among its chapters (R23.23). */
+    size_t group_count;
+    char groups[ORIGINS_MAX][CODE_SIZE];
 };
 
 /* Read any date.  If HQ has published nothing about it, it has no purpose and no chapters. */
@@ -54,6 +57,15 @@ enum status ledger_keep_result(struct node *node, int32_t date) MUST_CHECK;
 enum status ledger_get_counting(struct node *node, const struct day *day, size_t index,
                                 struct ledger_entry *out,
                                 enum ledger_slot *out_slot) MUST_CHECK;
+
+/* Return a chapter's index in `day->tallies`, or `day->result.count` if it takes no part. */
+size_t ledger_index_of(const struct day *day, const char *code);
+/* Check whether `code` was an interest group when HQ opened the date. */
+bool ledger_has_group(const struct ledger_day *held, const char *code);
+/* Get the tally that gives an interest group's figures (R23.24).  Returns NOT_FOUND if this
+ * node has no valid one. */
+enum status ledger_get_group(struct node *node, int32_t date, const char *code,
+                             struct ledger_entry *out) MUST_CHECK;
 
 static inline bool ledger_is_hqs(enum ledger_slot slot)
 {

@@ -4,6 +4,7 @@
  * The end of a chapter's feed is given as an epoch and a sequence number, never as a time. */
 #include "daemon/hq/chapters.h"
 #include "daemon/hq/epochs.h"
+#include "daemon/hq/region.h"
 #include "daemon/own/write.h"
 #include "daemon/records/census.h"
 #include "daemon/records/persons.h"
@@ -173,6 +174,16 @@ enum status chapters_edit(struct node *node, const char *code, const struct chap
                 out_error);
         memset(entry.country, 0, sizeof entry.country);
         memcpy(entry.country, edit->country, strlen(edit->country));
+    }
+    if (edit->has_region) {
+        if (region_problem(edit->region) != NULL)
+            return objection(INVALID, region_problem(edit->region), out_error);
+        region_spell(node, code, edit->region, entry.region);
+    }
+    if (edit->has_type) {
+        if (edit->is_group && strcmp(code, "hq") == 0)
+            return objection(INVALID, "HQ cannot be an interest group", out_error);
+        entry.is_group = edit->is_group;
     }
     if (edit->has_records_max)
         entry.records_max = edit->records_max;

@@ -15,6 +15,10 @@ struct node;
 struct chapters_edit {
     const char *name;    /* NULL: unchanged */
     const char *country; /* NULL: unchanged; "": no country */
+    bool has_region;
+    struct slice region; /* empty: no region */
+    bool has_type;
+    bool is_group;
     bool has_records_max;
     bool has_bytes_max;
     uint64_t records_max; /* 0: unlimited */

@@ -5,6 +5,7 @@
 #include "daemon/hq/enrol.h"
 #include "daemon/hq/epochs.h"
 #include "daemon/hq/invitation.h"
+#include "daemon/hq/region.h"
 #include "daemon/hq/token_use.h"
 #include "daemon/io/clock.h"
 #include "daemon/own/batch.h"
@@ -234,7 +235,11 @@ enum status enrol_invite(struct node *node, const char *code, const char *name,
     if ((status =
              check_invitation(node, code, name, country, ttl_s, terms->rekey, out_error)) != OK)
         return status;
+    if (region_problem(terms->region) != NULL)
+        return objection(INVALID, region_problem(terms->region), out_error);
     memset(&invitation, 0, sizeof invitation);
+    region_spell(node, code, terms->region, invitation.region);
+    invitation.is_group = terms->is_group;
     memcpy(invitation.code, code, strlen(code));
     memcpy(invitation.name, name, strlen(name));
     memcpy(invitation.country, country, strlen(country));
@@ -387,6 +392,9 @@ static enum status put_entry(struct node *node, const struct wire_enrol *enrol,
     memcpy(entry.sign_key, enrol->sign_key, KEY_SIZE);
     memcpy(entry.curve_key, enrol->curve_key, KEY_SIZE);
     memcpy(entry.address, enrol->address, strlen(enrol->address));
+    /* Another chapter may have brought the region into the roster since the invitation. */
+    region_spell(node, entry.code, slice_of_text(invitation->region), entry.region);
+    entry.is_group = invitation->is_group;
     entry.state = CHAPTER_ENROLLED;
     entry.epoch = 1;
     entry.instance = 1;

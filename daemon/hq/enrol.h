@@ -31,6 +31,8 @@ struct invite_terms {
     uint64_t ttl_s;
     uint64_t records_max;
     uint64_t bytes_max;
+    struct slice region; /* empty: no region */
+    bool is_group;
     bool approve;
     bool rekey; /* replace the keys of an enrolled chapter */
 };

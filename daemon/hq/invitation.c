@@ -7,27 +7,40 @@
 
 #include <string.h>
 
-#define INVITATION_VERSION 5
+#define INVITATION_VERSION 6
 #define INVITATION_SIZE_MAX 1024
 /* kept after expiry, to answer late requests with a reason */
 #define KEPT_S (30ull * 24 * 3600)
 #define AHEAD_S 3600 /* an invitation created later than this from now had a wrong clock */
 
-/* The stored format is [5, code, name, country, expires, used, sign key, curve key,
- * records_max, bytes_max, approve, waiting, address, rekey, created, guessed].  The keys and
- * the address are those of the chapter that used the invitation or awaits approval.  Version 4
- * lacks the last two values.  It is written whenever they are not needed, because earlier
- * builds cannot read version 5. */
+/* The number of values in each version of the stored format. */
+static const size_t counts[INVITATION_VERSION + 1] = { 0, 8, 10, 13, 14, 16, 18 };
+
+/* Choose the oldest version that holds what is needed, because earlier builds cannot read the
+ * later ones. */
+static unsigned version_of(const struct invitation *invitation)
+{
+    if (invitation->used)
+        return 4;
+    if (invitation->region[0] != '\0' || invitation->is_group)
+        return 6;
+    return invitation->created != 0 ? 5 : 4;
+}
+
+/* The stored format is [6, code, name, country, expires, used, sign key, curve key,
+ * records_max, bytes_max, approve, waiting, address, rekey, created, guessed, region,
+ * is_group].  The keys and the address are those of the chapter that used the invitation or
+ * awaits approval.  Version 5 lacks the last two values, and version 4 the last four. */
 enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
                            const struct invitation *invitation)
 {
-    const bool in_doubt = invitation->created != 0 && !invitation->used;
+    const unsigned version = version_of(invitation);
     uint8_t bytes[INVITATION_SIZE_MAX];
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, in_doubt ? 16 : 14);
-    mp_write_uint(&writer, in_doubt ? INVITATION_VERSION : 4);
+    mp_write_array(&writer, counts[version]);
+    mp_write_uint(&writer, version);
     mp_write_text(&writer, invitation->code);
     mp_write_text(&writer, invitation->name);
     mp_write_text(&writer, invitation->country);
@@ -41,9 +54,13 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
     mp_write_bool(&writer, invitation->waiting);
     mp_write_text(&writer, invitation->address);
     mp_write_bool(&writer, invitation->rekey);
-    if (in_doubt) {
+    if (version >= 5) {
         mp_write_uint(&writer, invitation->created);
         mp_write_bool(&writer, invitation->guessed);
+    }
+    if (version >= 6) {
+        mp_write_text(&writer, invitation->region);
+        mp_write_bool(&writer, invitation->is_group);
     }
     if (writer.status != OK)
         return writer.status;
@@ -52,7 +69,6 @@ enum status invitation_put(struct store_txn *txn, const uint8_t hash[HASH_SIZE],
 
 enum status invitation_read(struct slice value, struct invitation *out_invitation)
 {
-    static const size_t counts[] = { 0, 8, 10, 13, 14, 16 };
     struct invitation invitation;
     struct mp_reader reader;
     uint64_t version;
@@ -60,7 +76,7 @@ enum status invitation_read(struct slice value, struct invitation *out_invitatio
 
     memset(&invitation, 0, sizeof invitation);
     mp_reader_init(&reader, value);
-    count = mp_read_array(&reader, 16);
+    count = mp_read_array(&reader, counts[INVITATION_VERSION]);
     version = mp_read_uint(&reader, INVITATION_VERSION);
     if (version == 0 || count != counts[version])
         mp_fail(&reader, INVALID);
@@ -85,6 +101,10 @@ enum status invitation_read(struct slice value, struct invitation *out_invitatio
     if (version >= 5) {
         invitation.created = mp_read_uint(&reader, invitation.expires);
         invitation.guessed = mp_read_bool(&reader);
+    }
+    if (version >= 6) {
+        mp_read_text(&reader, invitation.region, sizeof invitation.region);
+        invitation.is_group = mp_read_bool(&reader);
     }
     if (mp_reader_finish(&reader) != OK)
         return STORE_DAMAGED;

@@ -8,7 +8,7 @@
 #define CHAPTERD_HQ_INVITATION_H
 
 #include "chapterd/limits.h"
-#include "proto/mp.h"
+#include "proto/record.h"
 
 struct node;
 struct store_txn;
@@ -25,6 +25,8 @@ struct invitation {
     char code[CODE_SIZE];
     char name[NAME_SIZE_MAX];
     char country[3];
+    char region[REGION_SIZE];
+    bool is_group;
     uint64_t created; /* set only until the clock that dated it is trusted */
     bool guessed;     /* the clock was unusable, so `created` may be far too early */
     uint64_t expires;

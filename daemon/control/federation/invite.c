@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* invite.c - Handle "invite" and "chapters.rekey", and list, approve and revoke invitations. */
 #include "daemon/control/commands.h"
+#include "daemon/control/federation/roster.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
@@ -37,13 +38,14 @@ static bool text_argument(const struct argument *argument, const char *otherwise
                            size);
 }
 
-static void write_token(struct mp_writer *writer, const char *code, uint64_t expires,
+static void write_token(struct request *request, struct mp_writer *writer, uint64_t expires,
                         const char *token)
 {
     const size_t map = mp_map_begin(writer);
-    mp_write_key_text(writer, "chapter", code);
+    mp_write_key_text(writer, "chapter", ARGUMENT(request, chapter)->code);
     mp_write_text(writer, "expires");
     value_write_time(writer, expires);
+    roster_write_notes(request, writer);
     mp_write_key_text(writer, "token", token);
     mp_map_end(writer, map);
 }
@@ -53,10 +55,11 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
     const struct argument *ttl = ARGUMENT(request, ttl_s);
     const struct argument *records_max = ARGUMENT(request, records_max);
     const struct argument *bytes_max = ARGUMENT(request, bytes_max);
-    const struct invite_terms terms = { .ttl_s = ttl->number,
-                                        .records_max = records_max->number,
-                                        .bytes_max = bytes_max->number,
-                                        .approve = ARGUMENT(request, approve)->flag };
+    struct invite_terms terms = { .ttl_s = ttl->number,
+                                  .region = ARGUMENT(request, region)->text,
+                                  .records_max = records_max->number,
+                                  .bytes_max = bytes_max->number,
+                                  .approve = ARGUMENT(request, approve)->flag };
     const char *code = ARGUMENT(request, chapter)->code;
     struct node *node = request->node;
     const char *error = NULL;
@@ -83,12 +86,14 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
             request, USAGE,
             "omit --records-max and --bytes-max to use the defaults of 200000 records and 256M",
             "a chapter's limits must be at least one record and one byte");
+    if ((status = roster_read_type(request, &terms.is_group)) != OK)
+        return status;
     status = enrol_invite(node, code, name, country, &terms, token, &expires, &error);
     if (status != OK)
         return request_error(request, status, "chapterctl chapters list", "%s",
                              error != NULL ? error : status_text(status));
     log_invitation(request, "invited", code);
-    write_token(writer, code, expires, token);
+    write_token(request, writer, expires, token);
     return OK;
 }
 
@@ -119,7 +124,7 @@ enum status control_chapters_rekey(struct request *request, struct mp_writer *wr
         return request_error(request, status, "chapterctl chapters list", "%s",
                              error != NULL ? error : status_text(status));
     log_invitation(request, "rekey_invited", code);
-    write_token(writer, code, expires, token);
+    write_token(request, writer, expires, token);
     return OK;
 }
 

@@ -3,13 +3,85 @@
  * chapter. */
 #include "daemon/trust/roster.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/federation/roster.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/node/about.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
+#include "daemon/days/ledger.h"
 #include "daemon/hq/chapters.h"
+#include "daemon/hq/region.h"
+#include "daemon/records/calendar.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+
+#include <stdio.h>
+
+enum status roster_read_type(struct request *request, bool *out_is_group)
+{
+    const struct argument *type = ARGUMENT(request, type);
+    char quote[CONTROL_QUOTE_SIZE];
+
+    *out_is_group = slice_is_text(type->text, "group");
+    if (!type->given || *out_is_group || slice_is_text(type->text, "chapter"))
+        return OK;
+    return request_error(request, USAGE, "use --type chapter or --type group",
+                         "\"%s\" is not a type of chapter", request_quote(type->text, quote));
+}
+
+static void note_spelling(const struct request *request, struct listing *notes)
+{
+    const struct slice given = ARGUMENT(request, region)->text;
+    char region[REGION_SIZE];
+    char note[CONTROL_TEXT_SIZE];
+
+    region_spell(request->node, ARGUMENT(request, chapter)->code, given, region);
+    if (slice_is_text(given, region))
+        return;
+    (void)snprintf(note, sizeof note,
+                   "the region \"%s\" already exists, so that spelling is used", region);
+    mp_write_text(listing_add(notes), note);
+}
+
+/* R23.23: name the newest open count date that has the chapter under its other type. */
+static void note_open_date(struct node *node, const struct roster_entry *entry,
+                           struct listing *notes)
+{
+    const struct calendar *calendar = calendar_of(node);
+    char note[CONTROL_TEXT_SIZE];
+    char text[DATE_TEXT_SIZE];
+    struct ledger_day held;
+
+    for (size_t i = calendar->count; i > 0; i--) {
+        if (ledger_get_day(node, calendar->list[i - 1].date, &held) != OK || held.day.closed ||
+            (entry->is_group ? ledger_index_of(&held.day, entry->code) == held.day.result.count
+                             : !ledger_has_group(&held, entry->code)))
+            continue;
+        (void)snprintf(note, sizeof note,
+                       "%s is already open and still counts %s as %s, also for dues and "
+                       "elections. The new type applies from the next count date.",
+                       date_format(calendar->list[i - 1].date, text), entry->code,
+                       entry->is_group ? "a chapter" : "an interest group");
+        mp_write_text(listing_add(notes), note);
+        return;
+    }
+}
+
+void roster_write_notes(struct request *request, struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing notes = { 0 };
+    const struct roster_node *place =
+        roster_find(request->node, ARGUMENT(request, chapter)->code);
+
+    listing_init(&notes);
+    if (ARGUMENT(request, region)->given)
+        note_spelling(request, &notes);
+    if (ARGUMENT(request, type)->given && place != NULL)
+        note_open_date(request->node, &place->entry, &notes);
+    if (notes.count != 0)
+        listing_write(writer, "notes", &notes);
+}
 
 static enum status refuse(struct request *request, enum status status, const char *error)
 {
@@ -27,6 +99,7 @@ static void answer(struct request *request, struct mp_writer *writer, const char
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "chapter");
     about_write_chapter(writer, &roster_find(request->node, code)->entry);
+    roster_write_notes(request, writer);
     mp_map_end(writer, map);
 }
 
@@ -69,6 +142,9 @@ enum status control_chapters_edit(struct request *request, struct mp_writer *wri
     const struct argument *country = ARGUMENT(request, country);
     const char *code = ARGUMENT(request, chapter)->code;
     struct chapters_edit edit = {
+        .has_region = ARGUMENT(request, region)->given,
+        .region = ARGUMENT(request, region)->text,
+        .has_type = ARGUMENT(request, type)->given,
         .has_records_max = ARGUMENT(request, records_max)->given,
         .records_max = ARGUMENT(request, records_max)->number,
         .has_bytes_max = ARGUMENT(request, bytes_max)->given,
@@ -79,13 +155,16 @@ enum status control_chapters_edit(struct request *request, struct mp_writer *wri
     char new_country[3];
     enum status status;
 
-    if (!name->given && !country->given && !edit.has_records_max && !edit.has_bytes_max)
+    if (!name->given && !country->given && !edit.has_region && !edit.has_type &&
+        !edit.has_records_max && !edit.has_bytes_max)
         return request_error(request, USAGE, "chapterctl help chapters",
                              "no change was specified");
     if ((name->given && !slice_copy_text(name->text, new_name, sizeof new_name)) ||
         (country->given && !slice_copy_text(country->text, new_country, sizeof new_country)))
         return request_error(request, USAGE, "use a shorter name and a two-letter country code",
                              "the chapter's name or country is too long");
+    if ((status = roster_read_type(request, &edit.is_group)) != OK)
+        return status;
     edit.name = name->given ? new_name : NULL;
     edit.country = country->given ? new_country : NULL;
     if (request->node->self->is_hq && (status = server_may_write(request)) != OK)

@@ -51,6 +51,7 @@ void about_write_chapter(struct mp_writer *writer, const struct roster_entry *en
     mp_write_key_text(writer, "chapter", entry->code);
     mp_write_key_text(writer, "country", entry->country);
     write_key_hex(writer, "curve_key", entry->curve_key, KEY_SIZE);
+    value_write_key_time(writer, "dissolved", entry->dissolved);
     mp_write_key_uint(writer, "epoch", entry->epoch);
     mp_write_text(writer, "former_key");
     if (!sodium_is_zero(entry->former_key, KEY_SIZE))
@@ -58,10 +59,13 @@ void about_write_chapter(struct mp_writer *writer, const struct roster_entry *en
     else
         mp_write_nil(writer);
     write_uint_or_nil(writer, "former_seq", entry->former_seq);
+    value_write_key_text(writer, "into", slice_of_text(entry->into));
     mp_write_key_text(writer, "name", entry->name);
     mp_write_key_uint(writer, "records_max", entry->records_max);
+    value_write_key_text(writer, "region", slice_of_text(entry->region));
     write_key_hex(writer, "sign_key", entry->sign_key, KEY_SIZE);
     mp_write_key_text(writer, "state", state_name(entry->state));
+    mp_write_key_text(writer, "type", entry->is_group ? "group" : "chapter");
     write_uint_or_nil(writer, "until_epoch", entry->until_epoch);
     write_uint_or_nil(writer, "until_seq", entry->until_seq);
     mp_map_end(writer, map);
