@@ -33,14 +33,20 @@ void derived_add(struct derived *derived, const struct pg *pg, const char *chapt
             tables[i].write(&derived->rows[i], &record);
 }
 
+static const char *columns_since(const struct pg *pg, unsigned version, const char *columns)
+{
+    return pg->schema >= version ? columns : "";
+}
+
 bool derived_send(struct pg *pg, struct derived *derived, const char *schema)
 {
     for (size_t i = 0; i < tables_count(pg->schema); i++) {
-        const char *newer = pg->schema > TABLES_FORMER_SCHEMA ? tables[i].newer_columns : NULL;
+        const struct derived_table *table = &tables[i];
         char target[SQL_SIZE / 2];
 
-        (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s%s)", schema,
-                       tables[i].name, tables[i].columns, newer != NULL ? newer : "");
+        (void)snprintf(target, sizeof target, "%s.%s (chapter, id, seq, %s%s%s)", schema,
+                       table->name, table->columns, columns_since(pg, 3, table->added_in_3),
+                       columns_since(pg, 5, table->added_in_5));
         if (!sql_copy(pg, target, &derived->rows[i]))
             return false;
     }

@@ -16,6 +16,7 @@
 #include "client/pg/row.h"
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
+#include "client/pg/unsubscriptions.h"
 
 #define PROGRESS_MS 10000
 
@@ -215,7 +216,8 @@ static bool begin_lists(struct pg *pg, struct feed *feed)
         if (!fetch(pg, feed, (enum tier)tier))
             return false;
     }
-    return sql_do(pg, "DELETE FROM chapterd.record WHERE chapter = $1", WITH(feed->chapter)) &&
+    return unsubscriptions_keep(pg, feed->chapter) &&
+           sql_do(pg, "DELETE FROM chapterd.record WHERE chapter = $1", WITH(feed->chapter)) &&
            derived_delete(pg, feed->chapter);
 }
 
@@ -277,7 +279,7 @@ static bool follow_once(struct pg *pg, const char *chapter, const struct feed_pl
         return pg_no_memory(pg);
     ok = sql_end(pg, schema_begin(pg) && read_positions(pg, &feed) && begin_lists(pg, &feed) &&
                          write_lists(pg, &feed) && write_positions(pg, &feed) &&
-                         write_completeness(pg, &feed, mode));
+                         unsubscriptions_prune(pg) && write_completeness(pg, &feed, mode));
     feed_done(&feed);
     return ok;
 }

@@ -2,6 +2,7 @@
 /* node.c - Send requests to the daemon, and translate the client library's errors. */
 #include "client/pg/node.h"
 
+#include "client/output/json.h"
 #include "client/session/json_mp.h"
 
 static bool fail(struct pg *pg, enum chapterd_code code)
@@ -48,6 +49,20 @@ json_t *node_ask_json(struct pg *pg, const char *command, json_t *arguments)
     if (node_ask(pg, command, arguments, &result) && (answer = json_mp_read(result)) == NULL)
         (void)node_malformed(pg);
     return answer;
+}
+
+bool node_is_revoked(struct pg *pg, const char *chapter, bool *out_revoked)
+{
+    json_auto_t *status = node_ask_json(pg, "status", json_object());
+    const json_t *feeds = json_object_get(status, "feeds");
+
+    if (status == NULL)
+        return false;
+    *out_revoked = false;
+    for (size_t i = 0; i < json_array_size(feeds); i++)
+        *out_revoked |= strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
+                        strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0;
+    return true;
 }
 
 bool node_malformed(struct pg *pg)

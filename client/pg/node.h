@@ -14,6 +14,8 @@
 bool node_ask(struct pg *pg, const char *command, json_t *arguments, struct slice *out_result);
 /* Do the same, but return the result as JSON that the caller owns. */
 json_t *node_ask_json(struct pg *pg, const char *command, json_t *arguments);
+/* Ask whether HQ has revoked the chapter. */
+bool node_is_revoked(struct pg *pg, const char *chapter, bool *out_revoked);
 bool node_malformed(struct pg *pg);
 
 #endif

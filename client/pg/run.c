@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "client/output/json.h"
 #include "client/pg/commands.h"
 #include "client/pg/complete.h"
 #include "client/pg/feed.h"
@@ -205,18 +204,14 @@ static struct rest rest_of(const struct run *run, const char *chapter)
  * permanently. */
 static bool may_follow(struct pg *pg, const struct run *run, const char *chapter)
 {
-    json_auto_t *status = NULL;
-    const json_t *feeds;
+    bool revoked = false;
 
     if (!heads_ahead(heads_find(&run->positions, chapter), heads_find(&run->node, chapter)))
         return true;
-    if ((status = node_ask_json(pg, "status", json_object())) == NULL)
+    if (!node_is_revoked(pg, chapter, &revoked))
         return false;
-    feeds = json_object_get(status, "feeds");
-    for (size_t i = 0; i < json_array_size(feeds); i++)
-        if (strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
-            strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0)
-            return true;
+    if (revoked)
+        return true;
     return pg_fail(
         pg, FAILURE_OTHER,
         "wait until the node has caught up. If it never will, run chapterd-pg verify --repair.",

@@ -94,13 +94,15 @@ static bool is_usable(struct pg *pg, const struct about *about)
                        "is %s of federation %.8s",
                        pg->name, about->node, about->federation, pg->node, pg->federation);
     if (about->version < VERSION && about->version != pg->schema)
-        pg_log(pg,
-               "the schema in %s has version %u. It is kept up to date, but its views can "
-               "%sreturn an incomplete mailing list. To migrate it, %s.",
-               pg->name, about->version,
-               about->version == TABLES_FORMER_SCHEMA ? "count differently from chapterctl and "
-                                                      : "",
-               init);
+        pg_log(
+            pg,
+            "the schema in %s has version %u. It is kept up to date, but its views can "
+            "count differently from chapterctl and %s. To migrate it, %s.",
+            pg->name, about->version,
+            about->version < SCHEMA_WITH_STATE
+                ? "return an incomplete mailing list, or one with members of revoked chapters"
+                : "keep members of revoked chapters on mailing lists",
+            init);
     pg->schema = about->version;
     memcpy(pg->incomplete, about->incomplete, sizeof pg->incomplete);
     memcpy(pg->problem, about->problem, sizeof pg->problem);

@@ -8,6 +8,7 @@
 #include "client/pg/schema.h"
 #include "client/pg/sql.h"
 #include "client/pg/tables.h"
+#include "client/pg/unsubscriptions.h"
 
 enum exit_code pg_init(struct pg *pg)
 {
@@ -46,7 +47,8 @@ static bool delete_all(struct pg *pg)
         if (!sql_script(pg, statement))
             return false;
     }
-    return complete_set(pg, "The database was emptied with chapterd-pg leave.") &&
+    return unsubscriptions_prune(pg) &&
+           complete_set(pg, "The database was emptied with chapterd-pg leave.") &&
            sql_script(pg, "DELETE FROM chapterd.record; DELETE FROM chapterd.position;"
                           "DELETE FROM chapterd.heard; UPDATE chapterd.about"
                           " SET signed_off = true, node = NULL, federation = NULL");

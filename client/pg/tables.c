@@ -264,6 +264,7 @@ static void write_member(struct mp_writer *rows, const struct record *record)
 static void write_chapter(struct mp_writer *rows, const struct record *record)
 {
     const struct slice value = record->open->value[TIER_FEDERATION];
+    const bool with_region = record->schema >= SCHEMA_WITH_REGIONS;
     uint8_t federation[HASH_SIZE];
     struct roster_entry entry;
     struct slice state;
@@ -277,11 +278,20 @@ static void write_chapter(struct mp_writer *rows, const struct record *record)
     roster_id_of(federation, entry.code, id);
     if (memcmp(id, record->open->id, ID_SIZE) != 0)
         return;
-    begin_row(rows, entry.code, record, 4);
+    begin_row(rows, entry.code, record, with_region ? 8 : 4);
     row_text(rows, entry.name);
     row_text(rows, entry.country);
     row_bytes(rows, state);
     row_text(rows, entry.address);
+    if (!with_region)
+        return;
+    row_text(rows, entry.region);
+    row_text(rows, entry.is_group ? "group" : "chapter");
+    if (entry.dissolved == 0)
+        row_null(rows);
+    else
+        row_time(rows, entry.dissolved);
+    row_text(rows, entry.into);
 }
 
 static void write_office(struct mp_writer *rows, const struct record *record)
@@ -327,10 +337,20 @@ static void write_countries(struct mp_writer *rows, const struct figures *figure
     row_jsonb(rows, countries);
 }
 
+static void write_groups(struct mp_writer *rows, struct slice groups)
+{
+    json_auto_t *codes = groups.size == 0 ? json_array() : json_mp_read_any(groups);
+
+    if (codes == NULL)
+        rows->status = NO_MEMORY;
+    row_jsonb(rows, codes);
+}
+
 /* Only HQ may publish a tally for another chapter. */
 static void write_tally(struct mp_writer *rows, const struct record *record)
 {
     const bool newer = record->schema > TABLES_FORMER_SCHEMA;
+    const bool with_groups = record->schema >= SCHEMA_WITH_REGIONS;
     char mark[2 * DAY_MARK_SIZE + 1];
     uint8_t hash[HASH_SIZE];
     struct tally_record read;
@@ -338,7 +358,7 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     if (tally_record_read(record->open->value[TIER_FEDERATION], &read) != OK ||
         (strcmp(record->chapter, "hq") != 0 && strcmp(record->chapter, read.tally.code) != 0))
         return;
-    begin_row(rows, record->chapter, record, (newer ? 5 : 4) + KINDS);
+    begin_row(rows, record->chapter, record, 4u + newer + with_groups + KINDS);
     row_date(rows, read.tally.date);
     row_text(rows, read.tally.code);
     if (read.tally.at == 0)
@@ -353,6 +373,8 @@ static void write_tally(struct mp_writer *rows, const struct record *record)
     crypto_hash_sha256(hash, read.envelope.data, read.envelope.size);
     hex_format(hash, DAY_MARK_SIZE, mark);
     row_text(rows, mark);
+    if (with_groups)
+        write_groups(rows, read.groups);
 }
 
 /* Write a row for a count date that HQ has closed. */
@@ -383,17 +405,18 @@ const struct derived_table tables[TABLE_COUNT] = {
     { "member", RECORD_MEMBER,
       "kind, status, name, email, mailbox, unsubscribed, country, language, joined, expires,"
       " city, phone, external_id, notes, updated, other",
-      "chapter", write_member, ", shared_country, shared_joined" },
-    { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, NULL },
+      "chapter", write_member, ", shared_country, shared_joined", "" },
+    { "chapter", RECORD_CHAPTER, "name, country, state, address", "'hq'", write_chapter, "",
+      ", region, type, dissolved, dissolved_into" },
     { "office", RECORD_OFFICE, "body, seat, holder, appointed_by, begins, ends, other",
-      "chapter", write_office, NULL },
+      "chapter", write_office, "", "" },
     { "income", RECORD_INCOME, "source, year, amount, currency, other", "chapter", write_income,
-      NULL },
+      "", "" },
     { "tally", RECORD_TALLY,
       "date, counted, counted_at, individuals, organizations, affiliates, countries", "chapter",
-      write_tally, ", mark" },
+      write_tally, ", mark", ", groups" },
     { "result", RECORD_DAY, "date, purpose, individuals, organizations, affiliates, marks",
-      "chapter", write_result, NULL },
+      "chapter", write_result, "", "" },
 };
 
 size_t tables_count(unsigned schema)

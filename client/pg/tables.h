@@ -13,6 +13,7 @@
  * keeps a schema from this version on up to date, and leaves out the newer tables and
  * columns. */
 #define TABLES_FORMER_SCHEMA 2
+#define SCHEMA_WITH_REGIONS 5 /* the first version with regions, groups and dissolutions */
 
 /* A record in the tiers that are held. */
 struct record {
@@ -30,7 +31,9 @@ struct derived_table {
     const char *origin;  /* an SQL expression for the feed that a row comes from */
     /* writes one row or none */
     void (*write)(struct mp_writer *rows, const struct record *record);
-    const char *newer_columns; /* further columns that the former schema lacks; may be NULL */
+    /* further columns, which these versions of the schema added */
+    const char *added_in_3;
+    const char *added_in_5;
 };
 
 #define TABLE_COUNT 6
