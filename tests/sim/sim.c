@@ -42,6 +42,8 @@ static int usage(void)
         "       --clocks                               wrong clocks in most seeds\n"
         "       --lines                                a slow line in most seeds\n"
         "       --trials                               a trial of the traffic in every seed\n"
+        "       --dissolutions                         HQ dissolves a chapter or erases from "
+        "it\n"
         "       --days                                 a midnight in every "
         "seed\n" USAGE_OF_BUGS,
         stderr);
@@ -65,9 +67,11 @@ static int print_hits(const struct sim_totals *totals, uint64_t allowed)
     int never = 0;
 
     for (int i = 0; i < FAULT_COUNT; i++) {
+        if (!(allowed >> i & 1))
+            continue;
         printf("%s%s %llu", i == 0 ? "" : ", ", sim_fault_names[i],
                (unsigned long long)totals->hits[i]);
-        never += totals->hits[i] == 0 && (allowed >> i & 1);
+        never += totals->hits[i] == 0;
     }
     printf("\n");
 #define PRINT_COUNTER(name, text)                                                              \
@@ -94,7 +98,10 @@ static int run_seeds(const struct options *options)
     never = print_hits(&totals, options->batch.allowed);
     printf("%llu runs from seed %llu, %llu failed\n", (unsigned long long)totals.runs,
            (unsigned long long)options->batch.first, (unsigned long long)totals.failures);
-    if (never != 0 && totals.runs >= 5000) {
+    if (options->batch.allowed & FAULTS_OF_DISSOLUTIONS) /* these runs leave out many faults */
+        never = (totals.hits[FAULT_DISSOLVE] == 0) + (totals.hits[FAULT_CUSTODY] == 0);
+    if (never != 0 &&
+        totals.runs >= (options->batch.allowed & FAULTS_OF_DISSOLUTIONS ? 50 : 5000)) {
         printf("%d kinds of fault never happened\n", never);
         return 1;
     }
@@ -325,6 +332,8 @@ static bool read_options(int argc, char **argv, struct options *options)
             sim_lines_always = true;
         } else if (strcmp(argv[i], "--trials") == 0) {
             sim_trials_always = true;
+        } else if (strcmp(argv[i], "--dissolutions") == 0) {
+            options->batch.allowed |= FAULTS_OF_DISSOLUTIONS;
         } else if (strcmp(argv[i], "--bugs") == 0) {
             options->mode = 'b';
         } else if (strcmp(argv[i], "--case") == 0) {
@@ -356,7 +365,7 @@ int main(int argc, char **argv)
     struct options options = { .batch = { .first = 1,
                                           .seeds = 0,
                                           .jobs = (int)sysconf(_SC_NPROCESSORS_ONLN),
-                                          .allowed = ~0ull } };
+                                          .allowed = ~FAULTS_OF_DISSOLUTIONS } };
     char name[32];
     int result = 0;
 

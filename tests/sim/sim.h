@@ -18,6 +18,9 @@
  *   sim_load.c       Write members, and remember which writes were acknowledged.
  *   sim_operators.c  Erase members, change tiers and keys, and suspend or revoke chapters.
  *   sim_transfers.c  Transfer members between chapters.
+ *   sim_dissolutions.c  Dissolve chapters, erase their members at HQ, and answer the offers.
+ *   sim_dissolutions_plan.c  Add dissolutions to a plan, with outages and restores.
+ *   sim_residents.c  Check that no dissolution loses, doubles or keeps a member.
  *   sim_days.c       Check the member counts that are signed at midnight.
  *   sim_days_plan.c  Add midnights to a plan.
  *   sim_clocks.c     Set wrong clocks, and check the nodes against the true time.
@@ -343,11 +346,15 @@ void sim_check_served(int from, int to);
 bool sim_is_shut_out(int index); /* HQ revoked it */
 bool sim_rules_settled(void);    /* what was asked for is done everywhere */
 void sim_explain_rules(void);
+/* Search the node's data file and redo log for some bytes, or for a member's id and names. */
+bool sim_files_have(int index, struct slice wanted);
+bool sim_files_tell(int index, const struct sim_op *op);
 void sim_check_rules_final(void); /* once all agree, at rest */
 /* sim_load.c */
 struct sim_request *sim_open_request(int node);
 bool sim_answered(struct sim_request *request, int64_t within_ms);
 #define SIM_EMAILS 37 /* a write's e-mail address has its value modulo this number */
+void sim_draw_id(uint64_t *dice, uint8_t out_id[ID_SIZE]);
 void sim_write(int index, uint32_t dice);
 bool sim_written_lapsed(uint32_t value); /* the writer gives that member this status */
 bool sim_is_busy(size_t op);             /* somebody waits for an answer about it */

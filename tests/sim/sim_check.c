@@ -15,6 +15,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
 
 #define SAMPLE_EVERY_MS 30000
@@ -381,6 +382,7 @@ void sim_check_node(int index)
     /* An HQ that cannot know that it repeats its own epoch also repeats those of chapters. */
     if (index < world.plan.nodes && world.restored[index] && world.restored[0])
         world.tainted[index] |= world.tainted[0];
+    sim_residents_check(index);
     sim_check_rules(index);
     for (size_t i = 0; i < node->feeds->replica.feed_count && !sim_failed(); i++)
         check_feed_in_memory(sim, node->feeds->list[i]);

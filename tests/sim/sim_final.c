@@ -18,6 +18,7 @@
 #include "tests/sim/sim.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
 
 /* --- agreement ---------------------------------------------------------------------------- */
@@ -51,10 +52,18 @@ static bool stands_at_its_end(int index, int origin)
            feed->replica.feed.tier[0].seq == place->entry.until_seq;
 }
 
+static bool is_in_custody(int origin)
+{
+    const struct roster_node *place =
+        roster_find(world.nodes[0].node, world.nodes[origin].code);
+
+    return place != NULL && place->entry.custody;
+}
+
 /* What HQ alone had of a chapter that it revoked goes where HQ is restored. */
 static bool end_is_lost(int origin)
 {
-    if (!world.restored[0] || !sim_is_shut_out(origin))
+    if (!world.restored[0] || !sim_is_shut_out(origin) || is_in_custody(origin))
         return false;
     for (int i = 0; i < world.plan.nodes; i++)
         if (!sim_is_shut_out(i) && stands_at_its_end(i, origin))
@@ -81,6 +90,8 @@ static bool feed_settled(int origin)
         frozen += is_frozen(feed_at(i, origin));
         different += !same(feed_at(i, origin), feed_at(writer, origin));
     }
+    if (is_in_custody(origin))
+        return frozen == 0 && different == 0 && stands_at_its_end(0, origin);
     /* Once HQ has named its instance, an origin comes back by itself, also after a fork. */
     if (world.tainted[origin] && frozen != 0)
         return ended || (frozen == nodes && phase != EPOCH_FETCHING &&
@@ -104,7 +115,8 @@ static bool tiers_meet(void)
         const struct feed *feed = &hq->feeds->list[i]->replica.feed;
 
         if (!world.tainted[sim_node_of(feed->origin)] &&
-            !sim_is_shut_out(sim_node_of(feed->origin)) &&
+            (!sim_is_shut_out(sim_node_of(feed->origin)) ||
+             is_in_custody(sim_node_of(feed->origin))) &&
             memcmp(feed->tier[0].hash, feed->tier[1].hash, HASH_SIZE) != 0)
             return false;
     }
@@ -174,6 +186,8 @@ static const char *unsettled(void)
     }
     if (!sim_transfers_settled())
         return "a member who moves";
+    if (sim_dissolutions_unsettled() != NULL)
+        return sim_dissolutions_unsettled();
     if (!sim_days_settled())
         return "a day";
     if (sim_clocks_unsettled() != NULL)
@@ -392,6 +406,8 @@ void sim_check_final(bool at_rest)
         check_persons();
     if (!sim_failed() && at_rest)
         sim_check_rules_final();
+    if (!sim_failed() && at_rest)
+        sim_residents_check_final();
     if (!sim_failed() && at_rest)
         sim_days_check_final();
     if (!sim_failed() && at_rest)

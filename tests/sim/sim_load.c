@@ -52,7 +52,7 @@ bool sim_is_busy(size_t op)
     return false;
 }
 
-static void draw_id(uint64_t *dice, uint8_t out_id[ID_SIZE])
+void sim_draw_id(uint64_t *dice, uint8_t out_id[ID_SIZE])
 {
     for (size_t i = 0; i < ID_SIZE; i++)
         out_id[i] = (uint8_t)sim_dice(dice);
@@ -77,7 +77,7 @@ static struct sim_op *op_of(int origin, uint64_t *dice)
     op = &world.ops[world.op_count++];
     memset(op, 0, sizeof *op);
     op->origin = origin;
-    draw_id(dice, op->id);
+    sim_draw_id(dice, op->id);
     op->values[0] = 0;
     op->value_count = 1;
     return op;
@@ -177,7 +177,7 @@ static void write_import(struct mp_writer *writer, uint32_t members, uint64_t *d
         mp_write_key_text(writer, "kind", "affiliate");
         (void)snprintf(text, sizeof text, "x%llx", (unsigned long long)sim_dice(dice));
         mp_write_key_text(writer, "name", text);
-        draw_id(dice, id);
+        sim_draw_id(dice, id);
         uuid_format(id, text);
         mp_write_key_text(writer, "id", text);
         mp_write_key_text(writer, "op", "put");

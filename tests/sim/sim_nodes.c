@@ -13,6 +13,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_wrap.h"
 
 /* --- crash points ------------------------------------------------------------------------- */
@@ -115,6 +116,8 @@ void sim_start(int index)
     world.active = index;
     sim->crashed = false;
     sim->restart_at_ms = 0;
+    if (sim_is_gone(index))
+        return;
     world.inside_node = true;
     status = node_open(&config, &sim->node);
     world.inside_node = false;

@@ -3,6 +3,7 @@
 #include "tests/sim/sim_plan.h"
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
+#include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_lines.h"
 #include "tests/sim/sim_restores.h"
 #include "tests/sim/sim_transfers.h"
@@ -106,7 +107,10 @@ static uint64_t draw_faults(struct drawing *drawing, uint64_t allowed)
     uint64_t faults = 0;
 
     for (int fault = 0; fault < FAULT_COUNT; fault++)
-        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES) >> fault & 1) &&
+        if (!((FAULTS_OF_OPERATORS | FAULTS_OF_PLACES | FAULTS_OF_LINES |
+               FAULTS_OF_DISSOLUTIONS) >>
+                  fault &
+              1) &&
             chance(drawing, share))
             faults |= 1ull << fault;
     if (chance(drawing, 60))
@@ -492,7 +496,10 @@ static void draw_actions(struct drawing *drawing)
 void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *out_plan)
 {
     struct drawing drawing = { out_plan, sim_mix(seed, 1) };
+    const bool dissolves = allowed & FAULTS_OF_DISSOLUTIONS;
 
+    if (dissolves)
+        allowed = sim_dissolutions_restrict(seed, allowed, &nodes);
     memset(out_plan, 0, sizeof *out_plan);
     out_plan->seed = seed;
     out_plan->faults = draw_faults(&drawing, allowed);
@@ -524,6 +531,8 @@ void sim_plan_draw(uint64_t seed, int nodes, uint64_t allowed, struct sim_plan *
     sim_days_draw(out_plan, allowed);
     sim_clocks_draw(out_plan, allowed);
     sim_lines_draw(out_plan, allowed);
+    if (dissolves)
+        sim_dissolutions_draw(out_plan);
     qsort(out_plan->actions, out_plan->action_count, sizeof *out_plan->actions,
           compare_actions);
 }

@@ -72,7 +72,9 @@
     X(SILENT, "silent-cuts")                                                                   \
     X(SLOW, "slow-line")                                                                       \
     X(TRICKLE, "trickling")                                                                    \
-    X(RELAY, "delaying-relay")
+    X(RELAY, "delaying-relay")                                                                 \
+    X(DISSOLVE, "dissolution")                                                                 \
+    X(CUSTODY, "erasure-by-hq")
 
 #define SIM_FAULT_ENUM(name, text) FAULT_##name,
 enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
@@ -107,6 +109,9 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
 /* Drawn by sim_lines_plan.c. */
 #define FAULTS_OF_LINES                                                                        \
     (1ull << FAULT_SILENT | 1ull << FAULT_SLOW | 1ull << FAULT_TRICKLE | 1ull << FAULT_RELAY)
+
+/* Drawn by sim_dissolutions_plan.c, and only on request. */
+#define FAULTS_OF_DISSOLUTIONS (1ull << FAULT_DISSOLVE | 1ull << FAULT_CUSTODY)
 
 /* X(name, text, what a, b and value are) */
 #define SIM_ACTION_TABLE(X)                                                                    \
@@ -159,7 +164,14 @@ enum sim_fault { SIM_FAULT_TABLE(SIM_FAULT_ENUM) FAULT_COUNT };
       "all must be nearly silent for value ms (b > 0: while b keeps restarting)")              \
     X(LAG, "lag", "what a sends to b takes value ms longer")                                   \
     X(CURRENT, "current", "all running nodes must show each other as current for value ms")    \
-    X(WATCH, "watch", "no node may show a stale feed as current for value ms")
+    X(WATCH, "watch", "no node may show a stale feed as current for value ms")                 \
+    X(DISSOLVE, "dissolve", "HQ dissolves chapter a into b")                                   \
+    X(DISBAND, "disband", "HQ dissolves chapter a without a receiver")                         \
+    X(FORGET, "forget", "a resident of a is erased, by HQ if a is revoked")                    \
+    X(RELOCATE, "relocate", "a offers a resident to b")                                        \
+    X(DECLINE, "decline", "the operator of a refuses the next value offers")                   \
+    X(HESITATE, "hesitate", "the operator of a answers no offer for value ms")                 \
+    X(GONE, "gone", "the machine of a is switched off, for good if HQ revokes a")
 
 #define SIM_ACTION_ENUM(name, text, meaning) ACTION_##name,
 enum sim_action_kind { SIM_ACTION_TABLE(SIM_ACTION_ENUM) ACTION_COUNT };

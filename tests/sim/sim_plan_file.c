@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* sim_plan_file.c - writing and reading plans. */
+#include "tests/sim/sim_dissolutions.h"
 #include "tests/sim/sim_plan.h"
 
 #include <string.h>
@@ -103,5 +104,7 @@ bool sim_plan_read(FILE *file, struct sim_plan *out_plan, int *out_line)
         if (!read_line(line, out_plan))
             return false;
     return out_plan->nodes >= 2 && out_plan->nodes < SIM_NODES_MAX && out_plan->liar >= 0 &&
-           out_plan->liar < out_plan->nodes && out_plan->load_ms > 0;
+           out_plan->liar < out_plan->nodes && out_plan->load_ms > 0 &&
+           (!(out_plan->faults & FAULTS_OF_DISSOLUTIONS) ||
+            out_plan->nodes <= SIM_DISSOLUTION_NODES_MAX);
 }

@@ -164,6 +164,36 @@ static bool file_tells(const uint8_t *bytes, size_t size, const struct sim_op *o
     return false;
 }
 
+static const char *const store_files[] = { "data.mdb", STORE_REDO_NAME };
+
+bool sim_files_have(int index, struct slice wanted)
+{
+    bool found = false;
+
+    for (size_t i = 0; i < sizeof store_files / sizeof store_files[0] && !found; i++) {
+        size_t size = 0;
+        uint8_t *bytes = read_store(&world.nodes[index], store_files[i], &size);
+
+        found = bytes != NULL && memmem(bytes, size, wanted.data, wanted.size) != NULL;
+        free(bytes);
+    }
+    return found;
+}
+
+bool sim_files_tell(int index, const struct sim_op *op)
+{
+    bool found = false;
+
+    for (size_t i = 0; i < sizeof store_files / sizeof store_files[0] && !found; i++) {
+        size_t size = 0;
+        uint8_t *bytes = read_store(&world.nodes[index], store_files[i], &size);
+
+        found = bytes != NULL && file_tells(bytes, size, op);
+        free(bytes);
+    }
+    return found;
+}
+
 static bool says_cleared(struct store_txn *txn, const struct sim_node *sim,
                          const struct sim_op *op)
 {

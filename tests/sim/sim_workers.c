@@ -101,6 +101,8 @@ static void report(const struct sim_batch *batch, uint64_t seed, int nodes, cons
            (unsigned long long)seed);
     if (nodes != 0)
         printf(" --nodes %d", nodes);
+    if (batch->allowed & FAULTS_OF_DISSOLUTIONS)
+        printf(" --dissolutions");
     printf("\n");
     fflush(stdout);
 }

@@ -11,6 +11,7 @@
 #include "tests/sim/sim_clocks.h"
 #include "tests/sim/sim_days.h"
 #include "tests/sim/sim_lines.h"
+#include "tests/sim/sim_residents.h"
 #include "tests/sim/sim_transfers.h"
 
 #define HEAL_MS 180000 /* by then all agree, without faults */
@@ -188,6 +189,8 @@ static int64_t next_instant(int64_t until_ms)
         if (due < next)
             next = due;
     }
+    if (sim_dissolutions_next_ms() < next)
+        next = sim_dissolutions_next_ms();
     return sim_network_next_ms() < next ? sim_network_next_ms() : next;
 }
 
@@ -209,6 +212,7 @@ bool sim_step(int64_t until_ms)
     }
     sim_take_replies();
     sim_transfers_operate();
+    sim_dissolutions_operate();
     return !sim_failed();
 }
 
@@ -323,6 +327,15 @@ static void act(const struct sim_action *action)
         break;
     case ACTION_TRANSFER:
         sim_transfers_begin(action);
+        break;
+    case ACTION_DISSOLVE:
+    case ACTION_DISBAND:
+    case ACTION_FORGET:
+    case ACTION_RELOCATE:
+    case ACTION_DECLINE:
+    case ACTION_HESITATE:
+    case ACTION_GONE:
+        sim_dissolutions_act(action);
         break;
     case ACTION_ADDRESS:
         sim_move(action->a, value);
@@ -499,7 +512,11 @@ static void run(void)
 {
     int64_t heal_until;
 
+    world.healing = sim_has_dissolutions(); /* no faults until all nodes have the residents */
     sim_found();
+    if (!sim_failed())
+        sim_residents_settle();
+    world.healing = false;
     if (!sim_failed())
         run_load();
     if (sim_failed())
@@ -543,6 +560,7 @@ void sim_begin(const struct sim_plan *plan, bool trace)
     memset(&world, 0, sizeof world);
     sim_liar_forget();
     sim_transfers_forget();
+    sim_dissolutions_forget();
     world.plan = *plan;
     sim_days_forget();
     sim_clocks_forget();

@@ -1,0 +1,371 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* sim_residents.c - Follow members through dissolutions and HQ's erasures. */
+#include "tests/sim/sim_residents.h"
+
+#include <string.h>
+
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+
+#define JOINED "2011-05-17"
+#define FIELD_JOINED 2
+#define SETTLE_MS 30000
+
+struct sim_residents residents;
+
+/* --- adding them -------------------------------------------------------------------------- */
+
+static void add_resident(int index)
+{
+    const int number = (int)residents.count++;
+    struct sim_resident *resident = &residents.list[number];
+    uint64_t dice = sim_mix(world.plan.seed, 5300 + (uint64_t)number);
+    struct sim_request *request = sim_open_request(index);
+    struct mp_writer writer;
+    char id[UUID_TEXT_SIZE];
+
+    ASSERT(request != NULL);
+    (void)snprintf(resident->name, sizeof resident->name, "resident %02d name", number % 100);
+    (void)snprintf(resident->email, sizeof resident->email, "resident%02d@example.org",
+                   number % 100);
+    (void)snprintf(resident->expires, sizeof resident->expires, "20%02d-12-30",
+                   (60 + number) % 100);
+    sim_draw_id(&dice, resident->ids[index]);
+    uuid_format(resident->ids[index], id);
+    resident->homes = 1u << index;
+    sim_begin_request(&writer, "members.apply", 1);
+    mp_write_text(&writer, "ops");
+    mp_write_array(&writer, 1);
+    mp_write_map(&writer, 3);
+    mp_write_text(&writer, "fields");
+    mp_write_map(&writer, 5);
+    mp_write_key_text(&writer, "email", resident->email);
+    mp_write_key_text(&writer, "expires", resident->expires);
+    mp_write_key_text(&writer, "joined", JOINED);
+    mp_write_key_text(&writer, "kind", number % 3 == 0 ? "organization" : "affiliate");
+    mp_write_key_text(&writer, "name", resident->name);
+    mp_write_key_text(&writer, "id", id);
+    mp_write_key_text(&writer, "op", "put");
+    request->asked = ASKED_OTHER;
+    sim_trace("%s is %s at %s", resident->name, id, world.nodes[index].code);
+    sim_deliver_control(index, request->link, mp_writer_bytes(&writer));
+}
+
+static bool all_have_them(void)
+{
+    for (size_t k = 0; k < residents.count; k++) {
+        for (int i = 0; i < world.plan.nodes; i++)
+            if (world.nodes[i].node != NULL && residents.views[i].feeds_with[k] == 0)
+                return false;
+        if (residents.views[0].named[k] == 0)
+            return false;
+    }
+    return true;
+}
+
+void sim_residents_settle(void)
+{
+    const int64_t until_ms = world.now_ms + SETTLE_MS;
+
+    if (!sim_has_dissolutions())
+        return;
+    sim_run_until(world.now_ms + 500);
+    for (int i = 0; i < world.plan.nodes; i++) {
+        const uint64_t count = sim_mix(world.plan.seed, 5200 + (uint64_t)i) % 16;
+
+        for (uint64_t k = 0; world.nodes[i].node != NULL && 4 * k < count; k++)
+            add_resident(i);
+    }
+    while (!all_have_them() && world.now_ms < until_ms && sim_step(until_ms))
+        ;
+    if (!all_have_them())
+        sim_fail("the residents do not reach every node");
+}
+
+struct sim_resident *sim_resident_of(const uint8_t id[ID_SIZE])
+{
+    for (size_t k = 0; k < residents.count; k++)
+        for (int i = 0; i < world.plan.nodes; i++)
+            if (memcmp(residents.list[k].ids[i], id, ID_SIZE) == 0)
+                return &residents.list[k];
+    return NULL;
+}
+
+/* --- reading a store ---------------------------------------------------------------------- */
+
+static bool has_text(struct slice map, const char *key, const char *wanted)
+{
+    struct slice text;
+
+    return mp_map_get_text(map, key, &text) && slice_is_text(text, wanted);
+}
+
+/* A chapter may choose a tier for the field that HQ does not hold. */
+static bool may_be_private(const struct sim_resident *resident, int field)
+{
+    for (int i = 0; i < world.plan.nodes; i++)
+        if ((resident->homes >> i & 1) && world.choices[i][field].made)
+            return true;
+    return false;
+}
+
+static bool is_named(struct store_txn *txn, const struct node_feed *held,
+                     const struct change *row, const struct sim_resident *resident)
+{
+    const uint32_t generation = held->stored.tier[TIER_HQ].generation;
+    struct store_row wider;
+
+    return generation != 0 && store_get_row(txn, generation, row->id, &wider) == OK &&
+           (wider.tiers & TIERS_HQ) &&
+           (has_text(row->value[TIER_FEDERATION], "name", resident->name) ||
+            has_text(wider.value[TIER_HQ], "name", resident->name)) &&
+           (has_text(wider.value[TIER_HQ], "email", resident->email) ||
+            may_be_private(resident, FIELD_EMAIL));
+}
+
+static void read_member(int index, struct store_txn *txn, const struct node_feed *held,
+                        const struct change *row)
+{
+    const int origin = sim_node_of(held->stored.origin);
+    const struct slice value = row->value[TIER_FEDERATION];
+    struct sim_view *view = &residents.views[index];
+
+    view->members[origin]++;
+    for (size_t k = 0; k < residents.count; k++) {
+        struct sim_resident *resident = &residents.list[k];
+
+        if (!has_text(value, "expires", resident->expires))
+            continue;
+        if (view->feeds_with[k] >> origin & 1)
+            sim_fail("%s is twice in the feed of %s", resident->name, held->stored.origin);
+        if (!(resident->homes >> origin & 1))
+            sim_trace("%s arrives at %s", resident->name, held->stored.origin);
+        resident->homes |= 1u << origin;
+        memcpy(resident->ids[origin], row->id, ID_SIZE);
+        view->feeds_with[k] |= 1u << origin;
+        view->named[k] |= (unsigned)is_named(txn, held, row, resident) << origin;
+        if (!has_text(value, "status", "active") ||
+            !(has_text(value, "joined", JOINED) || may_be_private(resident, FIELD_JOINED)))
+            sim_fail("%s has lost the status or the join date at %s", resident->name,
+                     held->stored.origin);
+    }
+}
+
+static void read_feed(int index, struct store_txn *txn, const struct node_feed *held)
+{
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    const uint32_t generation = held->stored.tier[TIER_FEDERATION].generation;
+    struct change row;
+
+    if (generation == 0 ||
+        store_cursor_open(txn, generation, TIERS_FEDERATION, 0, &cursor) != OK)
+        return;
+    while (store_cursor_next(&cursor, &row) == OK)
+        if (row.type == RECORD_MEMBER && !value_is_removal(row.value[TIER_FEDERATION]))
+            read_member(index, txn, held, &row);
+}
+
+static void read_view(int index)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    const struct node *node = world.nodes[index].node;
+    struct sim_view *view = &residents.views[index];
+
+    if (store_begin_read(node->turn->store, &txn) != OK)
+        return;
+    memset(view, 0, sizeof *view);
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct node_feed *held = node->feeds->list[i];
+        const struct roster_node *place = roster_find(node, held->stored.origin);
+        const int origin = sim_node_of(held->stored.origin);
+
+        read_feed(index, &txn, held);
+        if (place == NULL)
+            continue;
+        view->revoked |= (unsigned)(place->entry.state == CHAPTER_REVOKED) << origin;
+        view->dissolved |= (unsigned)place->entry.dissolved << origin;
+        view->custody |= (unsigned)place->entry.custody << origin;
+        memcpy(view->into[origin], place->entry.into, CODE_SIZE);
+    }
+}
+
+/* --- after each turn ---------------------------------------------------------------------- */
+
+static bool has_several(unsigned set)
+{
+    return (set & (set - 1)) != 0;
+}
+
+static unsigned restored_nodes(void)
+{
+    unsigned set = 0;
+
+    for (int i = 0; i < world.plan.nodes; i++)
+        set |= (unsigned)world.restored[i] << i;
+    return set;
+}
+
+/* Copies of feeds may lag, so go by what each chapter has in its own feed. */
+static void check_counted_once(size_t k)
+{
+    unsigned own = 0;
+
+    for (int i = 0; i < world.plan.nodes; i++)
+        own |= residents.views[i].feeds_with[k] & 1u << i;
+    if (!world.restored[0] &&
+        has_several(own & ~residents.views[0].revoked & ~restored_nodes()))
+        sim_fail("%s is in two chapters", residents.list[k].name);
+}
+
+/* R25.1: HQ signs the head at which a feed in custody ends. */
+static void note_rewrite(const struct node *hq, const struct node_feed *held)
+{
+    const struct roster_node *place = roster_find(hq, held->stored.origin);
+    const struct feed_mark *mark = &held->replica.feed.tier[TIER_FEDERATION];
+
+    if (place != NULL && place->entry.custody && mark->epoch == place->entry.until_epoch &&
+        mark->seq == place->entry.until_seq)
+        sim_note_signed(sim_node_of(held->stored.origin), mark);
+}
+
+static bool has_news(const struct sim_node *sim)
+{
+    for (size_t i = 0; i < sim->node->feeds->replica.feed_count; i++) {
+        const struct feed *feed = &sim->node->feeds->list[i]->replica.feed;
+        const struct sim_seen *seen = &sim->seen[sim_node_of(feed->origin)];
+
+        for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+            if (memcmp(seen->mark[tier].hash, feed->tier[tier].hash, HASH_SIZE) != 0)
+                return true;
+    }
+    return false;
+}
+
+void sim_residents_check(int index)
+{
+    const struct node *node = world.nodes[index].node;
+
+    if (!sim_has_dissolutions() || index == world.plan.nodes || !has_news(&world.nodes[index]))
+        return;
+    for (size_t i = 0; index == 0 && i < node->feeds->replica.feed_count; i++)
+        note_rewrite(node, node->feeds->list[i]);
+    read_view(index);
+    for (size_t k = 0; k < residents.count; k++)
+        check_counted_once(k);
+}
+
+/* --- files -------------------------------------------------------------------------------- */
+
+static bool files_have_text(int index, const char *text)
+{
+    return sim_files_have(index, slice_of_text(text));
+}
+
+/* A transfer leaves the person's name in the history of the old chapter. */
+void sim_check_resident_purged(int index, const struct sim_resident *resident, int feed)
+{
+    if (has_several(resident->homes))
+        return;
+    if (sim_files_have(index, slice_of(resident->ids[feed], ID_SIZE)))
+        sim_fail("a file of %s has the id of %s, who was purged from %s",
+                 world.nodes[index].code, resident->name, world.nodes[feed].code);
+    if (files_have_text(index, resident->name) || files_have_text(index, resident->email))
+        sim_fail("a file of %s names %s, who was purged from %s", world.nodes[index].code,
+                 resident->name, world.nodes[feed].code);
+}
+
+void sim_check_chapter_purged(int index, int chapter)
+{
+    for (size_t k = 0; k < residents.count; k++)
+        if (residents.list[k].homes >> chapter & 1)
+            sim_check_resident_purged(index, &residents.list[k], chapter);
+    for (size_t i = 0; i < world.op_count && residents.receivers[chapter] == 0; i++)
+        if (world.ops[i].origin == chapter && sim_files_tell(index, &world.ops[i]))
+            sim_fail("a file of %s has a member of %s, which was dissolved",
+                     world.nodes[index].code, world.nodes[chapter].code);
+}
+
+/* --- at the end --------------------------------------------------------------------------- */
+
+/* A restored HQ cannot know of an offer that only an absent receiver has seen. */
+static bool may_be_twice(const struct sim_resident *resident)
+{
+    for (int i = 0; i < world.plan.nodes && world.restored[0]; i++)
+        if ((resident->homes >> i & 1) && has_several(residents.receivers[i]))
+            return true;
+    return false;
+}
+
+/* Only HQ and the origin hold tier hq. */
+static bool may_be_nameless(const struct sim_resident *resident)
+{
+    const unsigned lacking = restored_nodes() | residents.views[0].revoked;
+
+    return world.restored[0] && has_several(resident->homes) &&
+           has_several(resident->homes & lacking);
+}
+
+static void check_erased(const struct sim_resident *resident, unsigned feeds)
+{
+    const struct sim_erasure_wish *erasure = &resident->erasure;
+
+    if ((feeds >> erasure->feed & 1) && erasure->done)
+        sim_fail("%s was erased, and is back at %s", resident->name,
+                 world.nodes[erasure->feed].code);
+    if (feeds != 0 && erasure->clean)
+        sim_fail("the erasure of %s is reported as clean, and a feed has the member",
+                 resident->name);
+    if (feeds != 0 && erasure->done && !erasure->in_transit && !world.restored[0])
+        sim_fail("%s was erased, and is in another feed", resident->name);
+    for (int i = 0; i < world.plan.nodes && erasure->done; i++) {
+        if (sim_is_shut_out(i))
+            continue;
+        sim_check_resident_purged(i, resident, erasure->feed);
+        if (erasure->clean &&
+            (files_have_text(i, resident->name) || files_have_text(i, resident->email)))
+            sim_fail("the erasure of %s is reported as clean, and a file of %s has the name",
+                     resident->name, world.nodes[i].code);
+    }
+}
+
+static void check_resident(size_t k)
+{
+    const struct sim_resident *resident = &residents.list[k];
+    const struct sim_view *view = &residents.views[0];
+    const unsigned feeds = view->feeds_with[k];
+
+    if (has_several(feeds & ~view->revoked) && !may_be_twice(resident))
+        sim_fail("%s is counted twice", resident->name);
+    if (resident->erasure.asked)
+        check_erased(resident, feeds);
+    else if (feeds == 0 && !(resident->homes & residents.disbanded))
+        sim_fail("%s is lost", resident->name);
+    else if (feeds != 0 && view->named[k] == 0 && !may_be_nameless(resident))
+        sim_fail("%s has lost the name or the e-mail address", resident->name);
+}
+
+static void check_dissolved(int index, int chapter)
+{
+    const struct sim_view *view = &residents.views[index];
+
+    if (!(view->dissolved >> chapter & 1) || view->members[chapter] != 0)
+        sim_fail("%s still has %s, which was dissolved", world.nodes[index].code,
+                 world.nodes[chapter].code);
+    if (residents.disbanded >> chapter & 1)
+        sim_check_chapter_purged(index, chapter);
+}
+
+void sim_residents_check_final(void)
+{
+    if (!sim_has_dissolutions())
+        return;
+    for (int i = 0; i < world.plan.nodes; i++)
+        if (!sim_is_shut_out(i))
+            read_view(i);
+    for (size_t k = 0; k < residents.count; k++)
+        check_resident(k);
+    for (int chapter = 1; chapter < world.plan.nodes; chapter++)
+        for (int i = 0; i < world.plan.nodes; i++)
+            if ((residents.views[0].dissolved >> chapter & 1) && !sim_is_shut_out(i))
+                check_dissolved(i, chapter);
+}
