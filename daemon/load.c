@@ -147,5 +147,6 @@ enum status load_node(struct node *node)
         return status;
     if ((status = roster_load(node)) != OK)
         return status;
+    persons_check_roster(node);
     return keys_follow(node);
 }

@@ -505,6 +505,7 @@ static enum status commit(struct node *node)
         node->pending_work->roster_changed = false;
         if ((status = roster_load(node)) != OK || (status = keys_follow(node)) != OK)
             return status;
+        persons_check_roster(node);
         dial_turn(node);
         node->pending_work->tick_due = true;
     }

@@ -371,16 +371,17 @@
       "Example:\n"                                                                             \
       "  chapterctl status\n")                                                                 \
     X(STATUS, command_counts, "counts", "",                                                    \
-      "[--by chapter|country|kind|status|month] [--at DATE] [--trend]",                        \
+      "[--by chapter|region|country|kind|status|month] [--at DATE] [--trend]",                 \
       "count members, in total or by group", COMMAND_READS,                                    \
-      "Counts active members only, except with --by status.\n"                                 \
+      "Counts active members only, except with --by status. Interest groups and\n"             \
+      "revoked chapters are shown separately, and are in no total.\n"                          \
       "\n"                                                                                     \
-      "  --by GROUP  show one row for each chapter, country, kind, status or month of\n"       \
-      "              joining\n"                                                                \
+      "  --by GROUP  show one row for each chapter, region, country, kind, status or\n"        \
+      "              month of joining\n"                                                       \
       "  --at DATE   show the figures that the chapters signed for that count date\n"          \
       "              (see chapterctl days list)\n"                                             \
       "  --trend     show growth by month and year. This also works with --by\n"               \
-      "              chapter, country or kind.\n"                                              \
+      "              chapter, region, country or kind.\n"                                      \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl counts --by country\n")                                                    \

@@ -9,6 +9,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "proto/words.h"
 
 #define COUNT_OF(array) (sizeof(array) / sizeof((array)[0]))
 
@@ -21,6 +22,60 @@ static const struct table_column count_columns[] = {
     { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 7 },
     { "NAME", "name", NULL, COLUMN_SHRINKS, 8 }
 };
+
+static const struct table_column region_columns[] = {
+    { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
+    { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 5 },
+    { "ORGANIZATIONS", "organizations", NULL, COLUMN_RIGHT, 6 },
+    { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 7 },
+    { "REGION", "name", NULL, COLUMN_SHRINKS, 0 }
+};
+
+#define SENTENCE_SIZE 160
+
+/* Describe the memberships of interest groups or of revoked chapters. */
+static const char *say_apart(const json_t *counts, bool groups, char out[SENTENCE_SIZE])
+{
+    const char *key = groups ? "groups" : "revoked";
+    const size_t rows =
+        json_array_size(json_object_get(counts, groups ? "group_rows" : "revoked_rows"));
+
+    (void)snprintf(out, SENTENCE_SIZE, "not included: %" JSON_INTEGER_FORMAT " %s in %zu %s",
+                   json_count(counts, key),
+                   json_plural(counts, key, "membership", "memberships"), rows,
+                   groups ? words_plural(rows, "interest group", "interest groups")
+                          : words_plural(rows, "revoked chapter", "revoked chapters"));
+    return out;
+}
+
+static void print_apart(const json_t *counts)
+{
+    const json_int_t late =
+        json_count(counts, "groups_total") - json_count(counts, "groups_current");
+    char text[SENTENCE_SIZE];
+
+    if (json_count(counts, "groups") != 0)
+        print_line("%s", say_apart(counts, true, text));
+    if (json_is_integer(json_object_get(counts, "own_group")))
+        print_line("your interest group has %" JSON_INTEGER_FORMAT " %s",
+                   json_count(counts, "own_group"),
+                   json_plural(counts, "own_group", "membership", "memberships"));
+    if (late != 0)
+        print_line("%" JSON_INTEGER_FORMAT " %s %s", late,
+                   words_plural((uint64_t)late, "interest group has", "interest groups have"),
+                   strcmp(json_text(counts, "source"), "tallies") == 0
+                       ? "no tally for that date on this node"
+                       : "no current figures on this node");
+    if (json_count(counts, "revoked") == 0)
+        return;
+    if (json_object_get(counts, "revoked_rows") != NULL)
+        print_line("%s", say_apart(counts, false, text));
+    else
+        print_line("included by this older daemon: %" JSON_INTEGER_FORMAT
+                   " %s in revoked chapters",
+                   json_count(counts, "revoked"),
+                   json_plural(counts, "revoked", "membership", "memberships"));
+}
 
 static void print_totals(const json_t *counts)
 {
@@ -42,17 +97,13 @@ static void print_totals(const json_t *counts)
     if (json_is_integer(persons))
         print_line("%" JSON_INTEGER_FORMAT " distinct %s", json_count(counts, "persons"),
                    json_plural(counts, "persons", "person", "people"));
-    if (json_count(counts, "revoked") != 0)
-        print_line("%" JSON_INTEGER_FORMAT
-                   " of the memberships %s, which count dates and --trend leave out",
-                   json_count(counts, "revoked"),
-                   json_plural(counts, "revoked", "is in a revoked chapter",
-                               "are in revoked chapters"));
+    print_apart(counts);
     if (strcmp(json_text(counts, "source"), "joined") == 0) {
         print_line(
             "This is an estimate, because no count was taken on %.10s. It counts today's "
             "members who joined before that date, so people who have left since are missing.",
             json_text(counts, "as_of"));
+        trend_print_estimate_gaps(counts);
         return;
     }
     if (json_count(counts, "missing") != 0)
@@ -72,39 +123,85 @@ static void print_totals(const json_t *counts)
                    : json_plural(counts, "chapters_current", "is current", "are current"));
 }
 
-static enum exit_code print_counts(const struct options *options, const json_t *counts)
+static enum exit_code print_rows(const struct options *options, const json_t *rows)
+{
+    return table_print_objects(options, count_columns, COUNT_OF(count_columns), rows);
+}
+
+static enum exit_code print_regions(const struct options *options, const json_t *rows)
+{
+    CLEANUP(table_free)
+    struct table *table = table_new(options, region_columns, COUNT_OF(region_columns));
+
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        table_row_of(table, json_array_get(rows, i));
+        if (json_is_null(json_object_get(json_array_get(rows, i), "key")))
+            table_cell(table, "name", NO_REGION);
+    }
+    return table_print(table);
+}
+
+static enum exit_code print_rows_apart(const struct options *options, const char *title,
+                                       const json_t *rows)
+{
+    if (json_array_size(rows) == 0)
+        return EXIT_OK;
+    printf("\n%s (not in the total):\n", title);
+    return print_rows(options, rows);
+}
+
+/* Scripts rely on the order of the totals, so `groups` comes last and only if there are any. */
+static enum exit_code print_csv(const struct options *options, const json_t *counts)
 {
     static const char *const order[] = { "as_of",       "chapters_current", "chapters_total",
                                          "memberships", "persons",          "countries",
                                          "individuals", "organizations",    "affiliates",
+                                         "revoked",     "source",           "groups",
                                          NULL };
     const json_t *rows = json_object_get(counts, "rows");
-    const bool grouped = json_array_size(rows) > 0;
+    json_auto_t *totals = json_object();
+    char text[SENTENCE_SIZE];
+
+    if (json_array_size(rows) > 0) {
+        if (json_count(counts, "groups") != 0)
+            report_notice(options, "%s", say_apart(counts, true, text));
+        if (json_array_size(json_object_get(counts, "revoked_rows")) != 0)
+            report_notice(options, "%s", say_apart(counts, false, text));
+        return print_rows(options, rows);
+    }
+    for (size_t i = 0; order[i] != NULL; i++)
+        (void)json_object_set(totals, order[i], json_object_get(counts, order[i]));
+    if (json_count(counts, "groups_total") == 0)
+        (void)json_object_del(totals, "groups");
+    return table_print_object(options, order, totals);
+}
+
+static enum exit_code print_counts(const struct options *options, const json_t *counts)
+{
+    const json_t *rows = json_object_get(counts, "rows");
+    const char *by = json_text(counts, "by");
+    enum exit_code code = EXIT_OK;
 
     if (json_is_true(json_object_get(counts, "incomplete")))
         report_warning(options,
                        "these figures are incomplete, because some changes have not reached "
                        "this node yet. To see the progress: %s status",
                        options->program);
-    if (options->form == OUTPUT_CSV && grouped)
-        return table_print_objects(options, count_columns, COUNT_OF(count_columns), rows);
-    if (options->form == OUTPUT_CSV) {
-        json_t *totals = json_copy((json_t *)counts);
-        enum exit_code code;
-
-        (void)json_object_del(totals, "rows");
-        (void)json_object_del(totals, "by");
-        (void)json_object_del(totals, "incomplete");
-        (void)json_object_del(totals, "missing"); /* scripts rely on the order of columns */
-        code = table_print_object(options, order, totals);
-        json_decref(totals);
-        return code;
-    }
+    if (options->form == OUTPUT_CSV)
+        return print_csv(options, counts);
     print_totals(counts);
-    if (!grouped)
-        return EXIT_OK;
-    fputc('\n', stdout);
-    return table_print_objects(options, count_columns, COUNT_OF(count_columns), rows);
+    if (json_array_size(rows) > 0) {
+        fputc('\n', stdout);
+        code = strcmp(by, "region") == 0 ? print_regions(options, rows)
+                                         : print_rows(options, rows);
+    }
+    if (code == EXIT_OK && strcmp(by, "chapter") == 0)
+        code =
+            print_rows_apart(options, "Interest groups", json_object_get(counts, "group_rows"));
+    if (code == EXIT_OK && strcmp(by, "chapter") == 0)
+        code = print_rows_apart(options, "Revoked chapters",
+                                json_object_get(counts, "revoked_rows"));
+    return code;
 }
 
 enum exit_code command_counts(struct session *session, int argc, char **argv)

@@ -49,7 +49,7 @@ static const char *const texts[] = {
     "federation",   "head_hash", "hold_reason", "kind",         "head_time",    "hq_address",
     "listen",       "libsodium", "libzmq",      "lmdb",         "remedy",       "msgpack-c",
     "libunistring", "role",      "sandbox",     "setting",      "since",        "state",
-    "text",         "time",      "version",     "state_detail", "cause_detail",
+    "text",         "time",      "version",     "state_detail", "cause_detail", "left_out",
 };
 
 /* --- removing private data ------------------------------------------------------------- */

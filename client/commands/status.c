@@ -33,7 +33,8 @@ static const struct table_column feed_columns[] = {
       0, 0 },
     { "MEMBERS", "members",
       "members in this node's copy, of any status; if some are not active, the number that "
-      "counts reports follows in parentheses",
+      "counts reports follows in parentheses; interest groups and revoked chapters are in no "
+      "total",
       COLUMN_RIGHT, 4 },
     { "SEQ", "seq", "sequence number of the newest verified change on this node", COLUMN_RIGHT,
       5 },
@@ -120,7 +121,11 @@ static void add_feed(struct table *table, const json_t *feed)
     char members[64];
 
     table_row_of(table, feed);
-    if (active != NULL && json_integer_value(active) != json_count(feed, "members")) {
+    if (json_text(feed, "left_out")[0] != '\0' && json_count(feed, "members") != 0) {
+        (void)snprintf(members, sizeof members, "%" JSON_INTEGER_FORMAT " (not in total)",
+                       json_count(feed, "members"));
+        table_cell(table, "members", members);
+    } else if (active != NULL && json_integer_value(active) != json_count(feed, "members")) {
         (void)snprintf(members, sizeof members,
                        "%" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " active)",
                        json_count(feed, "members"), json_integer_value(active));

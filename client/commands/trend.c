@@ -158,8 +158,25 @@ static enum exit_code print_points(const struct options *options, const struct l
     return table_print(table);
 }
 
+static const char *key_of(const json_t *series)
+{
+    return json_is_null(json_object_get(series, "key")) ? NO_REGION : json_text(series, "key");
+}
+
+/* Sort the series by key.  The one without a region comes last. */
+static json_t *sorted_series(const json_t *trend, const char *key)
+{
+    json_t *series = json_sorted(json_object_get(trend, key), "key", "name");
+    json_t *first = json_array_get(series, 0);
+
+    if (json_is_null(json_object_get(first, "key")) && json_array_append(series, first) == 0)
+        (void)json_array_remove(series, 0);
+    return series;
+}
+
+/* A region has only a name, which takes the place of the key. */
 static enum exit_code print_series(const struct options *options, struct line line,
-                                   const json_t *series)
+                                   const json_t *series, bool regions)
 {
     static const struct table_column columns[] = {
         { "KEY", "key", NULL, 0, 0 },
@@ -170,26 +187,40 @@ static enum exit_code print_series(const struct options *options, struct line li
         { "TREND", "line", NULL, 0, 3 },
         { "NAME", "name", NULL, COLUMN_SHRINKS, 4 }
     };
-    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    CLEANUP(table_free)
+    struct table *table = table_new(options, columns, COUNT_OF(columns) - regions);
     char text[3 * CHART_COLUMNS + 1];
 
     for (size_t i = 0; i < json_array_size(series); i++) {
         line.values = json_object_get(json_array_get(series, i), "memberships");
         table_row_of(table, json_array_get(series, i));
+        table_cell(table, "key", key_of(json_array_get(series, i)));
         add_figures(table, &line, line.last);
         table_cell(table, "line", draw(&line, SPARK_COLUMNS, 0, 1, text));
     }
     return table_print(table);
 }
 
-/* Print a row for each point and a column for each series. */
+static bool has_groups(const struct line *line)
+{
+    for (size_t point = 0; point <= line->last; point++)
+        if (json_count(json_array_get(line->points, point), "groups") != 0)
+            return true;
+    return false;
+}
+
+/* Print a row for each point and a column for each series.  Interest groups come last. */
 static void print_csv(const struct line *all, const json_t *series)
 {
+    const bool groups = has_groups(all);
+
     fputs("date,source,memberships", stdout);
     for (size_t i = 0; i < json_array_size(series); i++) {
         fputc(',', stdout);
-        table_print_csv_field(stdout, json_text(json_array_get(series, i), "key"));
+        table_print_csv_field(stdout, key_of(json_array_get(series, i)));
     }
+    if (groups)
+        fputs(",interest_groups", stdout);
     for (size_t point = 0; point <= all->last; point++) {
         struct line line = *all;
 
@@ -201,8 +232,48 @@ static void print_csv(const struct line *all, const json_t *series)
             printf(",%.0f", value_at(&line, point));
             line.values = json_object_get(json_array_get(series, i), "memberships");
         }
+        if (groups)
+            printf(",%" JSON_INTEGER_FORMAT,
+                   json_count(json_array_get(all->points, point), "groups"));
     }
     fputc('\n', stdout);
+}
+
+void trend_print_estimate_gaps(const json_t *answer)
+{
+    const char *by = json_text(answer, "by");
+
+    if (json_count(answer, "chapters_revoked") != 0)
+        print_line("Estimates leave out %" JSON_INTEGER_FORMAT
+                   " revoked or dissolved %s, except for members whom another chapter took in. "
+                   "They may therefore be lower than they were before.",
+                   json_count(answer, "chapters_revoked"),
+                   json_plural(answer, "chapters_revoked", "chapter", "chapters"));
+    if (strcmp(by, "chapter") == 0 || strcmp(by, "region") == 0)
+        print_line("Estimates count transferred members in their present %s.", by);
+}
+
+static enum exit_code print_groups(const struct options *options, const json_t *trend,
+                                   const struct line *line)
+{
+    json_auto_t *series = sorted_series(trend, "group_series");
+    const json_t *last = json_array_get(line->points, line->last);
+    enum exit_code code = EXIT_OK;
+
+    if (json_array_size(series) != 0) {
+        fputs("\nInterest groups (not in the total):\n", stdout);
+        code = print_series(options, *line, series, false);
+    } else if (has_groups(line)) {
+        print_line("not included: %" JSON_INTEGER_FORMAT " %s in interest groups on %s",
+                   json_count(last, "groups"),
+                   json_plural(last, "groups", "membership", "memberships"),
+                   json_text(last, "date"));
+    }
+    if (json_count(last, "groups_missing") != 0)
+        print_line("Not every interest group's tally for %s has arrived. Such a group is shown "
+                   "with its previous tally, if it has one.",
+                   json_text(last, "date"));
+    return code;
 }
 
 static void print_pace(const json_t *trend, const struct line *line)
@@ -221,11 +292,13 @@ static void print_pace(const json_t *trend, const struct line *line)
                    text_at(line, line->last, "date"));
     while (strcmp(text_at(line, estimated, "source"), "joined") == 0)
         estimated++;
-    if (estimated != 0)
-        print_line("The figures up to %s are estimates, because no counts were taken then. "
-                   "They count today's members by the month in which they joined. People who "
-                   "have left are missing, so growth looks faster than it was.",
-                   text_at(line, estimated - 1, "date"));
+    if (estimated == 0)
+        return;
+    print_line("The figures up to %s are estimates, because no counts were taken then. "
+               "They count today's members by the month in which they joined. People who "
+               "have left are missing, so growth looks faster than it was.",
+               text_at(line, estimated - 1, "date"));
+    trend_print_estimate_gaps(trend);
 }
 
 enum exit_code trend_show(struct session *session, json_t *args)
@@ -233,7 +306,8 @@ enum exit_code trend_show(struct session *session, json_t *args)
     const struct options *options = session_options(session);
     json_auto_t *trend = NULL;
     enum exit_code code = session_request(session, "trend", args, &trend);
-    json_auto_t *series = json_sorted(json_object_get(trend, "series"), "key", "name");
+    json_auto_t *series = sorted_series(trend, "series");
+    const bool regions = strcmp(json_text(trend, "by"), "region") == 0;
     struct line line = { .points = json_object_get(trend, "points") };
 
     if (code == EXIT_OK && options->form == OUTPUT_JSON)
@@ -247,8 +321,10 @@ enum exit_code trend_show(struct session *session, json_t *args)
     }
     if (line.last > 0)
         print_chart(&line);
-    code = json_array_size(series) != 0 ? print_series(options, line, series)
+    code = json_array_size(series) != 0 ? print_series(options, line, series, regions)
                                         : print_points(options, &line);
+    if (code == EXIT_OK)
+        code = print_groups(options, trend, &line);
     print_pace(trend, &line);
     return code;
 }

@@ -108,16 +108,23 @@ static const struct {
     const char *name;
     const char *key;
     const char *help;
+    const char *left_out; /* only the feeds with this "left_out"; NULL: all feeds */
 } feed_metrics[] = {
     { "feed_members", "members",
-      "Members in this node's copy of the chapter's data, of any status." },
+      "Members in this node's copy of the chapter's data, of any status.", NULL },
     { "feed_active_members", "active",
-      "Active members in this node's copy of the chapter's data, as in chapterctl counts." },
-    { "feed_sequence", "seq", "Sequence number of the chapter's newest change on this node." },
+      "Active members in this node's copy of the chapter's data, as in chapterctl counts.",
+      "" },
+    { "feed_group_members", "active",
+      "Active members of an interest group, which are in no total.", "group" },
+    { "feed_revoked_members", "active",
+      "Active members of a revoked chapter, which are in no total.", "revoked" },
+    { "feed_sequence", "seq", "Sequence number of the chapter's newest change on this node.",
+      NULL },
     { "feed_behind_changes", "behind_changes",
-      "Changes that are known to exist but have not arrived here." },
+      "Changes that are known to exist but have not arrived here.", NULL },
     { "feed_behind_seconds", "behind_seconds",
-      "Time for which this node has been missing a change that it knows about." },
+      "Time for which this node has been missing a change that it knows about.", NULL },
 };
 
 static void write_of_feed(FILE *stream, const char *name, const json_t *feed, json_int_t value)
@@ -140,6 +147,9 @@ static void write_feeds(FILE *stream, const json_t *feeds)
         for (size_t j = 0; j < json_array_size(feeds); j++) {
             const json_t *feed = json_array_get(feeds, j);
 
+            if (feed_metrics[i].left_out != NULL &&
+                strcmp(json_text(feed, "left_out"), feed_metrics[i].left_out) != 0)
+                continue;
             if (json_object_get(feed, feed_metrics[i].key) != NULL) /* not an older daemon */
                 write_of_feed(stream, feed_metrics[i].name, feed,
                               json_count(feed, feed_metrics[i].key));

@@ -58,7 +58,7 @@ enum status joined_walk(struct node *node, bool countries, joined_visit *visit, 
         const struct node_feed *feed = node->feeds->list[walk.feed];
         const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
 
-        if (generation != 0 && !feed->replica.revoked)
+        if (generation != 0)
             status = countries ? visit_rows(txn, generation, &walk)
                                : store_census_scan(txn, generation, &dimension, 1,
                                                    visit_counter, &walk);

@@ -13,7 +13,7 @@ struct node;
 typedef enum status joined_visit(void *context, uint32_t feed, const struct member_facts *facts,
                                  uint64_t count);
 
-/* Visit the members of all chapters that are not revoked, in the turn's transaction.  The cost
+/* Visit the members of all feeds, in the turn's transaction.  The cost
  * is proportional to the number of months, or with `countries` to the number of members. */
 enum status joined_walk(struct node *node, bool countries, joined_visit *visit,
                         void *context) MUST_CHECK;

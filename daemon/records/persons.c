@@ -6,6 +6,7 @@
  * hash, so a few thousand updates would rewrite all its pages. Progress is stored, so a crash
  * loses no work. */
 #include "daemon/records/persons.h"
+#include "daemon/trust/counted.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -94,9 +95,10 @@ struct statement {
     uint8_t hash[PERSON_HASH_SIZE];
 };
 
-static enum status state(struct node *node, const struct node_feed *feed,
-                         const struct change *change, struct statement *out)
+static enum status state(struct node *node, uint32_t index, const struct change *change,
+                         struct statement *out)
 {
+    const struct node_feed *feed = node->feeds->list[index];
     struct member_facts facts;
     struct slice value;
     struct slice email;
@@ -105,6 +107,8 @@ static enum status state(struct node *node, const struct node_feed *feed,
     memset(out, 0, sizeof *out);
     memset(&facts, 0, sizeof facts);
     memcpy(out->id, change->id, ID_SIZE);
+    if (node->persons->left_out[index])
+        return OK;
     if ((status = value_of_tier(node, feed, TIER_FEDERATION, change, &value)) != OK)
         return status;
     if (value.size != 0)
@@ -174,14 +178,19 @@ enum status persons_state(struct node *node, uint32_t index, const struct change
 
     if (is_for_later(node, feed, change))
         return feed->persons_due ? OK : persons_mark(node, index, change->seq);
-    if ((status = state(node, feed, change, &statement)) != OK)
+    if ((status = state(node, index, change, &statement)) != OK)
         return status;
     return put_statement(node, feed, &statement);
 }
 
-static void meta_name(const struct node_feed *feed, char out_name[CODE_SIZE + 16])
+/* The stored notes about a feed: how far it is matched, and whether it is left out. */
+#define META_REACHED "persons/"
+#define META_LEFT_OUT "persons-out/"
+
+static void meta_name(const char *prefix, const struct node_feed *feed,
+                      char out_name[CODE_SIZE + 16])
 {
-    (void)snprintf(out_name, CODE_SIZE + 16, "persons/%s", feed->replica.feed.origin);
+    (void)snprintf(out_name, CODE_SIZE + 16, "%s%s", prefix, feed->replica.feed.origin);
 }
 
 enum status persons_mark(struct node *node, uint32_t index, uint64_t reached_plus_one)
@@ -189,7 +198,7 @@ enum status persons_mark(struct node *node, uint32_t index, uint64_t reached_plu
     struct node_feed *feed = node->feeds->list[index];
     char name[CODE_SIZE + 16];
 
-    meta_name(feed, name);
+    meta_name(META_REACHED, feed, name);
     feed->persons_due = reached_plus_one != 0;
     feed->persons_reached = reached_plus_one == 0 ? 0 : reached_plus_one - 1;
     node->persons->due |= feed->persons_due;
@@ -203,9 +212,14 @@ enum status persons_load(struct node *node, struct store_txn *txn)
         struct node_feed *feed = node->feeds->list[i];
         char name[CODE_SIZE + 16];
         uint64_t reached_plus_one = 0;
+        uint64_t left_out = 0;
         enum status status;
 
-        meta_name(feed, name);
+        meta_name(META_LEFT_OUT, feed, name);
+        if ((status = store_get_meta_uint(txn, name, &left_out)) != OK)
+            return status;
+        node->persons->left_out[i] = left_out != 0;
+        meta_name(META_REACHED, feed, name);
         if ((status = store_get_meta_uint(txn, name, &reached_plus_one)) != OK)
             return status;
         feed->persons_due = reached_plus_one != 0;
@@ -217,11 +231,12 @@ enum status persons_load(struct node *node, struct store_txn *txn)
 
 /* Work out the persons for the next rows of a tier. The caller writes them afterward, because
  * nothing may be written while the cursor is open. */
-static enum status gather(struct node *node, const struct node_feed *feed, int tier,
+static enum status gather(struct node *node, uint32_t index, int tier,
                           struct statement out[PERSONS_SLICE], size_t *out_count,
                           uint64_t *out_reached)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    const struct node_feed *feed = node->feeds->list[index];
     struct change change;
     enum status status;
 
@@ -234,7 +249,7 @@ static enum status gather(struct node *node, const struct node_feed *feed, int t
     while (status == OK && *out_count < slice_max(node) &&
            (status = store_cursor_next(&cursor, &change)) == OK) {
         *out_reached = change.seq;
-        status = state(node, feed, &change, &out[(*out_count)++]);
+        status = state(node, index, &change, &out[(*out_count)++]);
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -261,7 +276,7 @@ static enum status refresh_slice(struct node *node, uint32_t index)
         if (tier == TIER_HQ &&
             feed->stored.tier[0].generation == feed->stored.tier[1].generation)
             continue; /* one row holds both */
-        if ((status = gather(node, feed, tier, statements, &count, &reached)) != OK)
+        if ((status = gather(node, index, tier, statements, &count, &reached)) != OK)
             return status;
         qsort(statements, count, sizeof statements[0], compare_statements);
         for (size_t i = 0; i < count; i++)
@@ -276,6 +291,31 @@ static enum status refresh_slice(struct node *node, uint32_t index)
     return persons_mark(node, index, done ? 0 : furthest + 1);
 }
 
+static bool differs_from_roster(const struct node *node, uint32_t index)
+{
+    return node->persons->left_out[index] != (counted_as(node, index) != COUNTED_IN_TOTAL);
+}
+
+void persons_check_roster(struct node *node)
+{
+    for (uint32_t i = 0; node->self->is_hq && i < node->feeds->replica.feed_count; i++)
+        node->persons->due |= differs_from_roster(node, i);
+}
+
+/* Match all rows of the feed again, because it has left the count or has come back. */
+static enum status follow_roster(struct node *node, uint32_t index)
+{
+    bool *left_out = &node->persons->left_out[index];
+    char name[CODE_SIZE + 16];
+    enum status status;
+
+    *left_out = !*left_out;
+    meta_name(META_LEFT_OUT, node->feeds->list[index], name);
+    if ((status = store_put_meta_uint(&node->turn->txn, name, *left_out)) != OK)
+        return status;
+    return persons_mark(node, index, 1);
+}
+
 bool persons_slice(struct node *node)
 {
     if (!node->persons->due)
@@ -283,12 +323,14 @@ bool persons_slice(struct node *node)
     if (store_rows_put(&node->turn->txn) > turn_max(node)) /* this turn is already busy */
         return true;
     node->persons->due = false;
-    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        if (!node->feeds->list[i]->persons_due)
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const bool differs = differs_from_roster(node, i);
+
+        if (!differs && !node->feeds->list[i]->persons_due)
             continue;
-        if (turn_write(node) == NULL)
-            return false;
-        if (turn_check(node, refresh_slice(node, (uint32_t)i)) != OK)
+        if (turn_write(node) == NULL ||
+            (differs && turn_check(node, follow_roster(node, i)) != OK) ||
+            turn_check(node, refresh_slice(node, i)) != OK)
             return false;
         node->persons->due |= node->feeds->list[i]->persons_due;
     }

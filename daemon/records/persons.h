@@ -2,8 +2,9 @@
 /* persons.h - Match memberships to people, so that headquarters (HQ) can count distinct people.
  *
  * Active individual members with the same e-mail address count as one person, even across
- * chapters. At HQ, the code that stores or deletes a member calls persons_state(). Large
- * updates are deferred, and node_turn() works through them in batches with persons_slice(). */
+ * chapters. Members of interest groups and revoked chapters are left out. At HQ, the code that
+ * stores or deletes a member calls persons_state(). Large updates are deferred, and node_turn()
+ * works through them in batches with persons_slice(). */
 #ifndef CHAPTERD_RECORDS_PERSONS_H
 #define CHAPTERD_RECORDS_PERSONS_H
 
@@ -12,7 +13,8 @@
 struct node;
 
 struct persons {
-    bool due; /* some feed has deferred work */
+    bool due;                   /* some feed has deferred work */
+    bool left_out[ORIGINS_MAX]; /* by feed, as stored; persons_slice() follows the roster */
 };
 
 /* HQ: Record which person a membership belongs to, or defer that if the turn writes many rows.
@@ -28,6 +30,8 @@ enum status persons_mark(struct node *node, uint32_t index,
  * is no usable address. */
 bool persons_email_hash(struct slice email, uint8_t out_hash[PERSON_HASH_SIZE]);
 enum status persons_load(struct node *node, struct store_txn *txn) MUST_CHECK;
+/* HQ: Set `due` if the roster has changed which feeds are left out. */
+void persons_check_roster(struct node *node);
 bool persons_slice(struct node *node); /* returns true if work remains */
 
 #endif

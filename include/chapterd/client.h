@@ -104,7 +104,8 @@ enum chapterd_code chapterd_status(struct chapterd_client *client, const char *c
                                    const struct chapterd_value **out_answer);
 /* Count the active members.  The answer is {memberships, individuals, organizations,
  * chapters_current, chapters_total, rows: [...], ...}.  `by` groups the rows by "chapter",
- * "country", "kind", "status" or "month".  If it is NULL, there are no rows. */
+ * "region", "country", "kind", "status" or "month".  If it is NULL, there are no rows.  The
+ * members of interest groups and revoked chapters are only in "groups" and "revoked". */
 enum chapterd_code chapterd_counts(struct chapterd_client *client, const char *by,
                                    const struct chapterd_value **out_answer);
 

@@ -22,6 +22,16 @@ const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? 
 
 export const markState = (chapter) => mark(...stateOf(chapter));
 
+/* The active members of a chapter, also of an interest group or a revoked chapter. */
+export function membersOf({ rows, group_rows: groups = [], revoked_rows: revoked = [] }, code) {
+    return [...rows, ...groups, ...revoked].find((row) => row.key === code)?.memberships ?? 0;
+}
+
+function sayMembers({ members, left_out: leftOut }) {
+    return leftOut && members > 0 ? fill(_("{count} (not in the total)"), { count: number(members) })
+                                  : number(members);
+}
+
 /* chapters: who needs attention first, then by size.  nodes: with headquarters. */
 export async function askChapters() {
     const [status, counts, { health }] = await Promise.all([
@@ -29,7 +39,7 @@ export async function askChapters() {
     const nodes = status.feeds.map((feed) => ({
         ...feed,
         name: feed.name || feed.chapter,
-        members: counts.rows.find((row) => row.key === feed.chapter)?.memberships ?? 0,
+        members: membersOf(counts, feed.chapter),
         health: health.find((row) => row.chapter === feed.chapter),
         heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
     }));
@@ -54,7 +64,7 @@ export function drawChapters(chapters) {
             [_("Chapter"), ({ chapter, name }) => el("a", { href: `#/chapter/${chapter}` },
                                                      el("bdi", {}, name))],
             [_("State"), markState],
-            [_("Members"), ({ members }) => number(members), "figure"],
+            [_("Members"), sayMembers, "figure"],
             [_("Health"), ({ health }) => health && markHealth(health)],
             [_("Last contact"), ({ heard }) => heard, "detail"],
         ], chapters);

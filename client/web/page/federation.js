@@ -8,24 +8,41 @@ import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { makeMap } from "./map.js";
 import { trouble } from "./message.js";
-import { drawAlarms, figures, headline } from "./pieces.js";
+import { drawAlarms, figures, headline, table } from "./pieces.js";
 import { drawReceiving } from "./progress.js";
 import { askSeats, drawNext } from "./seats.js";
 import { ask } from "./server.js";
 
 const CHAPTERS_SHOWN = 6;
 
-function sayRevoked({ revoked }) {
-    return revoked > 0 && el("p", { class: "small" }, fill(n_(
-        "One of them is in a revoked chapter. Count dates and the growth chart leave such members out.",
-        "{count} of them are in revoked chapters. Count dates and the growth chart leave such members out.",
-        revoked), { count: number(revoked) }));
+function sayApart({ groups, revoked }) {
+    return [
+        groups > 0 && el("p", { class: "small" }, fill(n_(
+            "Not included: {count} membership in an interest group.",
+            "Not included: {count} memberships in interest groups.",
+            groups), { count: number(groups) })),
+        revoked > 0 && el("p", { class: "small" }, fill(n_(
+            "Not included: {count} member of a revoked chapter.",
+            "Not included: {count} members of revoked chapters.",
+            revoked), { count: number(revoked) }))];
+}
+
+async function drawRegions(place) {
+    const { rows } = await ask("counts", { by: "region" });
+    const figure = (title, key) => [title, (row) => number(row[key]), "figure"];
+
+    update(place, rows.some((row) => row.key !== null) && [
+        el("h2", {}, _("Members by region")),
+        table(_("Members by region"), [
+            [_("Region"), ({ name }) => el("bdi", {}, name ?? _("(no region)"))],
+            figure(_("Members"), "memberships"),
+            figure(_("Organizations"), "organizations")], rows)]);
 }
 
 function drawState(place, { counts, status }) {
     update(place,
            el("div", { class: "apart" },
-              el("div", {}, headline(counts.memberships), inStep(counts), sayRevoked(counts),
+              el("div", {}, headline(counts.memberships), inStep(counts), sayApart(counts),
                  drawReceiving(status.node)),
               figures([_("Persons"), counts.persons], [_("Organizations"), counts.organizations],
                       [_("Countries"), counts.countries], [_("Chapters"), counts.chapters_total])),
@@ -43,12 +60,14 @@ export async function showFederation(main, page) {
     const [world, growth, changes] = ["world", "growth", "news"].map(
         (look) => el("section", { class: `card ${look}` }));
     const chapters = el("section", {});
+    const regions = el("section", {});
     const board = el("section", {});
     const drawMap = makeMap(world);
     const drawChanges = makeChanges(changes);
     let drawn = "";
 
-    replace(main, state, world, el("div", { class: "beside" }, growth, changes), chapters, board);
+    replace(main, state, world, el("div", { class: "beside" }, growth, changes), regions,
+            chapters, board);
     await follow(state, page, async () => {
         const all = await askChapters();
         const now = all.status.feeds.map((feed) => feed.head_hash).join();
@@ -58,6 +77,7 @@ export async function showFederation(main, page) {
             now !== drawn && drawMap(),
             now !== drawn && ask("trend").then((trend) => drawGrowth(growth, trend),
                                                (error) => replace(growth, trouble(error))),
+            now !== drawn && drawRegions(regions),
             now !== drawn && drawBoard(board),
             drawChanges(all.status.feeds, all.counts.as_of)]);
         drawn = now;

@@ -34,7 +34,8 @@ function drawLine(points) {
               el("div", { class: "apart" }, [first, last].map((end) => el("span", {}, date(end.date)))));
 }
 
-export function drawGrowth(place, { points, doubling_months: months }) {
+export function drawGrowth(place, { points, doubling_months: months, chapters_revoked: revoked }) {
+    const estimated = points.some((point) => point.source === "joined");
     const years = points.filter((point, at) => at === points.length - 1 ||
                                                point.date.slice(0, 4) !== points[at - 1]?.date.slice(0, 4));
 
@@ -44,14 +45,20 @@ export function drawGrowth(place, { points, doubling_months: months }) {
            points.length < 2 ? el("p", { class: "detail" }, _("The chart appears from the second"
              + " month on.")) : [
                drawLine(points),
-               points.some((point) => point.source === "joined") && el("p", { class: "small" },
+               estimated && el("p", { class: "small" },
                    _("Figures before the first count date are based on the dates on which today's"
                      + " members joined.")),
+               estimated && revoked > 0 && el("p", { class: "small" },
+                   _("Those figures leave out revoked and dissolved chapters, except for members"
+                     + " whom another chapter took in.")),
                points.at(-1).missing > 0 && el("p", { class: "small" },
                    _("Some chapters have not signed the latest count yet. They are shown with their"
                      + " previous figures.")),
                el("details", {}, el("summary", {}, _("Year by year")),
                   table(_("Growth"), [[_("Date"), (point) => date(point.date)],
-                                      [_("Members"), (point) => number(point.memberships), "figure"]],
+                                      [_("Members"), (point) => number(point.memberships), "figure"],
+                                      years.some((point) => point.groups > 0) && [
+                                          _("In interest groups"), (point) => number(point.groups),
+                                          "figure"]],
                         years.reverse()))]);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* home.js - how many members there are, whether headquarters has them, and the members. */
+import { membersOf } from "./chapters.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askOwnHealth, drawHealth } from "./health.js";
 import { _, n_, number } from "./language.js";
@@ -32,7 +33,7 @@ async function drawState(place, page) {
         askOwnHealth(page)]);
     const { well, text } = atHeadquarters(status.node);
 
-    update(place, headline(counts.rows.find((row) => row.key === page.chapter)?.memberships ?? 0),
+    update(place, headline(membersOf(counts, page.chapter)),
            verdict(well, [text, !well && [" ", explanationOf("hq")]]),
            drawSending(status.node), drawReceiving(status.node), drawAlarms(status.alarms),
            health.filter((own) => own.state !== "good").map(drawHealth));

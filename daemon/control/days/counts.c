@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* counts.c - Handle "counts": count members, in total or by group.
+/* counts.c - Handle "counts": count members, in total or broken down.
  *
  * Current figures come from stored counters (the census), so the cost depends on the number of
- * groups and not on the number of members. */
+ * counters and not on the number of members.  Interest groups and revoked chapters are reported
+ * apart from all totals. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/past.h"
 #include "daemon/control/diagnosis/in_sync.h"
@@ -13,6 +14,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/records/census.h"
 #include "daemon/records/persons.h"
+#include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -26,13 +28,14 @@
 
 #define VALUE_SLOTS_MIN 256 /* a power of two; countries alone do not fill half of it */
 
-/* Members of one group, by kind. */
+/* Numbers of members, by kind. */
 struct kinds {
     uint64_t kind[KIND_COUNT];
 };
 
 struct row {
-    char key[CODE_SIZE];
+    char key[REGION_SIZE];
+    bool no_region; /* the last row of BY_REGION, which has no key */
     const char *name;
     struct kinds kinds;
 };
@@ -43,10 +46,10 @@ struct rows {
     size_t capacity;
 };
 
-enum grouping { BY_NOTHING, BY_CHAPTER, BY_COUNTRY, BY_KIND, BY_STATUS, BY_MONTH };
+enum grouping { BY_NOTHING, BY_CHAPTER, BY_COUNTRY, BY_KIND, BY_STATUS, BY_MONTH, BY_REGION };
 
-static const char *const grouping_names[] = { NULL,   "chapter", "country",
-                                              "kind", "status",  "month" };
+static const char *const grouping_names[] = { NULL,     "chapter", "country", "kind",
+                                              "status", "month",   "region" };
 
 static uint64_t sum_of(const struct kinds *kinds)
 {
@@ -69,6 +72,7 @@ struct value_kinds {
 /* The counters of one dimension: active members by value, and all members by status. */
 struct dimension {
     bool by_value;              /* whether to fill `values` */
+    bool subtracts;             /* whether the counters that are scanned next are taken away */
     struct value_kinds *values; /* open addressing */
     size_t slots;
     size_t used;
@@ -131,6 +135,8 @@ static enum status visit(void *context, const uint8_t key[CENSUS_KEY_SIZE], uint
     if (group.kind <= KIND_NONE || group.kind >= KIND_COUNT || group.status <= MEMBER_NONE ||
         group.status >= MEMBER_STATUS_COUNT)
         return STORE_DAMAGED;
+    if (dimension->subtracts)
+        count = 0 - count; /* the unsigned sums wrap around */
     dimension->by_status[group.status].kind[group.kind] += count;
     if (!dimension->by_value || group.status != MEMBER_ACTIVE)
         return OK;
@@ -146,9 +152,28 @@ static enum status scan(struct request *request, uint32_t generation, uint8_t le
     return status == OK || status == NO_MEMORY ? status : request_store_error(request, status);
 }
 
+static uint32_t generation_of(const struct node *node, uint32_t feed)
+{
+    return node->feeds->list[feed]->stored.tier[TIER_FEDERATION].generation;
+}
+
+/* Scan the federation's totals.  Generation 0 sums all feeds, so the few that are left out are
+ * subtracted. */
+static enum status scan_total(struct request *request, uint8_t letter, struct dimension *out)
+{
+    const struct node *node = request->node;
+    enum status status = scan(request, 0, letter, out);
+
+    out->subtracts = true;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
+        if (generation_of(node, i) != 0 && counted_as(node, i) != COUNTED_IN_TOTAL)
+            status = scan(request, generation_of(node, i), letter, out);
+    return status;
+}
+
 /* --- rows --------------------------------------------------------------------------------- */
 
-/* Groups without members have no row. */
+/* Add a row, unless it has no members.  A key of NULL stands for no region. */
 static enum status add_row(struct rows *rows, const char *key, const char *name,
                            const struct kinds *kinds)
 {
@@ -167,7 +192,9 @@ static enum status add_row(struct rows *rows, const char *key, const char *name,
     }
     row = &rows->list[rows->count++];
     memset(row, 0, sizeof *row);
-    memcpy(row->key, key, strnlen(key, sizeof row->key - 1));
+    row->no_region = key == NULL;
+    if (key != NULL)
+        memcpy(row->key, key, strnlen(key, sizeof row->key - 1));
     row->name = name;
     row->kinds = *kinds;
     return OK;
@@ -178,27 +205,39 @@ static void rows_done(struct rows *rows)
     free(rows->list);
 }
 
-/* past holds the figures of a past date by feed, or is NULL to use the census. */
-static enum status rows_by_chapter(struct request *request, const struct kinds *past,
-                                   struct rows *rows)
+/* A feed's active members, today or on the requested date. */
+struct feed_count {
+    enum counted_as as;
+    struct kinds kinds;
+};
+
+static enum status rows_by_chapter(const struct node *node, const struct feed_count *by_feed,
+                                   enum counted_as as, struct rows *rows)
 {
-    const struct node *node = request->node;
     enum status status = OK;
 
     for (size_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++) {
         const char *origin = node->feeds->list[i]->replica.feed.origin;
-        const uint32_t generation =
-            node->feeds->list[i]->stored.tier[TIER_FEDERATION].generation;
-        struct dimension dimension = { 0 };
 
-        if (past != NULL)
-            dimension.by_status[MEMBER_ACTIVE] = past[i];
-        else if (generation != 0)
-            status = scan(request, generation, CENSUS_COUNTRY, &dimension);
-        if (status == OK)
-            status = add_row(rows, origin, roster_name_of(node, origin),
-                             &dimension.by_status[MEMBER_ACTIVE]);
+        if (by_feed[i].as == as)
+            status = add_row(rows, origin, roster_name_of(node, origin), &by_feed[i].kinds);
     }
+    return status;
+}
+
+static enum status rows_by_region(const struct node *node, const struct feed_count *by_feed,
+                                  struct rows *rows)
+{
+    struct kinds by_region[ORIGINS_MAX] = { 0 };
+    uint32_t first[ORIGINS_MAX];
+    enum status status = OK;
+
+    counted_regions(node, first);
+    for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
+        for (int kind = 0; kind < KIND_COUNT && by_feed[i].as == COUNTED_IN_TOTAL; kind++)
+            by_region[first[i]].kind[kind] += by_feed[i].kinds.kind[kind];
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count && status == OK; i++)
+        status = add_row(rows, counted_region(node, i), counted_region(node, i), &by_region[i]);
     return status;
 }
 
@@ -263,9 +302,26 @@ static int compare_rows(const void *a, const void *b)
     const uint64_t left_sum = sum_of(&left->kinds);
     const uint64_t right_sum = sum_of(&right->kinds);
 
+    if (left->no_region != right->no_region)
+        return left->no_region ? 1 : -1;
     if (left_sum != right_sum)
         return left_sum > right_sum ? -1 : 1;
     return strcmp(left->key, right->key);
+}
+
+static void rows_sort(struct rows *rows)
+{
+    if (rows->count > 0)
+        qsort(rows->list, rows->count, sizeof rows->list[0], compare_rows);
+}
+
+static uint64_t rows_sum(const struct rows *rows)
+{
+    uint64_t sum = 0;
+
+    for (size_t i = 0; i < rows->count; i++)
+        sum += sum_of(&rows->list[i].kinds);
+    return sum;
 }
 
 /* --- the answer --------------------------------------------------------------------------- */
@@ -274,61 +330,80 @@ struct counts {
     enum grouping by;
     struct dimension whole; /* by country */
     struct rows rows;
+    struct rows groups;
+    struct rows revoked;
     uint64_t countries;
     bool persons_known;
     uint64_t persons;
     uint64_t chapters_total;
     uint64_t chapters_current;
+    uint64_t groups_total;
+    uint64_t groups_current;
     bool incomplete;  /* today's figures lack changes that are known to exist */
     uint64_t missing; /* chapters that the figures of a past date leave out */
-    uint64_t revoked; /* memberships of revoked chapters */
     uint64_t as_of;
     const char *source;
-    struct kinds by_feed[ORIGINS_MAX]; /* only for a past date */
+    struct feed_count by_feed[ORIGINS_MAX];
 };
 
 static void counts_done(struct counts *counts)
 {
     dimension_done(&counts->whole);
     rows_done(&counts->rows);
+    rows_done(&counts->groups);
+    rows_done(&counts->revoked);
+}
+
+/* A dissolved chapter is in no total and will be empty, so its feed may lag. */
+static bool is_incomplete(const struct node *node)
+{
+    if (!roster_find(node, "hq")->present)
+        return true;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const struct roster_node *found =
+            roster_find(node, node->feeds->list[i]->replica.feed.origin);
+
+        if ((found == NULL || found->entry.dissolved == 0) && in_sync_is_incomplete(node, i))
+            return true;
+    }
+    return false;
 }
 
 static void count_chapters(const struct node *node, struct counts *counts)
 {
-    const int64_t now = turn_now(node);
-
-    counts->incomplete = in_sync_is_incomplete(node, NO_PEER);
+    counts->incomplete = is_incomplete(node);
     for (size_t i = 0; i < node->roster->count; i++) {
-        const struct roster_entry *entry = &node->roster->list[i]->entry;
-        const uint32_t feed = feeds_find(node, entry->code);
+        const char *code = node->roster->list[i]->entry.code;
+        const uint32_t feed = feeds_find(node, code);
+        const bool current = in_sync_state(node, node->feeds->list[feed]) == STATE_CURRENT;
 
-        if (strcmp(entry->code, "hq") == 0 || entry->state == CHAPTER_REVOKED)
-            continue;
-        counts->chapters_total++;
-        if (feed != NO_PEER &&
-            freshness_state(&node->feeds->list[feed]->replica, &node->feeds->hq_beats,
-                            node->self->is_hq, now) == STATE_CURRENT)
-            counts->chapters_current++;
+        if (counted_as(node, feed) == COUNTED_AS_GROUP) {
+            counts->groups_total++;
+            counts->groups_current += current;
+        } else if (counted_as(node, feed) == COUNTED_IN_TOTAL && strcmp(code, "hq") != 0) {
+            counts->chapters_total++;
+            counts->chapters_current += current;
+        }
     }
 }
 
-/* Scans the counters of the whole view; months only if they are asked for. */
+/* Scan the totals, and the counters of each feed that needs a figure of its own. */
 static enum status gather(struct request *request, struct counts *counts)
 {
+    const bool every_feed = counts->by == BY_CHAPTER || counts->by == BY_REGION;
     struct node *node = request->node;
     enum status status;
 
-    if ((status = scan(request, 0, CENSUS_COUNTRY, &counts->whole)) != OK)
+    if ((status = scan_total(request, CENSUS_COUNTRY, &counts->whole)) != OK)
         return status;
-    for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
-        const uint32_t generation =
-            node->feeds->list[i]->stored.tier[TIER_FEDERATION].generation;
+    for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++) {
+        const enum counted_as as = counted_as(node, i);
         struct dimension feed = { 0 };
 
-        if (generation != 0 && node->feeds->list[i]->replica.revoked &&
-            (status = scan(request, generation, CENSUS_COUNTRY, &feed)) != OK)
+        if (generation_of(node, i) != 0 && (every_feed || as != COUNTED_IN_TOTAL) &&
+            (status = scan(request, generation_of(node, i), CENSUS_COUNTRY, &feed)) != OK)
             return status;
-        counts->revoked += sum_of(&feed.by_status[MEMBER_ACTIVE]);
+        counts->by_feed[i] = (struct feed_count){ as, feed.by_status[MEMBER_ACTIVE] };
     }
     counts->as_of = clock_wall_s();
     counts->source = "now";
@@ -340,15 +415,19 @@ static enum status gather(struct request *request, struct counts *counts)
     return OK;
 }
 
-static enum status visit_past(void *context, uint32_t feed, const struct member_facts *facts,
-                              uint64_t count)
+static enum status visit_past(void *context, uint32_t feed, enum counted_as as,
+                              const struct member_facts *facts, uint64_t count)
 {
     struct counts *counts = context;
 
+    counts->by_feed[feed].as = as;
+    if (facts->status == MEMBER_ACTIVE)
+        counts->by_feed[feed].kinds.kind[facts->kind] += count;
+    if (as != COUNTED_IN_TOTAL)
+        return OK;
     counts->whole.by_status[facts->status].kind[facts->kind] += count;
     if (facts->status != MEMBER_ACTIVE)
         return OK;
-    counts->by_feed[feed].kind[facts->kind] += count;
     return count_value(&counts->whole, (uint16_t)(facts->country[0] << 8 | facts->country[1]),
                        facts->kind, count);
 }
@@ -360,7 +439,7 @@ static enum status gather_past(struct request *request, struct counts *counts)
 
     if (counts->by == BY_MONTH)
         return request_error(
-            request, USAGE, "count by chapter, country, kind or status",
+            request, USAGE, "count by chapter, region, country, kind or status",
             "the figures of a past date cannot be grouped by month of joining");
     if ((status = past_walk(request, visit_past, counts, &past)) != OK)
         return status;
@@ -368,6 +447,8 @@ static enum status gather_past(struct request *request, struct counts *counts)
     counts->source = past.estimated ? "joined" : "tallies";
     counts->chapters_current = past.chapters_signed;
     counts->chapters_total = past.chapters;
+    counts->groups_current = past.groups_signed;
+    counts->groups_total = past.groups;
     counts->missing = past.missing;
     if (past.estimated)
         count_chapters(request->node, counts);
@@ -377,6 +458,7 @@ static enum status gather_past(struct request *request, struct counts *counts)
 static enum status gather_rows(struct request *request, struct counts *counts)
 {
     CLEANUP(dimension_done) struct dimension months = { .by_value = true };
+    const struct node *node = request->node;
     enum status status = OK;
 
     for (size_t i = 0; i < counts->whole.slots; i++)
@@ -386,8 +468,10 @@ static enum status gather_rows(struct request *request, struct counts *counts)
     case BY_NOTHING:
         break;
     case BY_CHAPTER:
-        status = rows_by_chapter(
-            request, ARGUMENT(request, date)->given ? counts->by_feed : NULL, &counts->rows);
+        status = rows_by_chapter(node, counts->by_feed, COUNTED_IN_TOTAL, &counts->rows);
+        break;
+    case BY_REGION:
+        status = rows_by_region(node, counts->by_feed, &counts->rows);
         break;
     case BY_COUNTRY:
         status = rows_by_value(&counts->whole, false, &counts->rows);
@@ -399,13 +483,18 @@ static enum status gather_rows(struct request *request, struct counts *counts)
         status = rows_by_status(&counts->whole, &counts->rows);
         break;
     case BY_MONTH:
-        status = scan(request, 0, CENSUS_MONTH, &months);
+        status = scan_total(request, CENSUS_MONTH, &months);
         if (status == OK)
             status = rows_by_value(&months, true, &counts->rows);
         break;
     }
-    if (status == OK && counts->rows.count > 0)
-        qsort(counts->rows.list, counts->rows.count, sizeof counts->rows.list[0], compare_rows);
+    if (status == OK)
+        status = rows_by_chapter(node, counts->by_feed, COUNTED_AS_GROUP, &counts->groups);
+    if (status == OK)
+        status = rows_by_chapter(node, counts->by_feed, COUNTED_AS_REVOKED, &counts->revoked);
+    rows_sort(&counts->rows);
+    rows_sort(&counts->groups);
+    rows_sort(&counts->revoked);
     return status;
 }
 
@@ -414,7 +503,11 @@ static void write_row(struct mp_writer *writer, const struct row *row)
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "affiliates", row->kinds.kind[KIND_AFFILIATE]);
     mp_write_key_uint(writer, "individuals", row->kinds.kind[KIND_INDIVIDUAL]);
-    mp_write_key_text(writer, "key", row->key);
+    mp_write_text(writer, "key");
+    if (row->no_region)
+        mp_write_nil(writer);
+    else
+        mp_write_text(writer, row->key);
     mp_write_key_uint(writer, "memberships", sum_of(&row->kinds));
     mp_write_text(writer, "name");
     if (row->name != NULL)
@@ -425,8 +518,18 @@ static void write_row(struct mp_writer *writer, const struct row *row)
     mp_map_end(writer, map);
 }
 
-static void write_counts(struct mp_writer *writer, const struct counts *counts)
+static void write_rows(struct mp_writer *writer, const char *key, const struct rows *rows)
 {
+    mp_write_text(writer, key);
+    mp_write_array(writer, rows->count);
+    for (size_t i = 0; i < rows->count; i++)
+        write_row(writer, &rows->list[i]);
+}
+
+static void write_counts(struct mp_writer *writer, const struct node *node,
+                         const struct counts *counts)
+{
+    const struct feed_count *own = &counts->by_feed[node->feeds->own];
     const struct kinds *active = &counts->whole.by_status[MEMBER_ACTIVE];
 
     const size_t map = mp_map_begin(writer);
@@ -439,23 +542,31 @@ static void write_counts(struct mp_writer *writer, const struct counts *counts)
     else
         mp_write_text(writer, grouping_names[counts->by]);
     mp_write_key_uint(writer, "chapters_current", counts->chapters_current);
+    mp_write_key_uint(writer, "chapters_revoked", counted_revoked_chapters(node));
     mp_write_key_uint(writer, "chapters_total", counts->chapters_total);
     mp_write_key_uint(writer, "countries", counts->countries);
+    write_rows(writer, "group_rows", &counts->groups);
+    mp_write_key_uint(writer, "groups", rows_sum(&counts->groups));
+    mp_write_key_uint(writer, "groups_current", counts->groups_current);
+    mp_write_key_uint(writer, "groups_total", counts->groups_total);
     mp_write_key_bool(writer, "incomplete", counts->incomplete);
     mp_write_key_uint(writer, "individuals", active->kind[KIND_INDIVIDUAL]);
     mp_write_key_uint(writer, "memberships", sum_of(active));
     mp_write_key_uint(writer, "missing", counts->missing);
     mp_write_key_uint(writer, "organizations", active->kind[KIND_ORGANIZATION]);
+    mp_write_text(writer, "own_group");
+    if (own->as == COUNTED_AS_GROUP)
+        mp_write_uint(writer, sum_of(&own->kinds));
+    else
+        mp_write_nil(writer);
     mp_write_text(writer, "persons");
     if (counts->persons_known)
         mp_write_uint(writer, counts->persons);
     else
         mp_write_nil(writer);
-    mp_write_key_uint(writer, "revoked", counts->revoked);
-    mp_write_text(writer, "rows");
-    mp_write_array(writer, counts->rows.count);
-    for (size_t i = 0; i < counts->rows.count; i++)
-        write_row(writer, &counts->rows.list[i]);
+    mp_write_key_uint(writer, "revoked", rows_sum(&counts->revoked));
+    write_rows(writer, "revoked_rows", &counts->revoked);
+    write_rows(writer, "rows", &counts->rows);
     mp_write_key_text(writer, "source", counts->source);
     mp_map_end(writer, map);
 }
@@ -473,7 +584,8 @@ static enum status read_grouping(struct request *request, enum grouping *out_by)
             *out_by = (enum grouping)i;
             return OK;
         }
-    return request_error(request, USAGE, "count by chapter, country, kind, status or month",
+    return request_error(request, USAGE,
+                         "count by chapter, region, country, kind, status or month",
                          "members cannot be counted by \"%s\"", request_quote(by->text, quote));
 }
 
@@ -486,6 +598,7 @@ enum status control_counts(struct request *request, struct mp_writer *writer)
 
     if ((status = read_grouping(request, &counts.by)) != OK)
         return status;
+    persons_check_roster(node);
     if (node->persons->due && node->turn->full_since_ms == 0 &&
         turn_now(node) < request->arrived_ms + PERSONS_WAIT_MS) {
         request->due_ms = request->arrived_ms + PERSONS_WAIT_MS;
@@ -500,6 +613,6 @@ enum status control_counts(struct request *request, struct mp_writer *writer)
                                             : gather(request, &counts);
     if (status != OK || (status = gather_rows(request, &counts)) != OK)
         return status;
-    write_counts(writer, &counts);
+    write_counts(writer, node, &counts);
     return OK;
 }

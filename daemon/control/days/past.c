@@ -15,7 +15,8 @@
 #include <string.h>
 
 struct past_walk {
-    joined_visit *visit;
+    struct node *node;
+    past_visit *visit;
     void *context;
     int32_t month;
 };
@@ -25,11 +26,12 @@ static enum status visit_joined(void *context, uint32_t feed, const struct membe
 {
     const struct past_walk *walk = context;
 
-    return facts->joined_month < walk->month ? walk->visit(walk->context, feed, facts, count)
-                                             : OK;
+    if (facts->joined_month >= walk->month)
+        return OK;
+    return walk->visit(walk->context, feed, counted_as(walk->node, feed), facts, count);
 }
 
-static enum status visit_kind(const struct past_walk *walk, uint32_t feed,
+static enum status visit_kind(const struct past_walk *walk, uint32_t feed, enum counted_as as,
                               const struct figures *figures, enum member_kind kind)
 {
     struct member_facts facts = { .kind = kind };
@@ -38,13 +40,14 @@ static enum status visit_kind(const struct past_walk *walk, uint32_t feed,
 
     for (facts.status = MEMBER_ACTIVE + 1; facts.status < MEMBER_STATUS_COUNT && status == OK;
          facts.status++)
-        status = walk->visit(walk->context, feed, &facts,
+        status = walk->visit(walk->context, feed, as, &facts,
                              figures->by_status[kind - 1][facts.status - 1]);
     facts.status = MEMBER_ACTIVE;
     for (size_t i = 0; i < COUNTRIES && status == OK; i++) {
         memcpy(facts.country, figures_country_code(i, code), sizeof facts.country);
         if (figures->by_country[i][kind - 1] != 0)
-            status = walk->visit(walk->context, feed, &facts, figures->by_country[i][kind - 1]);
+            status =
+                walk->visit(walk->context, feed, as, &facts, figures->by_country[i][kind - 1]);
     }
     return status;
 }
@@ -66,19 +69,39 @@ static enum status visit_day(struct node *node, const struct day *day,
         }
         out->chapters_signed += is_chapter && !ledger_is_hqs(slot);
         for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
-            status = visit_kind(walk, feed, &entry.record.figures, kind);
+            status = visit_kind(walk, feed, COUNTED_IN_TOTAL, &entry.record.figures, kind);
         if (status != OK)
             return status;
     }
     return OK;
 }
 
-enum status past_walk(struct request *request, joined_visit *visit, void *context,
+static enum status visit_groups(const struct ledger_day *held, int32_t date,
+                                const struct past_walk *walk, struct past *out)
+{
+    out->groups = held->group_count;
+    for (size_t i = 0; i < held->group_count; i++) {
+        const uint32_t feed = feeds_find(walk->node, held->groups[i]);
+        struct ledger_entry entry;
+        enum status status = ledger_get_group(walk->node, date, held->groups[i], &entry);
+
+        if (status == NOT_FOUND || feed == NO_PEER)
+            continue;
+        out->groups_signed++;
+        for (enum member_kind kind = KIND_INDIVIDUAL; kind < KIND_COUNT && status == OK; kind++)
+            status = visit_kind(walk, feed, COUNTED_AS_GROUP, &entry.record.figures, kind);
+        if (status != OK)
+            return status;
+    }
+    return OK;
+}
+
+enum status past_walk(struct request *request, past_visit *visit, void *context,
                       struct past *out)
 {
     const int32_t date = (int32_t)ARGUMENT(request, date)->number;
     const struct calendar *calendar = calendar_of(request->node);
-    struct past_walk walk = { visit, context, date_month(date) };
+    struct past_walk walk = { request->node, visit, context, date_month(date) };
     const int32_t first =
         calendar->newest != 0 ? calendar_next(calendar, 0) : day_start_coming(request->node);
     struct ledger_day held;
@@ -90,7 +113,7 @@ enum status past_walk(struct request *request, joined_visit *visit, void *contex
         status = joined_walk(request->node, true, visit_joined, &walk);
     else if ((status = day_of_request(request, DAY_OPENED, &held)) != OK)
         return status;
-    else
-        status = visit_day(request->node, &held.day, &walk, out);
+    else if ((status = visit_day(request->node, &held.day, &walk, out)) == OK)
+        status = visit_groups(&held, date, &walk, out);
     return status == OK ? OK : request_store_error(request, status);
 }

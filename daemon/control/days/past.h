@@ -8,17 +8,23 @@
 #define CHAPTERD_CONTROL_DAYS_PAST_H
 
 #include "daemon/control/request.h"
-#include "daemon/days/joined.h"
+#include "daemon/trust/counted.h"
+#include "proto/record.h"
 
 struct past {
     uint64_t as_of; /* an estimate is as of the first of the month */
     bool estimated;
     uint64_t chapters, chapters_signed; /* on a count date, excluding HQ */
     uint64_t missing;                   /* chapters for which this node has no figures */
+    uint64_t groups, groups_signed;     /* interest groups on a count date */
 };
 
-/* Visit each group of members on the request's date.  Only active members have a country. */
-enum status past_walk(struct request *request, joined_visit *visit, void *context,
+typedef enum status past_visit(void *context, uint32_t feed, enum counted_as as,
+                               const struct member_facts *facts, uint64_t count);
+
+/* Visit the members of the request's date, several at a time.  Only active members have a
+ * country. */
+enum status past_walk(struct request *request, past_visit *visit, void *context,
                       struct past *out) MUST_CHECK;
 
 #endif

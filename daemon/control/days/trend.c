@@ -2,7 +2,8 @@
 /* trend.c - Handle "trend": report the number of members over time.
  *
  * Each opened count date gives one point.  Before the first of them, there is one point per
- * month, estimated from when today's members joined. */
+ * month, estimated from when today's members joined.  Interest groups are reported apart from
+ * all totals. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/request.h"
@@ -10,6 +11,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/today.h"
+#include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
@@ -25,21 +27,33 @@
 #define SPAN_DAYS 365    /* the period over which growth is measured */
 #define SPAN_DAYS_MIN 28 /* the shortest such period */
 
-enum trend_by { TREND_ALL, TREND_CHAPTER, TREND_COUNTRY, TREND_KIND, TREND_BY_COUNT };
-static const char *const by_names[TREND_BY_COUNT] = { "", "chapter", "country", "kind" };
+enum trend_by {
+    TREND_ALL,
+    TREND_CHAPTER,
+    TREND_COUNTRY,
+    TREND_KIND,
+    TREND_REGION,
+    TREND_BY_COUNT
+};
+static const char *const by_names[TREND_BY_COUNT] = { "", "chapter", "country", "kind",
+                                                      "region" };
 
-/* Lines of a trend: all members, each kind, then each chapter or country. */
+/* Lines of a trend: all members, each kind, all interest groups, and then each chapter, region
+ * or country.  By chapter, each interest group follows, starting at `first_group`. */
 #define LINE_ALL 0
-#define LINE_OTHERS KIND_COUNT
+#define LINE_GROUPS KIND_COUNT
+#define LINE_OTHERS (LINE_GROUPS + 1)
 
 struct point {
     int32_t date;
     bool closed;
     /* chapters whose figures are missing or carried over from an earlier date */
     uint32_t missing;
+    uint32_t groups_missing; /* likewise */
 };
 
 struct trend {
+    struct node *node;
     enum trend_by by;
     struct point points[MONTHS_MAX + 1 + DAYS_MAX];
     size_t count;
@@ -47,7 +61,9 @@ struct trend {
     bool until_now;   /* the last estimated point is today and includes all members */
     size_t first;     /* the first point worth showing */
     size_t lines;
-    uint32_t *values; /* [line][point] */
+    size_t first_group;
+    uint32_t region[ORIGINS_MAX]; /* by feed; see counted_regions() */
+    uint32_t *values;             /* [line][point] */
 };
 
 static void trend_done(struct trend *trend)
@@ -60,14 +76,37 @@ static uint32_t *line_of(const struct trend *trend, size_t line)
     return trend->values + line * trend->count;
 }
 
-static void add(struct trend *trend, size_t point, uint32_t feed, size_t country,
-                enum member_kind kind, uint32_t count)
+static void add(struct trend *trend, size_t point, uint32_t feed, enum counted_as as,
+                size_t country, enum member_kind kind, uint32_t count)
 {
+    if (as == COUNTED_AS_GROUP) {
+        line_of(trend, LINE_GROUPS)[point] += count;
+        if (trend->by == TREND_CHAPTER)
+            line_of(trend, trend->first_group + feed)[point] += count;
+        return;
+    }
     line_of(trend, LINE_ALL)[point] += count;
     line_of(trend, kind)[point] += count;
-    if (trend->lines > LINE_OTHERS)
-        line_of(trend, LINE_OTHERS + (trend->by == TREND_CHAPTER ? feed : country))[point] +=
-            count;
+    if (trend->by == TREND_CHAPTER)
+        line_of(trend, LINE_OTHERS + feed)[point] += count;
+    else if (trend->by == TREND_REGION)
+        line_of(trend, LINE_OTHERS + trend->region[feed])[point] += count;
+    else if (trend->by == TREND_COUNTRY)
+        line_of(trend, LINE_OTHERS + country)[point] += count;
+}
+
+static void lay_out_lines(struct trend *trend)
+{
+    const size_t feeds = trend->node->feeds->replica.feed_count;
+
+    trend->first_group = LINE_OTHERS;
+    if (trend->by == TREND_CHAPTER || trend->by == TREND_REGION)
+        trend->first_group += feeds;
+    else if (trend->by == TREND_COUNTRY)
+        trend->first_group += COUNTRIES;
+    trend->lines = trend->first_group + (trend->by == TREND_CHAPTER ? feeds : 0);
+    if (trend->by == TREND_REGION)
+        counted_regions(trend->node, trend->region);
 }
 
 static void lay_out(const struct calendar *calendar, struct trend *trend)
@@ -89,20 +128,22 @@ static void lay_out(const struct calendar *calendar, struct trend *trend)
 }
 
 /* Add members at the first point after they joined.  estimate() accumulates the later
- * points. */
+ * points.  Revoked chapters are left out, because other chapters may have taken their members
+ * in with the same dates of joining. */
 static enum status add_joined(void *context, uint32_t feed, const struct member_facts *facts,
                               uint64_t count)
 {
     struct trend *trend = context;
+    const enum counted_as as = counted_as(trend->node, feed);
     const int32_t months = facts->joined_month + 1 - date_month(trend->points[0].date);
     size_t point = months > 0 ? (size_t)months : 0;
 
-    if (point >= trend->estimated && !trend->until_now)
+    if (as == COUNTED_AS_REVOKED || (point >= trend->estimated && !trend->until_now))
         return OK;
     if (point >= trend->estimated)
         point = trend->estimated - 1;
-    add(trend, point, feed, figures_country(facts->country), facts->kind, (uint32_t)count);
-    if (facts->joined_month != 0 && point < trend->first)
+    add(trend, point, feed, as, figures_country(facts->country), facts->kind, (uint32_t)count);
+    if (as == COUNTED_IN_TOTAL && facts->joined_month != 0 && point < trend->first)
         trend->first = point;
     return OK;
 }
@@ -125,6 +166,41 @@ struct newest {
     enum ledger_slot slot;
 };
 
+static void add_figures(struct trend *trend, size_t point, uint32_t feed, enum counted_as as,
+                        const struct figures *figures)
+{
+    for (size_t country = 0; country < COUNTRIES; country++)
+        for (int kind = 0; kind < KINDS; kind++)
+            if (figures->by_country[country][kind] != 0)
+                add(trend, point, feed, as, country, (enum member_kind)(kind + 1),
+                    figures->by_country[country][kind]);
+}
+
+static enum status add_groups(struct trend *trend, size_t point, const struct ledger_day *held,
+                              struct newest newest[ORIGINS_MAX])
+{
+    const int32_t date = trend->points[point].date;
+    enum status status = OK;
+
+    for (size_t i = 0; i < held->group_count && (status == OK || status == NOT_FOUND); i++) {
+        const char *code = held->groups[i];
+        const uint32_t feed = feeds_find(trend->node, code);
+        struct ledger_entry entry;
+
+        if (feed == NO_PEER)
+            continue;
+        if ((status = ledger_get_group(trend->node, date, code, &entry)) == OK)
+            newest[feed] = (struct newest){ date, LEDGER_FIRST };
+        trend->points[point].groups_missing += status != OK;
+        if (status == NOT_FOUND && newest[feed].date != 0)
+            status =
+                ledger_get(trend->node, newest[feed].date, code, newest[feed].slot, &entry);
+        if (status == OK)
+            add_figures(trend, point, feed, COUNTED_AS_GROUP, &entry.record.figures);
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
 static enum status add_day(struct node *node, struct trend *trend, size_t point,
                            struct newest newest[ORIGINS_MAX])
 {
@@ -146,13 +222,11 @@ static enum status add_day(struct node *node, struct trend *trend, size_t point,
         trend->points[point].missing += status != OK;
         if (status == NOT_FOUND && newest[feed].date != 0)
             status = ledger_get(node, newest[feed].date, code, newest[feed].slot, &entry);
-        for (size_t country = 0; country < COUNTRIES && status == OK; country++)
-            for (int kind = 0; kind < KINDS; kind++)
-                if (entry.record.figures.by_country[country][kind] != 0)
-                    add(trend, point, feed, country, (enum member_kind)(kind + 1),
-                        entry.record.figures.by_country[country][kind]);
+        if (status == OK)
+            add_figures(trend, point, feed, COUNTED_IN_TOTAL, &entry.record.figures);
     }
-    return status == NOT_FOUND ? OK : status;
+    return status == OK || status == NOT_FOUND ? add_groups(trend, point, &held, newest)
+                                               : status;
 }
 
 /* --- the answer --------------------------------------------------------------------------- */
@@ -193,6 +267,8 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
     mp_write_key_uint(writer, "affiliates", line_of(trend, KIND_AFFILIATE)[point]);
     mp_write_key_bool(writer, "closed", trend->points[point].closed);
     day_write_date(writer, "date", trend->points[point].date);
+    mp_write_key_uint(writer, "groups", line_of(trend, LINE_GROUPS)[point]);
+    mp_write_key_uint(writer, "groups_missing", trend->points[point].groups_missing);
     mp_write_key_uint(writer, "individuals", line_of(trend, KIND_INDIVIDUAL)[point]);
     mp_write_key_uint(writer, "memberships", line_of(trend, LINE_ALL)[point]);
     mp_write_key_uint(writer, "missing", trend->points[point].missing);
@@ -203,12 +279,22 @@ static void write_point(struct mp_writer *writer, const struct trend *trend, siz
 
 static bool is_shown(const struct trend *trend, size_t line)
 {
-    if (line == LINE_ALL || (line < LINE_OTHERS && trend->by != TREND_KIND))
+    if (line == LINE_ALL || line == LINE_GROUPS ||
+        (line < LINE_OTHERS && trend->by != TREND_KIND))
         return false;
     for (size_t point = trend->first; point < trend->count; point++)
         if (line_of(trend, line)[point] != 0)
             return true;
     return false;
+}
+
+static void write_text_or_nil(struct mp_writer *writer, const char *key, const char *text)
+{
+    mp_write_text(writer, key);
+    if (text != NULL)
+        mp_write_text(writer, text);
+    else
+        mp_write_nil(writer);
 }
 
 static void write_series(struct mp_writer *writer, const struct node *node,
@@ -221,53 +307,63 @@ static void write_series(struct mp_writer *writer, const struct node *node,
     if (line < LINE_OTHERS) {
         key = name = member_kind_name((enum member_kind)line);
     } else if (trend->by == TREND_CHAPTER) {
-        key = node->feeds->list[line - LINE_OTHERS]->stored.origin;
+        const size_t feed =
+            line - (line < trend->first_group ? LINE_OTHERS : trend->first_group);
+
+        key = node->feeds->list[feed]->stored.origin;
         name = roster_name_of(node, key);
+    } else if (trend->by == TREND_REGION) {
+        key = name = counted_region(node, (uint32_t)(line - LINE_OTHERS));
     } else {
         key = figures_country_code(line - LINE_OTHERS, country);
         name = country_name(country);
     }
     const size_t map = mp_map_begin(writer);
     write_doubling(writer, trend, line);
-    mp_write_key_text(writer, "key", key);
+    write_text_or_nil(writer, "key", key);
     mp_write_text(writer, "memberships");
     mp_write_array(writer, trend->count - trend->first);
     for (size_t point = trend->first; point < trend->count; point++)
         mp_write_uint(writer, line_of(trend, line)[point]);
-    mp_write_key_text(writer, "name", name != NULL ? name : key);
+    write_text_or_nil(writer, "name", name != NULL ? name : key);
     mp_map_end(writer, map);
 }
 
-static void write_trend(struct mp_writer *writer, const struct node *node,
-                        const struct trend *trend)
+/* Write the lines from `from` up to but not including `to`, unless they are empty. */
+static void write_lines(struct mp_writer *writer, const struct trend *trend, size_t from,
+                        size_t to)
 {
     size_t shown = 0;
 
+    for (size_t line = from; line < to; line++)
+        shown += is_shown(trend, line);
+    mp_write_array(writer, shown);
+    for (size_t line = from; line < to; line++)
+        if (is_shown(trend, line))
+            write_series(writer, trend->node, trend, line);
+}
+
+static void write_trend(struct mp_writer *writer, const struct trend *trend)
+{
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "by");
-    if (trend->by == TREND_ALL)
-        mp_write_nil(writer);
-    else
-        mp_write_text(writer, by_names[trend->by]);
+    write_text_or_nil(writer, "by", trend->by == TREND_ALL ? NULL : by_names[trend->by]);
+    mp_write_key_uint(writer, "chapters_revoked", counted_revoked_chapters(trend->node));
     write_doubling(writer, trend, LINE_ALL);
     day_write_date(writer, "doubling_since", trend->points[base_of(trend)].date);
+    mp_write_text(writer, "group_series");
+    write_lines(writer, trend, trend->first_group, trend->lines);
     mp_write_text(writer, "points");
     mp_write_array(writer, trend->count - trend->first);
     for (size_t point = trend->first; point < trend->count; point++)
         write_point(writer, trend, point);
-    for (size_t line = 0; line < trend->lines; line++)
-        shown += is_shown(trend, line);
     mp_write_text(writer, "series");
-    mp_write_array(writer, shown);
-    for (size_t line = 0; line < trend->lines; line++)
-        if (is_shown(trend, line))
-            write_series(writer, node, trend, line);
+    write_lines(writer, trend, 0, trend->first_group);
     mp_map_end(writer, map);
 }
 
 enum status control_trend(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(trend_done) struct trend trend = { .lines = LINE_OTHERS };
+    CLEANUP(trend_done) struct trend trend = { .node = request->node };
     struct newest newest[ORIGINS_MAX] = { { 0 } };
     struct node *node = request->node;
     char quote[CONTROL_QUOTE_SIZE];
@@ -277,13 +373,12 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
            !slice_is_text(ARGUMENT(request, by)->text, by_names[trend.by]))
         trend.by++;
     if (trend.by == TREND_BY_COUNT)
-        return request_error(request, USAGE, "group by chapter, country or kind",
+        return request_error(request, USAGE, "group by chapter, region, country or kind",
                              "the trend cannot be grouped by \"%s\"",
                              request_quote(ARGUMENT(request, by)->text, quote));
     if ((status = day_await_ledger(request)) != OK)
         return status;
-    if (trend.by == TREND_CHAPTER || trend.by == TREND_COUNTRY)
-        trend.lines += trend.by == TREND_CHAPTER ? node->feeds->replica.feed_count : COUNTRIES;
+    lay_out_lines(&trend);
     lay_out(node->calendar, &trend);
     ASSERT(trend.lines > 0 && trend.count > 0);
     if ((trend.values = calloc(trend.lines * trend.count, sizeof *trend.values)) == NULL)
@@ -293,6 +388,6 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
         status = add_day(node, &trend, point, newest);
     if (status != OK)
         return request_store_error(request, status);
-    write_trend(writer, node, &trend);
+    write_trend(writer, &trend);
     return OK;
 }

@@ -13,6 +13,7 @@
 #include "daemon/core/freshness.h"
 #include "daemon/records/census.h"
 #include "daemon/sync/headway.h"
+#include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
@@ -194,6 +195,8 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     mp_write_text(writer, "hold_reason");
     write_or_nil(writer, hold_reason(node, feed));
     mp_write_key_uint(writer, "hq_seq", mine[TIER_HQ].seq);
+    mp_write_text(writer, "left_out");
+    write_or_nil(writer, counted_as_name(counted_as(node, index)));
     mp_write_key_uint(writer, "members", census_members(node, feed, MEMBER_NONE));
     mp_write_key_text(writer, "name", roster_name_of(node, feed->replica.feed.origin));
     under_way_write(writer, node, &fetch);

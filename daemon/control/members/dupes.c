@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dupes.c - Handle "members.dupes" and "members.dupes_keep" at HQ.  They list memberships that
- * share an e-mail address and mark those that are intended. */
+ * share an e-mail address and mark those that are intended.  The table of persons, which
+ * they read, has no members of interest groups or revoked chapters. */
 #include "daemon/control/members/dupes.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
@@ -98,6 +99,7 @@ enum status control_members_dupes(struct request *request, struct mp_writer *wri
     if (cursor->given && !read_cursor(cursor->text, &at))
         return request_error(request, USAGE, "start again without a cursor",
                              "the cursor is not valid for this command");
+    persons_check_roster(node);
     if (node->persons->due) {
         request->due_ms = turn_now(node) + COUNTED_RETRY_MS;
         return AGAIN;
