@@ -13,8 +13,8 @@ from skips import skip
 
 SCHEMA = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../client/pg/schema")
 KINDS = ("memberships", "individuals", "organizations", "affiliates")
-TOTALS = dict(memberships=11, individuals=9, organizations=1, affiliates=1, countries=2, revoked=2)
-COUNTRIES = {"": 4, "FR": 4, "BE": 2, "US": 1}
+TOTALS = dict(memberships=9, individuals=7, organizations=1, affiliates=1, countries=1, revoked=2)
+COUNTRIES = {"": 4, "FR": 4, "US": 1}
 CLOSED = "2031-07-01"
 
 
@@ -55,6 +55,8 @@ def fill(f):
     check(lu.add(name="Later", country="LU")["ok"], "a member who joins after the count")
     f.agree()
     f.hq_has_all()
+    for code in ("fr", "ch"):
+        f.hq.ctl("chapters", "edit", code, "--region", "<i>West</i>")
     f.hq.ctl("chapters", "suspend", "ch")
     f.hq.ctl("chapters", "revoke", "be")
     f.agree(nodes=[f.hq, fr, lu])
@@ -65,7 +67,7 @@ def compare_sql(db):
     node = db.node
     totals = node.json("counts")
     same(db.rows("TABLE counts"), [{key: totals[key] for key in (*TOTALS, "persons")}],
-         [dict(TOTALS, persons=7 if node.code == "hq" else None)])
+         [dict(TOTALS, persons=6 if node.code == "hq" else None)])
     for by in ("country", "chapter"):
         same(figures(db.rows("TABLE counts_by_" + by), by),
              figures(node.json("counts", "--by", by)["rows"], "key"))
@@ -101,10 +103,10 @@ def compare_page(node):
         return
     with page_of(node) as page, start_driver() as driver:
         browser = Browser(driver, page)
-        browser.sees(".state h1", "11 members")
-        browser.sees(".state", "2 of them are in revoked chapters")
-        for text in ("Persons 7", "Countries 2", "Organizations 1", "Not specified 4", "France 4",
-                     "Belgium 2", "United States 1"):
+        browser.sees(".state h1", "9 members")
+        browser.sees(".state", "Not included: 2 members of revoked chapters")
+        for text in ("Persons 6", "Countries 1", "Organizations 1", "Not specified 4", "France 4",
+                     "United States 1", "<i>West</i> 5 0", "(no region) 4 1"):
             wait_until(lambda: text in " ".join(browser.sees("main").text.split()), 60, text)
 
 
@@ -141,7 +143,7 @@ def migrate(old):
     wait_until(lambda: old.column("SELECT shared_country FROM member WHERE status = 'left'") ==
                ["FR"], MENDED, "the running program fills the new columns")
     check(before < columns_of(old), "every column keeps its place and type")
-    same(set(old.column("SELECT country FROM public.mine")), {None, "FR", "BE", "US"})
+    same(set(old.column("SELECT country FROM public.mine")), {None, "FR", "US"})
     old.pg("verify")
     compare_sql(old)
 

@@ -65,6 +65,7 @@ COMMANDS = [
     ("web-revoke-unknown", "lu", ["web", "revoke", "Bob"], 1),
     ("counts", "hq", ["counts"], 0),
     ("counts-country", "lu", ["counts", "--by", "country"], 0),
+    ("counts-region", "hq", ["counts", "--by", "region"], 0),
     ("counts-chapter-json", "hq", ["--json", "counts", "--by", "chapter"], 0),
     ("counts-csv", "hq", ["--csv", "counts", "--by", "status"], 0),
     ("counts-wrong", "hq", ["counts", "--by", "shoe-size"], 2),
