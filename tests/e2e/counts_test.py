@@ -50,7 +50,8 @@ def signed_figures(node):
     return ({by: [counts[key] for key in ("memberships", "rows", "groups", "group_rows", "revoked")]
              for by, counts in figures.items()},
             trend["points"][at],
-            [{line["key"]: line["memberships"][at] for line in trend[key]}
+            [{line["key"]: line["memberships"][at]
+              for line in trend[key] if line["memberships"][at]}
              for key in ("series", "group_series")])
 
 
