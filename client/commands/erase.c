@@ -12,6 +12,7 @@
 #include "client/output/report.h"
 
 #define POLL_MS 250
+#define OWN_FILES_WAIT_MS 10000
 
 static void print_codes(const json_t *report, const char *key, const char *lead)
 {
@@ -47,6 +48,25 @@ static void print_remains(const json_t *report, bool in_nodes, const char *headi
     }
 }
 
+static bool is_cut_off(const json_t *report)
+{
+    return json_text(report, "cut_off")[0] != '\0';
+}
+
+static bool is_purged_here(const json_t *report)
+{
+    return json_is_true(json_object_get(report, "purged_here"));
+}
+
+/* A chapter that is cut off waits for its own files even without --wait, because that is all it
+ * can do for the time being.  A revoked chapter has nothing else to wait for. */
+static bool waits_on(const json_t *report, json_int_t waited_ms, json_int_t wait_ms)
+{
+    if (is_cut_off(report) && !is_purged_here(report))
+        return waited_ms < wait_ms || waited_ms < OWN_FILES_WAIT_MS;
+    return waited_ms < wait_ms && strcmp(json_text(report, "cut_off"), "revoked") != 0;
+}
+
 static void print_report(const struct options *options, const json_t *report, const char *id)
 {
     const bool done = json_is_true(json_object_get(report, "done"));
@@ -69,7 +89,7 @@ static void print_report(const struct options *options, const json_t *report, co
         print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
     print_remains(report, true, "Still in chapterd:");
     print_remains(report, false, "Outside chapterd:");
-    if (!done)
+    if (!done && (!is_cut_off(report) || !is_purged_here(report)))
         report_notice(options, "to follow the erasure, run: %s members erase %s --wait 60",
                       options->program, id);
     else if (json_object_get(report, "remains") == NULL)
@@ -91,7 +111,7 @@ enum exit_code command_members_erase(struct session *session, int argc, char **a
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *report = NULL;
-    json_int_t left;
+    json_int_t wait_ms;
     bool done = false;
     enum exit_code code;
 
@@ -100,17 +120,17 @@ enum exit_code command_members_erase(struct session *session, int argc, char **a
         return EXIT_USAGE;
     if (!confirm_erase(session, arguments.words[0]))
         return EXIT_FAILED;
-    left = json_count(arguments.args, "wait");
+    wait_ms = json_count(arguments.args, "wait");
     (void)json_object_del(arguments.args, "wait");
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
-    for (;; left -= POLL_MS) {
+    for (json_int_t waited_ms = 0;; waited_ms += POLL_MS) {
         json_decref(report);
         report = NULL;
         code = session_request(session, "members.erase", arguments.args, &report);
         if (code != EXIT_OK)
             return code;
         done = json_is_true(json_object_get(report, "done"));
-        if (done || left <= 0)
+        if (done || !waits_on(report, waited_ms, wait_ms))
             break;
         pause_ms(POLL_MS);
     }

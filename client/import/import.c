@@ -19,6 +19,7 @@
 #include "client/import/plan/decide.h"
 #include "client/import/plan/diff.h"
 #include "client/import/plan/preview.h"
+#include "client/import/plan/suspended.h"
 #include "client/import/questions/recall.h"
 #include "client/import/questions/remember.h"
 #include "client/import/read/open.h"
@@ -64,7 +65,8 @@ static enum exit_code match_and_plan(struct import *import)
     tell_notices_early(import);
     if ((exit_code = decide_matches(import)) != EXIT_OK ||
         (exit_code = decide_rows(import)) != EXIT_OK ||
-        (exit_code = state_check_questions(import)) != EXIT_OK)
+        (exit_code = state_check_questions(import)) != EXIT_OK ||
+        (exit_code = suspended_check(import)) != EXIT_OK)
         return exit_code;
     import->checked = true;
     note_erased_unknown(import);

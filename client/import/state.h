@@ -92,6 +92,8 @@ struct import {
     bool decided;             /* the columns have been identified */
     bool checked;             /* every row has been checked */
     bool erased_unknown;      /* see struct own_chapter */
+    bool suspended;           /* HQ has suspended this chapter */
+    uint64_t suspended_rows;  /* rows of which nothing is imported for that reason */
 };
 
 /* Return EXIT_FAILED if a question stops the import.  The caller of import_run() shows it. */

@@ -11,7 +11,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/records/day_start.h"
 #include "daemon/sync/beats.h"
-#include "daemon/trust/signing.h"
+#include "daemon/trust/standing.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -321,7 +321,11 @@ static bool must_queue(struct request *request)
 static enum status await_count(struct request *request)
 {
     struct node *node = request->node;
+    const enum standing standing = standing_of(node);
 
+    /* R4.5: such a chapter neither counts nor lapses, so the wait would not end. */
+    if (standing == STANDING_SUSPENDED || standing == STANDING_REVOKED)
+        return OK;
     if (!day_start_holds(node) &&
         (strcmp(request->command->name, "members.lapse") == 0 || !lapse_holds(node)))
         return OK;
@@ -336,6 +340,11 @@ static enum status await_count(struct request *request)
 
 enum status server_may_write(struct request *request)
 {
+    return server_may_write_for(request, SIGNING_ANYTHING);
+}
+
+enum status server_may_write_for(struct request *request, enum signing_purpose purpose)
+{
     struct node *node = request->node;
     const char *error = "";
     const char *remedy = "";
@@ -343,7 +352,7 @@ enum status server_may_write(struct request *request)
 
     if (request->command->kind == COMMAND_WRITES && must_queue(request))
         return AGAIN;
-    status = signing_ready(node, &error, &remedy);
+    status = signing_ready_for(node, purpose, &error, &remedy);
     if (status == OK)
         return await_count(request);
     /* Wait only during startup.  After that, HQ's roster could take a long time to arrive. */

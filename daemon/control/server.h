@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "chapterd/status.h"
+#include "daemon/trust/signing.h"
 
 struct request;
 struct node;
@@ -42,5 +43,8 @@ void server_drop_all(struct node *node);
 void server_fail_all(struct node *node, enum status status);
 /* Check whether the request may write now.  AGAIN means that the handler must park it. */
 enum status server_may_write(struct request *request) MUST_CHECK;
+/* Do the same for a write that a suspended or revoked chapter may be allowed to make. */
+enum status server_may_write_for(struct request *request,
+                                 enum signing_purpose purpose) MUST_CHECK;
 
 #endif

@@ -16,6 +16,7 @@
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/meta.h"
@@ -75,6 +76,9 @@ enum status erase_load(struct node *node, struct store_txn *txn)
     if ((status = store_get_meta_uint(txn, META_PURGE_FROM, &erased->purge_from)) != OK ||
         (status = store_scan_erased(txn, ERASED_ID, furthest, node)) != OK)
         return status;
+    /* The daemon may have stopped before the compaction that purge_slice() asked for. */
+    if (erased->any && horizon->wish > feeds_own_mark(node)->horizon)
+        pending_work_compact(node);
     return purge_load(node, txn);
 }
 
@@ -182,6 +186,8 @@ static bool purge_slice(struct node *node, struct job *job)
     if (turn_check(node, status) != OK || node->turn->failed)
         return false;
     erased->purge_from = next;
+    if (next == 0) /* R4.5: the horizon may be unable to move for a long time */
+        pending_work_compact(node);
     return next == 0;
 }
 
@@ -491,9 +497,14 @@ static enum status sort_node(struct node *node, struct store_txn *txn,
 
     if (status != OK && status != NOT_FOUND)
         return status;
-    if (status == OK && purged.seq >= report->seq && !awaits_database(report, entry->code))
+    const bool is_self = strcmp(entry->code, node->self->code) == 0;
+    const bool has_purged =
+        (status == OK && purged.seq >= report->seq) ||
+        (is_self && report->purged_here && standing_of(node) != STANDING_ENROLLED);
+
+    if (has_purged && !awaits_database(report, entry->code))
         memcpy(report->confirmed[report->confirmed_count++], entry->code, CODE_SIZE);
-    else if (entry->state != CHAPTER_ENROLLED)
+    else if (entry->state != CHAPTER_ENROLLED && !is_self)
         memcpy(report->shut_out[report->shut_out_count++], entry->code, CODE_SIZE);
     else
         memcpy(report->waiting[report->waiting_count++], entry->code, CODE_SIZE);
@@ -510,6 +521,8 @@ enum status erase_progress(struct node *node, uint64_t seq, struct erase_report 
         return node->turn->error;
     out_report->seq = seq;
     out_report->history_purged = node->erased->purge_from == 0;
+    out_report->purged_here =
+        out_report->history_purged && node->pending_work->compact_at_ms == 0;
     out_report->forgotten = feeds_own_mark(node)->horizon >= seq;
     out_report->hq_stated = horizon_hq_stated(node) >= seq;
     status = find_databases(node, txn, out_report);

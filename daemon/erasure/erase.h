@@ -24,6 +24,7 @@ struct erase_report {
     uint64_t seq;        /* the last change that every node must purge */
     bool recorded;       /* the feed has the erasure record */
     bool history_purged; /* the member's history entries are deleted */
+    bool purged_here;    /* this node's store has also been compacted since */
     bool forgotten;      /* this node's horizon has passed the tombstone */
     bool hq_stated;      /* HQ has confirmed the removal, which must come first (R13.16) */
     char confirmed[ORIGINS_MAX][CODE_SIZE]; /* nodes that have purged the member */

@@ -45,6 +45,7 @@ enum membership_warning {
     WARNING_STILL_LAPSED, /* the write names an expiry date, but the member stays lapsed */
     WARNING_STATUS_KEPT,  /* the member is paid up, but stays pending, suspended or left */
     WARNING_OVERDUE,      /* the member is active, but the expiry date has passed */
+    WARNING_CUT_OFF,      /* an unsubscription cannot reach HQ during a suspension */
     WARNING_COUNT
 };
 

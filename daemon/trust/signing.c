@@ -3,6 +3,7 @@
 #include "daemon/trust/signing.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/pending_work.h"
@@ -26,9 +27,23 @@ static bool signing_sound(const struct node *node)
            signing_phase(node, &term) == EPOCH_SIGNING;
 }
 
+/* R4.5 */
+static bool standing_allows(enum standing standing, enum signing_purpose purpose)
+{
+    if (standing == STANDING_REVOKED)
+        return purpose == SIGNING_ERASURE;
+    return standing != STANDING_SUSPENDED || purpose != SIGNING_ANYTHING;
+}
+
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy)
 {
-    const struct roster_node *place = roster_find(node, node->self->code);
+    return signing_ready_for(node, SIGNING_ANYTHING, out_error, out_remedy);
+}
+
+enum status signing_ready_for(struct node *node, enum signing_purpose purpose,
+                              const char **out_error, const char **out_remedy)
+{
+    const enum standing standing = standing_of(node);
 
     if (signing_waits(node)) {
         *out_error = "the signing key is being changed";
@@ -44,10 +59,12 @@ enum status signing_ready(struct node *node, const char **out_error, const char 
         signing_explain(node, out_error, out_remedy);
         return REFUSED;
     }
-    if (place != NULL && place->entry.state != CHAPTER_ENROLLED) {
-        *out_error = place->entry.state == CHAPTER_REVOKED ? "HQ has revoked this chapter"
-                                                           : "HQ has suspended this chapter";
-        *out_remedy = "contact HQ (you can still read this chapter's members here)";
+    if (!standing_allows(standing, purpose)) {
+        *out_error = standing_text(standing);
+        *out_remedy = standing == STANDING_REVOKED
+                          ? "contact HQ (you can still read, export and erase members here)"
+                          : "contact HQ (you can still read and erase members here, and set "
+                            "mail=no if you change nothing else at the same time)";
         return REFUSED;
     }
     if (signing_roster_missing(node)) {

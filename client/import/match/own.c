@@ -50,6 +50,7 @@ enum exit_code own_chapter(struct session *session, struct own_chapter *out_own)
     const struct slice code = slice_of_text(json_text(node, "chapter"));
 
     own.erased_unknown = json_is_true(json_object_get(node, "erased_unknown"));
+    own.suspended = strcmp(json_text(node, "state_detail"), "suspended") == 0;
     if (code_valid(code) && slice_copy_text(code, own.code, sizeof own.code)) {
         take_feed(result, &own);
         *out_own = own;

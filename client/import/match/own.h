@@ -14,6 +14,7 @@ struct own_chapter {
     uint64_t members;    /* the number of members at the time of the request */
     uint64_t seq;        /* the sequence number of the chapter's newest change at that time */
     bool erased_unknown; /* after a restore, this node may not know about every erasure */
+    bool suspended;      /* HQ has suspended this node's chapter */
 };
 enum exit_code own_chapter(struct session *session, struct own_chapter *out_own) MUST_CHECK;
 

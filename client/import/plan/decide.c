@@ -17,6 +17,7 @@
 #include "client/import/plan/implausible.h"
 #include "client/import/plan/reverts.h"
 #include "client/import/plan/row_dates.h"
+#include "client/import/plan/suspended.h"
 #include "client/import/plan/transferred.h"
 #include "client/import/read/rows.h"
 
@@ -465,6 +466,8 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
     if (!checks->lapses_accepted && !import->plan.may_join_later)
         keep_renewal(import, &checks->reverts, row, &member);
     transferred_check(&checks->transferred, import, row);
+    if ((status = suspended_check_row(import, row, &member)) != OK)
+        return state_spool_failed(import, status);
     count_row(import, checks, row, &verdict, verdict.number == 0 ? NULL : &member);
     if ((status = preview_add(import, row, verdict.number == 0 ? NULL : &member)) != OK)
         return state_spool_failed(import, status);
@@ -473,7 +476,7 @@ static enum exit_code check_row(struct import *import, const struct csv_row *row
         import->view.planned(import->view.context, import, row,
                              verdict.number == 0 ? NULL : &member);
     if (*action == PLAN_REJECT && (verdict.review || verdict.unclear)) {
-        exit_code = import->apply && verdict.review
+        exit_code = import->apply && verdict.review && !import->suspended
                         ? reject_and_ask(import, row, &verdict)
                         : rejects_add(import, row, import->plan.reason);
         if (exit_code != EXIT_OK)

@@ -11,6 +11,7 @@
 #include "daemon/control/diagnosis/path.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
+#include "daemon/erasure/cut_off.h"
 #include "daemon/erasure/databases.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/hq/enrol.h"
@@ -25,6 +26,7 @@
 #include "daemon/sync/headway.h"
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
+#include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/links.h"
@@ -314,9 +316,38 @@ static void about_lapses(const struct node *node, struct alarms *alarms)
               "changed after their grace period had ended. Check their dates first.");
 }
 
+/* R4.5 */
+static void about_standing(struct node *node, struct alarms *alarms)
+{
+    const enum standing standing = standing_of(node);
+    struct cut_off_erasures erasures;
+
+    if (standing == STANDING_SUSPENDED)
+        alarm_add_as(alarms, ALARM_CRITICAL,
+                     "contact HQ. You can still view and erase members here, and record "
+                     "unsubscriptions. They reach HQ when the suspension ends.",
+                     "%s", standing_text(standing));
+    if (standing == STANDING_REVOKED)
+        alarm_add_as(alarms, ALARM_CRITICAL,
+                     "contact HQ. You can still view, export and erase members here.", "%s",
+                     standing_text(standing));
+    if (standing == STANDING_ENROLLED || cut_off_find(node, &erasures) != OK ||
+        erasures.count == 0)
+        return;
+    alarm_add(alarms,
+              standing == STANDING_REVOKED
+                  ? "ask HQ to run chapterctl members erase ID for each of them"
+                  : "ask HQ to resume this chapter. If HQ revokes it instead, ask HQ to run "
+                    "chapterctl members erase ID for each of them",
+              "%zu %s erased only here, and this chapter cannot make HQ and the other nodes "
+              "erase their copies%s:%s",
+              erasures.count, words_plural(erasures.count, "member was", "members were"),
+              erasures.count > CUT_OFF_NAMED_MAX ? " (chapterctl log lists all removals)" : "",
+              erasures.ids);
+}
+
 static void about_own_feed(struct node *node, struct alarms *alarms)
 {
-    const struct roster_node *place = roster_find(node, node->self->code);
     const char *error;
     const char *remedy;
 
@@ -327,11 +358,7 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
         alarm_add_as(alarms, ALARM_CRITICAL, remedy, "%s, so this node cannot sign changes",
                      error);
     }
-    if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
-        alarm_add_as(alarms, ALARM_CRITICAL,
-                     "contact HQ. You can still view this chapter's members here.",
-                     "HQ has %s this chapter",
-                     place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
+    about_standing(node, alarms);
     if (node->enrolment->waiting != 0)
         alarm_add(alarms, "chapterctl invite list   (check the key, then use invite approve)",
                   "%zu %s waiting for approval to join", node->enrolment->waiting,

@@ -23,6 +23,12 @@ static const struct {
     [WARNING_OVERDUE] = { "overdue", "expires",
                           "the date in \"expires\" has passed. The member is active, but is "
                           "due to lapse at the next check for expired memberships." },
+    [WARNING_CUT_OFF] = { "cut-off", "mail",
+                          "the unsubscription is saved here, but HQ does not accept this "
+                          "chapter's changes at the moment. HQ's mailing lists keep the "
+                          "address "
+                          "until HQ resumes or revokes this chapter. Ask HQ to stop writing to "
+                          "it." },
 };
 
 /* `count` is 0 for the warning of a single write. */

@@ -6,9 +6,11 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/erasure/cut_off.h"
 #include "daemon/erasure/remains.h"
 #include "daemon/own/fields.h"
 #include "daemon/trust/signing.h"
+#include "daemon/trust/standing.h"
 
 #include <stdlib.h>
 
@@ -61,21 +63,26 @@ static void write_remain(void *context, const struct remain *remain)
     mp_map_end(writer, map);
 }
 
-static void write_report(struct mp_writer *writer, const uint8_t id[ID_SIZE],
-                         struct erase_report *report, struct remains *remains)
+static void write_report(const struct node *node, struct mp_writer *writer,
+                         const uint8_t id[ID_SIZE], struct erase_report *report,
+                         struct remains *remains)
 {
-    const char *waiting = erase_waits_for(report);
+    const char *waiting = cut_off_waits_for(node, report);
 
+    if (waiting == NULL)
+        waiting = erase_waits_for(report);
     if (waiting == NULL && remains->awaited)
         waiting = "a former chapter has not confirmed the erasure yet";
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "clean", waiting == NULL && !remains->in_nodes);
     write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
+    value_write_key_text(writer, "cut_off", slice_of_text(standing_name(standing_of(node))));
     write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);
     write_codes(writer, "missing", report->waiting, report->waiting_count);
+    mp_write_key_bool(writer, "purged_here", report->purged_here);
     listing_write(writer, "remains", &remains->listing);
     mp_write_key_uint(writer, "seq", report->seq);
     write_codes(writer, "shut_out", report->shut_out, report->shut_out_count);
@@ -91,8 +98,9 @@ static enum status answer_report(struct request *request, struct mp_writer *writ
     enum status status;
 
     listing_init(&remains.listing);
+    cut_off_remain(request->node, id, report, write_remain, &remains);
     if ((status = remains_each(request->node, id, report, write_remain, &remains)) == OK)
-        write_report(writer, id, report, &remains);
+        write_report(request->node, writer, id, report, &remains);
     listing_done(&remains.listing);
     return status == OK ? OK : request_store_error(request, status);
 }
@@ -107,12 +115,12 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     enum status status = erase_report(request->node, id, report);
 
     /* A repeated command only reports progress, so it works even if the node cannot sign. */
-    if (status == OK &&
-        (report->recorded || signing_ready(request->node, &error, &remedy) != OK))
+    if (status == OK && (report->recorded || signing_ready_for(request->node, SIGNING_ERASURE,
+                                                               &error, &remedy) != OK))
         return answer_report(request, writer, id, report);
     if (status != OK && status != NOT_FOUND)
         return request_store_error(request, status);
-    if ((status = server_may_write(request)) != OK)
+    if ((status = server_may_write_for(request, SIGNING_ERASURE)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;

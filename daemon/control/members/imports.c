@@ -30,7 +30,8 @@ enum status control_import_begin(struct request *request, struct mp_writer *writ
     char who[IMPORT_WHO_SIZE];
     enum status status;
 
-    if ((status = server_may_write(request)) != OK)
+    /* The import may hold only unsubscriptions.  "members.apply" checks its changes. */
+    if ((status = server_may_write_for(request, SIGNING_UNSUBSCRIPTION)) != OK)
         return status;
     request_name_writer(request, who, sizeof who);
     status = imports_begin(request->node, who, ARGUMENT(request, file)->text, 0, &import);

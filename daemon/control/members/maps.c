@@ -73,7 +73,8 @@ enum status control_map_put(struct request *request, struct mp_writer *writer)
         return request_error(request, USAGE, "use a shorter map",
                              "\"map\" must be a list of strings, at most %d bytes in total",
                              MAP_SIZE_MAX);
-    if ((status = server_may_write(request)) != OK)
+    /* An import of unsubscriptions also remembers its answers. */
+    if ((status = server_may_write_for(request, SIGNING_UNSUBSCRIPTION)) != OK)
         return status;
     status = maps_put(request->node, kind, map->given ? map->text : slice_of(nil, sizeof nil));
     mp_write_map(writer, 0);

@@ -14,6 +14,7 @@
 #include "daemon/records/removals.h"
 #include "daemon/records/today.h"
 #include "daemon/transfers/transfers.h"
+#include "daemon/trust/standing.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/words.h"
@@ -21,6 +22,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 /* --- one change --------------------------------------------------------------------------- */
 
@@ -114,6 +116,14 @@ static void read_op(struct slice raw, bool trial, struct op_read *out)
         out->error = "a removal needs an \"id\"";
     else if (out->op.expect.size != 0 && !out->op.has_id)
         out->error = "\"expect\" needs an \"id\"";
+}
+
+static bool unsubscribes(const struct write_op *op)
+{
+    struct slice mail;
+
+    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) && mail.size == 2 &&
+           strncasecmp((const char *)mail.data, "no", 2) == 0;
 }
 
 static void format_error(char out[CONTROL_TEXT_SIZE], const char *field, const char *error)
@@ -219,6 +229,8 @@ static enum status apply_one(struct request *request, struct slice raw, const ch
     memcpy(out->id, result->status == OK ? result->id : read.op.id, ID_SIZE);
     if (result->status != OK)
         format_refusal(result, out->error);
+    else if (unsubscribes(&read.op) && standing_of(node) != STANDING_ENROLLED)
+        out->result.warnings |= 1u << WARNING_CUT_OFF;
     return OK;
 }
 
@@ -365,6 +377,23 @@ static enum status apply_import(struct request *request, struct mp_reader *ops, 
     return status == OK ? imports_put(request->node, &import) : status;
 }
 
+/* Check whether every change sets a member's field "mail" to "no", and does nothing else. */
+static bool only_unsubscribes(struct mp_reader ops, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        struct mp_reader fields;
+        struct op_read read;
+
+        read_op(mp_read_raw(&ops, CONTROL_SIZE_MAX), false, &read);
+        if (read.error != NULL || read.op.remove || !read.op.has_id)
+            return false;
+        mp_reader_init_validated(&fields, read.op.fields);
+        if (mp_read_map(&fields, SIZE_MAX) != 1 || !unsubscribes(&read.op))
+            return false;
+    }
+    return count != 0;
+}
+
 /* Begin to read the changes, and check that this node may make them. */
 static enum status open_ops(struct request *request, struct mp_reader *ops, size_t *count)
 {
@@ -373,7 +402,8 @@ static enum status open_ops(struct request *request, struct mp_reader *ops, size
     if (ops->status != OK)
         return request_error(request, USAGE, "send them in several requests",
                              "a request can hold at most %d changes", TURN_WRITES_MAX);
-    return server_may_write(request);
+    return server_may_write_for(
+        request, only_unsubscribes(*ops, *count) ? SIGNING_UNSUBSCRIPTION : SIGNING_ANYTHING);
 }
 
 enum status control_members_apply(struct request *request, struct mp_writer *writer)
