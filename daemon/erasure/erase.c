@@ -5,6 +5,7 @@
 #include "daemon/days/rolls.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/erasure/recovered.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/fields.h"
@@ -181,6 +182,8 @@ static bool purge_slice(struct node *node, struct job *job)
         status = reviews_forget_erased(node);
     if (status == OK && next == 0)
         status = rolls_forget_erased(node);
+    if (status == OK && next == 0)
+        status = recovered_forget_erased(node);
     if (status == OK)
         status = store_put_meta_uint(&node->turn->txn, META_PURGE_FROM, next);
     if (turn_check(node, status) != OK || node->turn->failed)

@@ -6,6 +6,7 @@
  * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
+#include "daemon/erasure/recovered.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"
@@ -271,7 +272,7 @@ static void write_ids(struct mp_writer *writer, const char *key, const uint8_t i
  * week. */
 static enum status store_report(struct rejoin *rejoin)
 {
-    uint8_t bytes[128 + 2 * RECOVERED_IDS_MAX * (ID_SIZE + 2)];
+    uint8_t bytes[RECOVERED_SIZE_MAX];
     const struct report *report = &rejoin->report;
     struct mp_writer writer;
 

@@ -37,6 +37,7 @@ static int usage(void)
         "       sim --minimise S [--nodes N] [-o FILE] a failing one made small\n"
         "       sim --plan S [--nodes N]               prints what a seed draws\n"
         "       sim --case FILE... [--trace]           runs such files\n"
+        "       sim --case FILE -o FILE                a failing one made small\n"
         "       sim --large N [--trace]                a federation of N nodes, and its cost\n"
         "       --restores                             a restore of HQ in every seed\n"
         "       --clocks                               wrong clocks in most seeds\n"
@@ -148,10 +149,13 @@ static int minimise(const struct options *options)
     struct sim_outcome outcome;
     FILE *file = stdout;
 
-    sim_plan_draw(options->seed, options->batch.nodes, options->batch.allowed, &plan);
+    if (options->file_count == 0)
+        sim_plan_draw(options->seed, options->batch.nodes, options->batch.allowed, &plan);
+    else if (!read_file(options->files[0], &plan))
+        return 2;
     sim_run_apart(&plan, &outcome);
     if (outcome.failure[0] == '\0') {
-        printf("seed %llu does not fail\n", (unsigned long long)options->seed);
+        printf("that run does not fail\n");
         return 1;
     }
     sim_shrink(&plan);
@@ -388,6 +392,8 @@ int main(int argc, char **argv)
         sim_plan_write(&plan, stdout);
         return 0;
     case 'c':
+        if (options.output != NULL && options.file_count == 1)
+            return minimise(&options);
         for (int i = 0; i < options.file_count; i++)
             result |= run_file(options.files[i], options.trace);
         return result;

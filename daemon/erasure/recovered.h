@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* recovered.h - Remove erased members from the report of the last recovery.
+ *
+ * That report (recovery/rejoin.c) lists the ids of members whose fields may be outdated.
+ * erase.c calls this module when it has purged the history. */
+#ifndef CHAPTERD_ERASURE_RECOVERED_H
+#define CHAPTERD_ERASURE_RECOVERED_H
+
+#include "chapterd/limits.h"
+#include "chapterd/status.h"
+
+#define RECOVERED_SIZE_MAX (128 + 2 * RECOVERED_IDS_MAX * (ID_SIZE + 2))
+
+struct node;
+
+/* The turn must have a write transaction. */
+enum status recovered_forget_erased(struct node *node) MUST_CHECK;
+
+#endif
