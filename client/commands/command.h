@@ -281,14 +281,16 @@
          "  chapterctl import members.xlsx --apply\n"))                                        \
     X(FILES, command_export, "export", "",                                                     \
       "[--for plain|excel|civicrm|civicrm-individuals|civicrm-organizations|mailchimp|"        \
-      "mailchimp-unsubscribed] [-o FILE] | --diff FILE [--answer LINE] [--map FILE]"           \
-      " [--dates dmy|mdy] [--encoding NAME]",                                                  \
+      "mailchimp-unsubscribed] [--chapter CODE] [-o FILE] | --diff FILE [--answer LINE]"       \
+      " [--map FILE] [--dates dmy|mdy] [--encoding NAME]",                                     \
       N_("export this chapter's members, or compare with a file"), 0,                          \
       N_("  --for FORMAT  choose the format: plain (CSV, the default), excel (.xlsx with\n"    \
          "                every cell as text), or CSV for another program:\n"                  \
          "                civicrm-individuals, civicrm-organizations, civicrm (both),\n"       \
          "                mailchimp, or mailchimp-unsubscribed (the addresses to\n"            \
          "                unsubscribe there)\n"                                                \
+         "  --chapter CODE\n"                                                                  \
+         "                at HQ, export another chapter, such as a revoked one\n"              \
          "  -o FILE       write to FILE instead of standard output\n"                          \
          "  --diff FILE   show the differences between the list in FILE and this\n"            \
          "                chapter's members. The exit code is 4 if there are any.\n"           \

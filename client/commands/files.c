@@ -173,6 +173,12 @@ static enum exit_code compare(struct session *session, const json_t *args)
             "--diff only compares and writes no file, so it cannot be used with --for or -o");
         return EXIT_USAGE;
     }
+    if (has(args, "chapter")) {
+        report_error(
+            options, "chapterctl export --diff FILE",
+            "--diff compares with this chapter's members, so it cannot be used with --chapter");
+        return EXIT_USAGE;
+    }
     if ((exit_code = read_reading(options, args, &map, &settings)) != EXIT_OK)
         return exit_code;
     settings.view = diff_print_view(&print, options);
@@ -204,7 +210,7 @@ enum exit_code command_export(struct session *session, int argc, char **argv)
         { "-o", "output", ARGUMENT_TEXT },           { "--for", "for", ARGUMENT_TEXT },
         { "--diff", "diff", ARGUMENT_TEXT },         { "--map", "map", ARGUMENT_TEXT },
         { "--answer", "answer", ARGUMENT_LIST },     { "--dates", "dates", ARGUMENT_TEXT },
-        { "--encoding", "encoding", ARGUMENT_TEXT },
+        { "--encoding", "encoding", ARGUMENT_TEXT }, { "--chapter", "chapter", ARGUMENT_CODE },
     };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
@@ -226,5 +232,6 @@ enum exit_code command_export(struct session *session, int argc, char **argv)
     if (form == NULL)
         return EXIT_USAGE;
     return export_run(session, form,
+                      json_string_value(json_object_get(arguments.args, "chapter")),
                       json_string_value(json_object_get(arguments.args, "output")));
 }

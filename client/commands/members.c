@@ -73,9 +73,35 @@ static void warn_of_undated(const struct options *options, json_t *undated)
     }
 }
 
+/* Name each revoked chapter once.  `named` is the set of those that earlier pages had. */
+static void warn_of_revoked(const struct options *options, const json_t *page, json_t *named)
+{
+    const json_t *revoked;
+    size_t at;
+
+    json_array_foreach(json_object_get(page, "revoked"), at, revoked)
+    {
+        const char *chapter = json_text(revoked, "chapter");
+
+        if (json_object_get(named, chapter) != NULL)
+            continue;
+        (void)json_object_set_new(named, chapter, json_null());
+        if (json_is_true(json_object_get(revoked, "shown")))
+            report_warning(options,
+                           "HQ has revoked %s, so its members are not counted and get no mail.",
+                           chapter);
+        else
+            report_warning(options,
+                           "members of the revoked chapter %s are left out. To list them, add "
+                           "--chapter %s",
+                           chapter, chapter);
+    }
+}
+
 /* Request one page.  If there are more, put the next page's cursor in args. */
 static enum exit_code ask_page(struct session *session, json_t *args, json_int_t left,
-                               json_t *undated, json_t **out_members, bool *out_more)
+                               json_t *undated, json_t *revoked, json_t **out_members,
+                               bool *out_more)
 {
     const json_int_t limit = left < CONTROL_PAGE_ROWS_MAX ? left : CONTROL_PAGE_ROWS_MAX;
     json_t *result = NULL;
@@ -87,6 +113,7 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
         return code;
     *out_members = json_incref(json_object_get(result, "members"));
     note_dates_seen(result, undated);
+    warn_of_revoked(session_options(session), result, revoked);
     if (json_is_true(json_object_get(result, "incomplete")))
         report_warning(
             session_options(session),
@@ -117,6 +144,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
 {
     const bool json = session_options(session)->form == OUTPUT_JSON;
     json_auto_t *undated = json_object();
+    json_auto_t *revoked = json_object();
     json_int_t left = limit;
     bool first = true;
     bool more = true;
@@ -125,7 +153,7 @@ static enum exit_code list_pages(struct session *session, json_t *args, json_int
         json_t *members = NULL;
         /* Request one extra member to find out whether there are more. */
         const enum exit_code code = ask_page(session, args, left == LLONG_MAX ? left : left + 1,
-                                             undated, &members, &more);
+                                             undated, revoked, &members, &more);
         size_t count = json_array_size(members);
 
         if (code != EXIT_OK)
@@ -206,6 +234,10 @@ static enum exit_code get_member(struct session *session, const char *id, json_t
 
     if (code == EXIT_OK)
         *out_member = json_incref(json_object_get(result, "member"));
+    if (json_is_true(json_object_get(result, "revoked")))
+        report_warning(session_options(session),
+                       "HQ has revoked %s, so this member is not counted and gets no mail.",
+                       json_text(json_object_get(result, "member"), "chapter"));
     json_decref(result);
     json_decref(args);
     return code;

@@ -30,6 +30,8 @@ struct export
     struct session *session;
     const struct options *options;
     const struct form *form;
+    const char *code; /* NULL: this node's chapter */
+    struct own_chapter chapter;
     const char *path; /* NULL: write to the given stream */
     struct csv_output output;
     FILE *stream;
@@ -320,13 +322,11 @@ static enum status finish_workbook(struct export *export)
 
 static enum exit_code begin_rows(struct export *export)
 {
-    struct own_chapter own;
     enum exit_code exit_code;
     enum status status = OK;
 
-    if ((exit_code = own_chapter(export->session, &own)) != EXIT_OK)
-        return exit_code;
-    exit_code = own_members(export->session, &own, "reading columns", note_columns, export);
+    exit_code =
+        own_members(export->session, &export->chapter, "reading columns", note_columns, export);
     if (exit_code == EXIT_OK)
         exit_code = list_columns(export);
     if (exit_code != EXIT_OK)
@@ -341,9 +341,11 @@ static enum exit_code begin_rows(struct export *export)
 static enum exit_code write_rows(struct export *export)
 {
     if (export->form->rows == FORM_MEMBERS)
-        return stable_scan_members(export->session, "exporting", write_member, export);
-    return mailboxes_scan(export->session, export->form->rows == FORM_SUBSCRIBED, write_member,
-                          export, &export->summary.mailboxes);
+        return stable_scan_members(export->session, &export->chapter, "exporting", write_member,
+                                   export);
+    return mailboxes_scan(export->session, &export->chapter,
+                          export->form->rows == FORM_SUBSCRIBED, write_member, export,
+                          &export->summary.mailboxes);
 }
 
 static enum exit_code write_all(struct export *export)
@@ -411,6 +413,8 @@ static enum exit_code run(struct export *export)
                      "a spreadsheet file cannot be shown in a terminal");
         return EXIT_USAGE;
     }
+    if ((exit_code = own_chapter(export->session, export->code, &export->chapter)) != EXIT_OK)
+        return exit_code;
     if (export->path != NULL) {
         if ((status = open_output(export)) != OK)
             return report_output(export, status);
@@ -425,7 +429,8 @@ static enum exit_code run(struct export *export)
         return exit_code;
     if (export->path != NULL && (status = csv_output_commit(&export->output)) != OK)
         return report_output(export, status);
-    summary_report(&export->summary, export->options, export->form, export->path);
+    summary_report(&export->summary, export->options, export->form, &export->chapter,
+                   export->path);
     return EXIT_OK;
 }
 
@@ -457,11 +462,13 @@ enum exit_code export_write(struct session *session, const struct form *form, FI
     return run_and_free(&export);
 }
 
-enum exit_code export_run(struct session *session, const struct form *form, const char *path)
+enum exit_code export_run(struct session *session, const struct form *form, const char *code,
+                          const char *path)
 {
     struct export export = { .session = session,
                              .options = session_options(session),
                              .form = form,
+                             .code = code,
                              .path = path,
                              .stream = stdout,
                              .working = -1 };

@@ -15,6 +15,7 @@ enum rank { RANK_NO_MAIL, RANK_ACTIVE, RANK_INACTIVE, RANK_LEFT };
 
 struct scan {
     struct session *session;
+    bool revoked;
     struct mailbox_counts *counts;
     struct spool members;
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
@@ -70,7 +71,8 @@ static enum status choose(struct scan *scan, bool subscribed)
             continue;
         }
         address = record.high;
-        gets_mail = record.low == RANK_ACTIVE || record.low == RANK_INACTIVE;
+        gets_mail =
+            !scan->revoked && (record.low == RANK_ACTIVE || record.low == RANK_INACTIVE);
         scan->counts->unsubscribed += !gets_mail;
         if (gets_mail == subscribed &&
             (status =
@@ -97,17 +99,18 @@ static enum exit_code visit_chosen(struct scan *scan, bool subscribed, own_visit
     return status == NOT_FOUND ? EXIT_OK : stable_scan_report(scan->session, status);
 }
 
-enum exit_code mailboxes_scan(struct session *session, bool subscribed, own_visit *visit,
-                              void *context, struct mailbox_counts *out_counts)
+enum exit_code mailboxes_scan(struct session *session, const struct own_chapter *own,
+                              bool subscribed, own_visit *visit, void *context,
+                              struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = session, .counts = out_counts };
+    struct scan scan = { .session = session, .revoked = own->revoked, .counts = out_counts };
     enum exit_code exit_code;
 
     *out_counts = (struct mailbox_counts){ 0 };
     if (sorter_new(SORTER_MEMORY, &scan.by_address) != OK ||
         sorter_new(SORTER_MEMORY, &scan.chosen) != OK)
         exit_code = stable_scan_report(session, NO_MEMORY);
-    else if ((exit_code = stable_scan_members(session, "exporting", take_member, &scan)) ==
+    else if ((exit_code = stable_scan_members(session, own, "exporting", take_member, &scan)) ==
              EXIT_OK)
         exit_code = visit_chosen(&scan, subscribed, visit, context);
     sorter_free(&scan.by_address);

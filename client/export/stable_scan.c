@@ -121,19 +121,17 @@ static enum exit_code visit_rest(struct walk *walk)
     return exit_code == EXIT_OK && !visited ? visit_later(walk, last.value) : exit_code;
 }
 
-enum exit_code stable_scan_members(struct session *session, const char *label, own_visit *visit,
-                                   void *context)
+enum exit_code stable_scan_members(struct session *session, const struct own_chapter *own,
+                                   const char *label, own_visit *visit, void *context)
 {
-    struct walk walk = { .session = session, .visit = visit, .context = context };
-    struct own_chapter own;
+    struct walk walk = {
+        .session = session, .visit = visit, .context = context, .seq = own->seq
+    };
     enum exit_code exit_code;
 
     if (sorter_new(SORTER_MEMORY, &walk.ids) != OK)
         return stable_scan_report(session, NO_MEMORY);
-    if ((exit_code = own_chapter(session, &own)) == EXIT_OK) {
-        walk.seq = own.seq;
-        exit_code = own_members(session, &own, label, take_member, &walk);
-    }
+    exit_code = own_members(session, own, label, take_member, &walk);
     if (exit_code == EXIT_OK)
         exit_code = visit_rest(&walk);
     sorter_free(&walk.ids);

@@ -10,8 +10,9 @@
 #include "client/import/match/own.h"
 
 /* Like own_members(), but visit each member only once.  A member that changes before its visit
- * is visited in its latest version.  Memory use does not depend on the number of members. */
-enum exit_code stable_scan_members(struct session *session, const char *label, own_visit *visit,
+ * is visited in its latest version.  Memory use does not depend on the number of members.  `own` must have been read before the call. */
+enum exit_code stable_scan_members(struct session *session, const struct own_chapter *own,
+                                   const char *label, own_visit *visit,
                                    void *context) MUST_CHECK;
 
 /* Set a member aside in a spool, and read it back.  A place is never 0. */

@@ -43,15 +43,43 @@ static void report_mailboxes(const struct mailbox_counts *counts, const struct o
                       counts->unsubscribed);
 }
 
+static void report_chapter(const struct options *options, const struct form *form,
+                           const struct own_chapter *chapter)
+{
+    if (chapter->revoked && form->rows == FORM_MEMBERS)
+        report_notice(options,
+                      "HQ has revoked %s, so these members are not counted and get no mail. "
+                      "Another chapter can take them in by importing a plain export",
+                      chapter->code);
+    else if (chapter->revoked)
+        report_notice(options,
+                      "HQ has revoked %s, so its members get no mail. --for mailchimp lists "
+                      "nobody, and --for mailchimp-unsubscribed lists every address",
+                      chapter->code);
+    if (chapter->lacks_names)
+        report_notice(options,
+                      "HQ has not received all changes of %s, so names, e-mail addresses and "
+                      "unsubscriptions may be missing or out of date",
+                      chapter->code);
+    if (chapter->other)
+        report_notice(
+            options,
+            "the export has only the fields that %s shares with HQ. An export at that "
+            "chapter also has the private fields",
+            chapter->code);
+}
+
 void summary_report(const struct export_summary *summary, const struct options *options,
-                    const struct form *form, const char *path)
+                    const struct form *form, const struct own_chapter *chapter,
+                    const char *path)
 {
     if (path != NULL)
         report_notice(options,
                       ngettext("exported %" PRIu64 " member to %s",
                                "exported %" PRIu64 " members to %s", summary->rows),
                       summary->rows, path);
-    if (form->rows == FORM_SUBSCRIBED)
+    report_chapter(options, form, chapter);
+    if (form->rows == FORM_SUBSCRIBED && !chapter->revoked)
         report_mailboxes(&summary->mailboxes, options);
     if (summary->apart > 0 && summary->apart < summary->rows)
         report_notice(

@@ -20,6 +20,7 @@ void summary_count(struct export_summary *summary, const struct form *form,
                    struct slice member);
 /* Print the notices.  path is NULL if the export went to a stream. */
 void summary_report(const struct export_summary *summary, const struct options *options,
-                    const struct form *form, const char *path);
+                    const struct form *form, const struct own_chapter *chapter,
+                    const char *path);
 
 #endif

@@ -139,7 +139,7 @@ enum status write_load(struct node *node, const uint8_t id[ID_SIZE])
     return status == NOT_FOUND ? OK : status;
 }
 
-bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
+static bool is_in_other_feed(struct node *node, const uint8_t id[ID_SIZE], bool also_revoked)
 {
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const uint32_t generation =
@@ -147,11 +147,32 @@ bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
         struct store_row row;
 
         if (i != node->feeds->own && generation != 0 &&
+            (also_revoked || !node->feeds->list[i]->replica.revoked) &&
             store_get_row(&node->turn->txn, generation, id, &row) == OK &&
             !value_is_removal(row.value[TIER_FEDERATION]))
             return true;
     }
     return false;
+}
+
+bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE])
+{
+    return is_in_other_feed(node, id, true);
+}
+
+bool write_held_by_current(struct node *node, const uint8_t id[ID_SIZE])
+{
+    return is_in_other_feed(node, id, false);
+}
+
+/* A member whom this chapter has removed may since have been taken in by another chapter. */
+static bool is_taken(struct node *node, const struct write_op *op)
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+
+    if (!op->has_id || op->transfers || (scratch->exists && !scratch->removed))
+        return false;
+    return is_in_other_feed(node, op->id, !op->adopts && !scratch->exists);
 }
 
 /* R23.1: part of the limit is reserved for tallies, offices and transfers. */
@@ -453,8 +474,7 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
         return result_error(out_result, op->remove ? NOT_FOUND : REFUSED,
                             "that id belonged to an erased member and cannot be reused; a "
                             "person who rejoins gets a new id");
-    if (op->has_id && !op->transfers && !node->batch->scratch.exists &&
-        write_belongs_elsewhere(node, op->id))
+    if (is_taken(node, op))
         return result_error(out_result, REFUSED, "that member belongs to another chapter");
     if (op->expect.size != 0 && !expected_holds(&node->batch->scratch, op->expect, out_result))
         return OK;

@@ -24,6 +24,7 @@ struct write_op {
     bool trial;     /* only validate the put, without making it */
     bool screen;    /* only check whether the fields of a new member match an erased person */
     bool transfers; /* part of a transfer, so the id is prescribed */
+    bool adopts;    /* a revoked chapter may have the id (members/adoption.h) */
     bool exact;     /* put back an earlier state, without the rule in membership.h */
     bool listed;    /* the put is a row of an imported list */
     bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */
@@ -68,5 +69,7 @@ struct write_usage write_room(const struct node *node, const struct write_usage 
 const char *write_erased_field(size_t index);
 /* Return true if `id` belongs to a member of another chapter. */
 bool write_belongs_elsewhere(struct node *node, const uint8_t id[ID_SIZE]);
+/* Return true if `id` belongs to a member of another chapter that is not revoked. */
+bool write_held_by_current(struct node *node, const uint8_t id[ID_SIZE]);
 
 #endif

@@ -62,7 +62,7 @@ enum exit_code load_members(struct import *import, bool all)
     struct own_chapter own;
     enum exit_code exit_code;
 
-    if ((exit_code = own_chapter(import->session, &own)) != EXIT_OK)
+    if ((exit_code = own_chapter(import->session, NULL, &own)) != EXIT_OK)
         return exit_code;
     exit_code = all ? take_all(import, &own) : take_wanted(import, &own);
     if (exit_code != EXIT_OK)

@@ -32,32 +32,57 @@ static void take_feed(const json_t *status, struct own_chapter *own)
             continue;
         own->members = (uint64_t)json_count(feed, "members");
         own->seq = (uint64_t)json_count(feed, "seq");
+        own->lacks_names = own->other && json_count(feed, "hq_seq") < json_count(feed, "seq");
     }
 }
 
-enum exit_code own_chapter(struct session *session, struct own_chapter *out_own)
+/* Turn the description of this node's chapter into that of another one. */
+static enum exit_code take_other(struct session *session, const char *code,
+                                 struct own_chapter *own)
 {
-    struct own_chapter own = { 0 };
-    json_t *args = json_object();
-    json_t *result = NULL;
+    json_auto_t *args = json_pack("{s:s}", "chapter", code);
+    json_auto_t *result = NULL;
     enum exit_code exit_code;
 
-    exit_code = session_request(session, "status", args, &result);
-    json_decref(args);
+    if (strcmp(own->code, "hq") != 0) {
+        report_error(session_options(session), "run the command at that chapter or at HQ",
+                     "only HQ can export the members of another chapter");
+        return EXIT_FAILED;
+    }
+    if ((exit_code = session_request(session, "chapters.show", args, &result)) != EXIT_OK)
+        return exit_code;
+    own->other = true;
+    own->revoked =
+        strcmp(json_text(json_object_get(result, "chapter"), "state"), "revoked") == 0;
+    return slice_copy_text(slice_of_text(code), own->code, sizeof own->code)
+               ? EXIT_OK
+               : own_malformed(session);
+}
+
+enum exit_code own_chapter(struct session *session, const char *code,
+                           struct own_chapter *out_own)
+{
+    struct own_chapter own = { 0 };
+    json_auto_t *args = json_object();
+    json_auto_t *result = NULL;
+    enum exit_code exit_code = session_request(session, "status", args, &result);
+
     if (exit_code != EXIT_OK)
         return exit_code;
     const json_t *node = json_object_get(result, "node");
-    const struct slice code = slice_of_text(json_text(node, "chapter"));
+    const struct slice own_code = slice_of_text(json_text(node, "chapter"));
 
+    if (!code_valid(own_code) || !slice_copy_text(own_code, own.code, sizeof own.code))
+        return own_malformed(session);
     own.erased_unknown = json_is_true(json_object_get(node, "erased_unknown"));
     own.suspended = strcmp(json_text(node, "state_detail"), "suspended") == 0;
-    if (code_valid(code) && slice_copy_text(code, own.code, sizeof own.code)) {
-        take_feed(result, &own);
-        *out_own = own;
-    } else
-        exit_code = own_malformed(session);
-    json_decref(result);
-    return exit_code;
+    own.revoked = strcmp(json_text(node, "state_detail"), "revoked") == 0;
+    if (code != NULL && strcmp(code, own.code) != 0 &&
+        (exit_code = take_other(session, code, &own)) != EXIT_OK)
+        return exit_code;
+    take_feed(result, &own);
+    *out_own = own;
+    return EXIT_OK;
 }
 
 /* --- pages -------------------------------------------------------------------------------- */

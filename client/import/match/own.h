@@ -15,8 +15,14 @@ struct own_chapter {
     uint64_t seq;        /* the sequence number of the chapter's newest change at that time */
     bool erased_unknown; /* after a restore, this node may not know about every erasure */
     bool suspended;      /* HQ has suspended this node's chapter */
+    bool revoked;        /* HQ has revoked the chapter `code` */
+    bool lacks_names;    /* HQ lacks some changes in tier hq of the chapter `code` */
+    bool other;          /* `code` is not this node's chapter */
 };
-enum exit_code own_chapter(struct session *session, struct own_chapter *out_own) MUST_CHECK;
+/* Describe this node's chapter if code is NULL.  Only HQ may name another chapter, because other
+ * nodes lack the names of its members. */
+enum exit_code own_chapter(struct session *session, const char *code,
+                           struct own_chapter *out_own) MUST_CHECK;
 
 /* Called with each member's map.  Any result other than EXIT_OK stops the listing, and the
  * callback must have reported the failure. */

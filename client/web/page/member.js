@@ -48,7 +48,7 @@ async function remove(member, place) {
 }
 
 export async function showMember(main, page, id) {
-    const [{ member }, seen, { chapters }] = await Promise.all([
+    const [{ member, revoked }, seen, { chapters }] = await Promise.all([
         ask("members.get", { id }), ask("members.who_sees", { id }), ask("chapters.list")]);
     const home = chapters.find(({ chapter }) => chapter === member.chapter);
     const problems = el("div", {});
@@ -56,7 +56,10 @@ export async function showMember(main, page, id) {
 
     replace(main,
             el("h1", {}, el("bdi", {}, member.name ?? _("(no name)"))),
-            member.chapter !== page.chapter && el("p", { class: "detail" },
+            revoked && el("p", { class: "note" },
+                fill(_("{chapter} is revoked, so this member is not counted and gets no mail."),
+                     { chapter: home?.name || member.chapter })),
+            !revoked && member.chapter !== page.chapter && el("p", { class: "detail" },
                 fill(_("This member belongs to {chapter}. Only that chapter can make changes."),
                      { chapter: home?.name || member.chapter })),
             own && el("div", { class: "tools" },

@@ -52,15 +52,27 @@ async function drawSoon(place, page) {
 
 /* One question is under way at a time; the newest wish waits for it, older ones are forgotten. */
 function makeFinder(page, search, status, result) {
-    const chapter = page.isHq ? undefined : page.chapter; /* headquarters finds everybody */
+    const usual = page.isHq ? undefined : page.chapter; /* headquarters finds everybody */
     const count = el("p", { class: "count", role: "status" }); /* it stays, and so is read out */
     const list = el("div", {});
+    let chapter = usual;
     let limit = SHOWN;
     let asking = false;
     let again = false;
 
     replace(result, count, list);
-    const draw = ({ found, active, members, complete }) => {
+    const choose = (code) => {
+        chapter = code;
+        find();
+    };
+    const drawRevoked = ({ chapter: code, members, shown }) => el("p", { class: "note" }, shown
+        ? fill(_("{chapter} is revoked, so these members are not counted and get no mail."),
+               { chapter: code })
+        : [fill(n_("One member of the revoked chapter {chapter} is left out.",
+                   "{count} members of the revoked chapter {chapter} are left out.", members),
+                { count: number(members), chapter: code }),
+           " ", button(_("Show"), () => choose(code), "quiet")]);
+    const draw = ({ found, active, members, complete, revoked = [] }) => {
         const left = found - members.length;
         const sum = search.value || status.value ? _("{count} found, {active} active")
                                                  : _("{count} in total, {active} active");
@@ -68,7 +80,8 @@ function makeFinder(page, search, status, result) {
         again ||= !complete && !page.signal.aborted;
         replace(count, !complete ? _("Still searching.") : found === 0 ? _("No members found.")
             : fill(sum, { count: number(found), active: number(active) }));
-        update(list,
+        update(list, revoked.map(drawRevoked),
+                chapter !== usual && button(_("Back to all members"), () => choose(usual), "quiet"),
                 el("ul", { class: "people" },
                    members.map((member) => drawRow(member, drawStatus(member)))),
                 left > 0 && (limit < SHOWN_MAX

@@ -16,6 +16,8 @@ const warnings = {
     "status-kept": _("The membership is still not active, because a new date reactivates only"
       + " lapsed members. To count this member, choose \"Active\"."),
     "overdue": _("The date in \"Paid until\" has passed, so the membership is due to lapse."),
+    "cut-off": _("The unsubscription is saved here, but headquarters does not accept this"
+      + " chapter's changes at the moment. Ask headquarters to stop writing to this address."),
 };
 
 function drawNote(...content) {

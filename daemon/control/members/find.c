@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/members/revoked_filter.h"
 #include "daemon/control/members/search_index.h"
 #include "daemon/control/members/search_query.h"
 #include "daemon/io/clock.h"
@@ -20,6 +21,7 @@ struct search {
     struct search_query query;
     enum member_status status; /* NONE: any */
     uint64_t days;             /* only memberships that expire within this many days; 0: any */
+    struct revoked_filter revoked;
     int32_t today;
     size_t limit;
     uint64_t found;
@@ -88,14 +90,17 @@ static void rank(struct search *search, struct hit hit)
     search->count += search->count < search->limit;
 }
 
-static void look_through(struct search *search, const struct search_table *table, uint32_t feed)
+static void look_through(struct search *search, const struct node *node, uint32_t feed)
 {
+    const struct search_table *table = &node->search_index->feed_indexes[feed]->table;
+
     for (size_t i = 0; i < table->count; i++) {
         const struct search_entry *item = table->list[i];
 
         if (i + ENTRIES_AHEAD < table->count)
             __builtin_prefetch(table->list[i + ENTRIES_AHEAD]->text);
-        if (!is_meant(search, item))
+        if (!is_meant(search, item) ||
+            !revoked_filter_passes(&search->revoked, node->feeds->list[feed]))
             continue;
         search->found++;
         search->active += item->status == MEMBER_ACTIVE;
@@ -148,6 +153,7 @@ static enum status write_answer(struct request *request, const struct search *se
     mp_write_text(writer, "members");
     mp_write_array(writer, count);
     mp_write_part(writer, &rows);
+    revoked_filter_write(&search->revoked, writer);
     mp_map_end(writer, map);
     return OK;
 }
@@ -165,12 +171,13 @@ enum status control_members_find(struct request *request, struct mp_writer *writ
         return status;
     if ((status = search_index_update(node, only)) != OK && status != AGAIN)
         return request_store_error(request, status);
+    search.revoked.named = only != NO_PEER;
     request->due_ms = turn_now(node);
     if (status == AGAIN &&
         (!wait->given || (uint64_t)(request->due_ms - request->arrived_ms) < wait->number))
         return AGAIN;
     for (uint32_t i = 0; i < node->feeds->replica.feed_count; i++)
         if (only == NO_PEER || only == i)
-            look_through(&search, &node->search_index->feed_indexes[i]->table, i);
+            look_through(&search, node, i);
     return write_answer(request, &search, status == OK, writer);
 }

@@ -376,6 +376,24 @@ static enum status list_leftovers(struct held *held)
                                  : status;
 }
 
+/* A revoked chapter's feed keeps its copy of a member whom another chapter has taken in. */
+static enum status list_revoked(struct held *held)
+{
+    enum status status = OK;
+
+    for (size_t i = 0; i < held->node->feeds->replica.feed_count && status == OK; i++) {
+        const struct node_feed *feed = held->node->feeds->list[i];
+
+        for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
+            if (feed->replica.revoked && feed != held->feed &&
+                feed->stored.tier[tier].generation != 0 &&
+                (held->is_member || tier == TIER_FEDERATION))
+                status = add_row_copy(held, "leftover", feed->stored.tier[tier].generation,
+                                      1u << tier);
+    }
+    return status;
+}
+
 enum status held_copies(struct held *held)
 {
     struct store_retained retained;
@@ -387,7 +405,7 @@ enum status held_copies(struct held *held)
         if ((status = add_row_copy(held, "recovery", last.generation, last.tiers)) == OK)
             status = store_next_retained(held->txn, &last, &retained);
     }
-    if (status != NOT_FOUND)
+    if (status != NOT_FOUND || (status = list_revoked(held)) != OK)
         return status;
     return held->is_member ? OK : list_leftovers(held);
 }

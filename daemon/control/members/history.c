@@ -49,22 +49,15 @@ static void answer_done(struct answer *answer)
 static enum status find_row(struct answer *answer)
 {
     struct held *held = &answer->held;
+    struct store_row row;
+    const enum status status =
+        members_look_up(held->node, held->txn, held->id, true, &held->feed, &row);
 
-    for (size_t i = 0; i < held->node->feeds->replica.feed_count && !held->is_member; i++) {
-        const struct node_feed *feed = held->node->feeds->list[i];
-        const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
-        struct store_row row;
-        const enum status status =
-            generation == 0 ? NOT_FOUND : store_get_row(held->txn, generation, held->id, &row);
-
-        if (status != OK && status != NOT_FOUND)
-            return status;
-        if (status != OK || row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION))
-            continue;
-        answer->owner = held->feed = feed;
-        held->is_member = !value_is_removal(row.value[TIER_FEDERATION]);
-        members_row_as_change(&row, &answer->row);
-    }
+    if (status != OK)
+        return status == NOT_FOUND ? OK : status;
+    answer->owner = held->feed;
+    held->is_member = !value_is_removal(row.value[TIER_FEDERATION]);
+    members_row_as_change(&row, &answer->row);
     return OK;
 }
 

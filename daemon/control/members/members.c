@@ -8,6 +8,7 @@
 #include "daemon/control/members/expiry_filter.h"
 #include "daemon/control/members/import_candidates.h"
 #include "daemon/control/members/record.h"
+#include "daemon/control/members/revoked_filter.h"
 #include "daemon/control/members/search_query.h"
 #include "daemon/control/request.h"
 #include "daemon/turn/feeds.h"
@@ -139,6 +140,7 @@ struct page {
     struct request *request;
     struct filter filter;
     struct import_candidates *like; /* NULL: no such filter */
+    struct revoked_filter revoked;
     struct store_txn *txn;
     struct mp_writer *rows;
     uint64_t limit;
@@ -174,6 +176,8 @@ static enum status take_row(struct page *page, const struct node_feed *feed,
     if (!is_in_country(&page->filter, &page->view))
         return OK;
     if (page->like != NULL && !import_candidates_match(page->like, &page->view))
+        return OK;
+    if (!revoked_filter_passes(&page->revoked, feed))
         return OK;
     record_view_write_member(&page->view, page->rows);
     page->count++;
@@ -292,6 +296,7 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
         mp_write_key_uint(writer, "others_active", import_candidates_others_active(page->like));
         mp_write_key_uint(writer, "reached", page->reached);
     }
+    revoked_filter_write(&page->revoked, writer);
     mp_map_end(writer, map);
 }
 
@@ -322,6 +327,7 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
     if ((status = request_read(request, &page.txn)) != OK)
         return status;
     page.like = like;
+    page.revoked.named = only != NO_PEER;
     page.incomplete = !cursor->given && in_sync_is_incomplete(request->node, only);
     page.started_ms = turn_now(request->node);
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
@@ -344,29 +350,51 @@ void members_row_as_change(const struct store_row *row, struct change *out_chang
     memcpy(out_change->value, row->value, sizeof out_change->value);
 }
 
-enum status members_find(struct request *request, struct store_txn *txn,
-                         const struct node_feed **out_feed, struct store_row *out_row)
+/* Rank the rows that have one id: a chapter that is not revoked comes first, then a member comes
+ * before a tombstone. */
+static int rank_of(const struct node_feed *feed, const struct store_row *row)
 {
-    const uint8_t *id = ARGUMENT(request, id)->id;
-    const struct node *node = request->node;
-    char text[UUID_TEXT_SIZE];
+    return 1 + 2 * !feed->replica.revoked + !value_is_removal(row->value[TIER_FEDERATION]);
+}
+
+enum status members_look_up(const struct node *node, struct store_txn *txn,
+                            const uint8_t id[ID_SIZE], bool also_removed,
+                            const struct node_feed **out_feed, struct store_row *out_row)
+{
+    int best = 0;
 
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {
         const struct node_feed *feed = node->feeds->list[i];
         const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
-        enum status status = NOT_FOUND;
+        struct store_row row;
+        const enum status status =
+            generation == 0 ? NOT_FOUND : store_get_row(txn, generation, id, &row);
 
-        if (generation != 0)
-            status = store_get_row(txn, generation, id, out_row);
         if (status != OK && status != NOT_FOUND)
-            return request_store_error(request, status);
-        if (status == OK && out_row->type == RECORD_MEMBER &&
-            (out_row->tiers & TIERS_FEDERATION) &&
-            !value_is_removal(out_row->value[TIER_FEDERATION])) {
-            *out_feed = feed;
-            return OK;
-        }
+            return status;
+        if (status != OK || row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
+            (!also_removed && value_is_removal(row.value[TIER_FEDERATION])) ||
+            rank_of(feed, &row) <= best)
+            continue;
+        best = rank_of(feed, &row);
+        *out_feed = feed;
+        *out_row = row;
+        if (!feed->replica.revoked && !value_is_removal(row.value[TIER_FEDERATION]))
+            break;
     }
+    return best == 0 ? NOT_FOUND : OK;
+}
+
+enum status members_find(struct request *request, struct store_txn *txn,
+                         const struct node_feed **out_feed, struct store_row *out_row)
+{
+    const uint8_t *id = ARGUMENT(request, id)->id;
+    const enum status status =
+        members_look_up(request->node, txn, id, false, out_feed, out_row);
+    char text[UUID_TEXT_SIZE];
+
+    if (status != NOT_FOUND)
+        return status == OK ? OK : request_store_error(request, status);
     uuid_format(id, text);
     return request_error(request, NOT_FOUND, "chapterctl members list --search TEXT",
                          "no member has the id %s", text);
@@ -390,6 +418,8 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "member");
     record_view_write_member(&view, writer);
+    if (feed->replica.revoked)
+        mp_write_key_bool(writer, "revoked", true);
     mp_map_end(writer, map);
     return OK;
 }

@@ -9,10 +9,17 @@
 #include "proto/record.h"
 
 struct request;
+struct node;
 struct node_feed;
 struct store_row;
 struct store_txn;
 
+/* Find the row of a member, or optionally a tombstone.  If several feeds have the id, prefer a
+ * chapter that is not revoked.  Returns NOT_FOUND if there is none. */
+enum status members_look_up(const struct node *node, struct store_txn *txn,
+                            const uint8_t id[ID_SIZE], bool also_removed,
+                            const struct node_feed **out_feed,
+                            struct store_row *out_row) MUST_CHECK;
 /* Find the member named by the argument "id".  If there is none, set the request's error and
  * return NOT_FOUND. */
 enum status members_find(struct request *request, struct store_txn *txn,

@@ -8,6 +8,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/members/adoption.h"
 #include "daemon/members/lapse.h"
 #include "daemon/members/reviews.h"
 #include "daemon/own/fields.h"
@@ -192,8 +193,34 @@ static enum status check_transferred(struct node *node, const struct write_op *o
     return OK;
 }
 
-static enum status apply_one(struct request *request, struct slice raw, const char *who,
-                             struct op_outcome *out)
+/* Apply one change, which may take in a member of a revoked chapter. */
+static enum status adopt_or_write(struct request *request, struct adoption *adoption,
+                                  struct write_op op, const char *who, struct op_outcome *out)
+{
+    struct adoption_verdict verdict = { .from = "" };
+    enum status status = OK;
+
+    if (op.has_id && !op.remove)
+        status = adoption_check(request->node, adoption, op.id, op.listed, &verdict);
+    if (status != OK)
+        return status;
+    if (verdict.refusal[0] != '\0') {
+        out->result.status = REFUSED;
+        format_error(out->error, "", verdict.refusal);
+        return OK;
+    }
+    op.adopts = verdict.from[0] != '\0';
+    if ((status = write_one(request, &op, who, &out->result)) != OK)
+        return status;
+    if (out->result.status != OK)
+        format_refusal(&out->result, out->error);
+    else if (op.adopts)
+        return adoption_record(request->node, op.id, verdict.from, op.usage);
+    return OK;
+}
+
+static enum status apply_one(struct request *request, struct adoption *adoption,
+                             struct slice raw, const char *who, struct op_outcome *out)
 {
     struct node *node = request->node;
     const struct write_result *result = &out->result;
@@ -223,13 +250,12 @@ static enum status apply_one(struct request *request, struct slice raw, const ch
     }
     if ((status = check_transferred(node, &read.op, out)) != OK || out->error[0] != '\0')
         return status;
-    if ((status = write_one(request, &read.op, who, &out->result)) != OK)
+    if ((status = adopt_or_write(request, adoption, read.op, who, out)) != OK)
         return status;
     out->has_id = result->status == OK || read.op.has_id;
     memcpy(out->id, result->status == OK ? result->id : read.op.id, ID_SIZE);
-    if (result->status != OK)
-        format_refusal(result, out->error);
-    else if (unsubscribes(&read.op) && standing_of(node) != STANDING_ENROLLED)
+    if (result->status == OK && unsubscribes(&read.op) &&
+        standing_of(node) != STANDING_ENROLLED)
         out->result.warnings |= 1u << WARNING_CUT_OFF;
     return OK;
 }
@@ -270,6 +296,7 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
 static enum status apply_all(struct request *request, struct mp_reader *ops, size_t count,
                              const char *who, struct mp_writer *writer)
 {
+    CLEANUP(adoption_done) struct adoption adoption = { 0 };
     struct op_outcome outcome;
     enum status status;
 
@@ -277,7 +304,8 @@ static enum status apply_all(struct request *request, struct mp_reader *ops, siz
     mp_write_text(writer, "results");
     mp_write_array(writer, count);
     for (size_t i = 0; i < count; i++) {
-        status = apply_one(request, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
+        status =
+            apply_one(request, &adoption, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
         if (status != OK)
             return status; /* the turn has failed, and its requests get an error */
         write_outcome(writer, &outcome);
@@ -303,6 +331,7 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
                                const char *who, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer failed = { 0 };
+    CLEANUP(adoption_done) struct adoption adoption = { 0 };
     struct op_outcome outcome;
     struct consequence_counts counts = { 0 };
     size_t failed_count = 0;
@@ -310,7 +339,8 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
 
     mp_writer_init_heap(&failed, CONTROL_SIZE_MAX);
     for (size_t i = 0; i < count; i++) {
-        status = apply_one(request, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
+        status =
+            apply_one(request, &adoption, mp_read_raw(ops, CONTROL_SIZE_MAX), who, &outcome);
         if (status != OK)
             return status;
         if (outcome.error[0] == '\0') {
