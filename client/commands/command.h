@@ -437,11 +437,12 @@
       "On a count date, every chapter counts its active members at 00:00 UTC and\n"            \
       "signs the result. Dues, elections and reports use these figures. The first day\n"       \
       "of each month is a count date, and HQ can declare others.\n")                           \
-    X(DAYS, command_days_show, "days", "show", "DATE",                                         \
+    X(DAYS, command_days_show, "days", "show", "DATE [--by region]",                           \
       "show each chapter's figures for a count date", COMMAND_READS,                           \
       "Also lists the chapters whose figures are still missing.\n"                             \
       "\n"                                                                                     \
-      "  -v  explain the columns and show more of them\n"                                      \
+      "  --by region  show only the subtotal of each region\n"                                 \
+      "  -v           explain the columns and show more of them\n"                             \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl days show 2027-07-01\n")                                                   \
@@ -485,10 +486,12 @@
       "Count dates normally open automatically. If HQ's clock looks wrong, HQ waits\n"         \
       "for you to confirm that the date has begun, and chapterctl status tells you\n"          \
       "so. This command opens every count date up to DATE.\n")                                 \
-    X(DAYS, command_dues, "dues", "", "DATE [CHAPTER]",                                        \
+    X(DAYS, command_dues, "dues", "", "DATE [CHAPTER] [--by region]",                          \
       "show what each chapter owes for a count date", COMMAND_READS,                           \
       "Shows what each chapter owes or is owed. HQ must have closed the date. Give a\n"        \
       "CHAPTER to print its statement, which is the same on every node.\n"                     \
+      "\n"                                                                                     \
+      "  --by region  show only the subtotal of each region\n"                                 \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl dues 2027-07-01 fr\n")                                                     \
@@ -642,7 +645,8 @@
       "  --chapter C      list only the offices of chapter C, or of hq\n"                      \
       "  --expiring YEAR  list the terms that end in that year, and who appoints to\n"         \
       "                   those seats\n"                                                       \
-      "  --all            also list terms that have ended\n"                                   \
+      "  --all            also list terms that have ended, which include all those\n"          \
+      "                   of revoked chapters\n"                                               \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl offices list --expiring 2027\n")                                           \
@@ -683,13 +687,15 @@
       "  chapterctl funding add source=meetings year=2026 amount=950.50 currency=EUR\n")       \
     X(GOVERNANCE, command_funding_remove, "funding", "remove", "ID",                           \
       "delete an income entry (HQ)", 0, "To find the ID, run chapterctl funding list.\n")      \
-    X(GOVERNANCE, command_health, "health", "", "[CHAPTER]",                                   \
+    X(GOVERNANCE, command_health, "health", "", "[CHAPTER] [--by region]",                     \
       "check chapters against rules such as a minimum size", COMMAND_READS,                    \
       "Give a CHAPTER to see its result for each rule. A chapter has one of these\n"           \
       "states:\n"                                                                              \
       "  good     it meets every rule\n"                                                       \
       "  at-risk  it breaks a rule\n"                                                          \
-      "  failing  it has broken a rule for grace_days or longer (see health rules)\n")         \
+      "  failing  it has broken a rule for grace_days or longer (see health rules)\n"          \
+      "\n"                                                                                     \
+      "  --by region  show only how many chapters of each region are in each state\n")         \
     X(GOVERNANCE, command_health_rules, "health", "rules", "[set RULE=VALUE...]",              \
       "show the rules that chapters must meet, or set them at HQ", 0,                          \
       "These are the rules, with example values. To drop a rule, give it no value\n"           \

@@ -90,6 +90,23 @@ void day_note_unknown(const struct options *options, const json_t *day)
         print_note(options, note);
 }
 
+void day_note_groups(const struct options *options, const json_t *day)
+{
+    const json_t *groups = json_object_get(day, "groups");
+    char note[ORIGINS_MAX * (CODE_SIZE + 2) + NOTE_SIZE];
+    size_t used = (size_t)snprintf(note, sizeof note, "interest groups are left out:");
+
+    for (size_t i = 0; i < json_array_size(groups) && i < ORIGINS_MAX; i++) {
+        const json_t *group = json_array_get(groups, i);
+
+        used += (size_t)snprintf(
+            note + used, sizeof note - used, "%s %.*s", i == 0 ? "" : ",", CODE_SIZE,
+            json_is_string(group) ? json_string_value(group) : json_text(group, "chapter"));
+    }
+    if (json_array_size(groups) != 0)
+        print_note(options, note);
+}
+
 void day_note_closed_twice(const struct options *options, const json_t *day)
 {
     if (json_is_true(json_object_get(day, "closed_twice")))

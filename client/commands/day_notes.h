@@ -24,5 +24,7 @@ void day_note_expired(const struct options *options, const json_t *chapters);
 void day_note_unknown(const struct options *options, const json_t *day);
 /* Print a note if HQ signed two results, which may differ in their figures or rates. */
 void day_note_closed_twice(const struct options *options, const json_t *day);
+/* Name the interest groups that a count date or its dues leave out. */
+void day_note_groups(const struct options *options, const json_t *day);
 
 #endif

@@ -6,6 +6,7 @@
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
 #include "client/commands/day_notes.h"
+#include "client/commands/regions.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -44,8 +45,30 @@ static const struct table_column chapter_columns[] = {
     { "GONE", "removed_since",
       "members removed since the count (removals are remembered for 30 days)",
       COLUMN_RIGHT | COLUMN_VERBOSE, 5 },
-    { "CAME", "came", "when the chapter's signed count reached this node", COLUMN_VERBOSE, 1 }
+    { "CAME", "came", "when the chapter's signed count reached this node", COLUMN_VERBOSE, 1 },
+    REGION_COLUMN
 };
+
+static const struct table_column region_columns[] = {
+    { "REGION", "region", NULL, COLUMN_SHRINKS, 0 },
+    { "CHAPTERS", "chapters", NULL, COLUMN_RIGHT, 1 },
+    { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 },
+    { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 2 },
+    { "ORGS", "organizations", NULL, COLUMN_RIGHT, 3 },
+    { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 4 },
+    { "NOT COUNTED", "not_counted", NULL, COLUMN_RIGHT, 0 }
+};
+
+static const struct table_column group_columns[] = {
+    { "GROUP", "chapter", NULL, 0, 0 },
+    { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 0 },
+    { "ORGS", "organizations", NULL, COLUMN_RIGHT, 2 },
+    { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 3 },
+    REGION_COLUMN
+};
+
+/* How much of a count date to print. */
+enum detail { SUMMARY, BY_CHAPTER, BY_REGION };
 
 static void add_chapter(struct table *table, const json_t *chapter)
 {
@@ -161,30 +184,71 @@ static void print_next_step(const struct options *options, const json_t *day)
                       json_text(day, "date"), without);
 }
 
-/* Print a count date.  If whole is true, include each chapter's figures. */
-static enum exit_code print_day(const struct options *options, const json_t *day, bool whole)
+static enum exit_code print_figures(const struct options *options, const json_t *day,
+                                    enum detail detail)
 {
+    const json_t *chapters = json_object_get(day, "chapters");
     CLEANUP(table_free)
-    struct table *table = table_new(options, chapter_columns, COUNT_OF(chapter_columns));
+    struct table *table =
+        table_new_for(options, chapter_columns, COUNT_OF(chapter_columns), chapters);
+
+    if (detail != BY_REGION) {
+        for (size_t i = 0; i < json_array_size(chapters); i++)
+            add_chapter(table, json_array_get(chapters, i));
+        const enum exit_code code = table_print(table);
+
+        if (options->verbose && options->form == OUTPUT_TEXT)
+            table_explain(table);
+        if (code != EXIT_OK || !regions_are_wanted(options, day))
+            return code;
+        fputc('\n', stdout);
+    }
+    return regions_print(options, region_columns, COUNT_OF(region_columns), day);
+}
+
+static enum exit_code print_groups(const struct options *options, const json_t *day)
+{
+    const json_t *groups = json_object_get(day, "groups");
+
+    if (json_array_size(groups) == 0)
+        return EXIT_OK;
+    fputc('\n', stdout);
+    print_line("interest groups, not included above: %" JSON_INTEGER_FORMAT " %s",
+               json_count(day, "group_memberships"),
+               json_plural(day, "group_memberships", "membership", "memberships"));
+    const enum exit_code code =
+        table_print_objects(options, group_columns, COUNT_OF(group_columns), groups);
+
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        if (json_is_null(json_object_get(json_array_get(groups, i), "memberships")))
+            print_line("no valid count has arrived from %s. Closing does not wait for an "
+                       "interest group.",
+                       json_text(json_array_get(groups, i), "chapter"));
+    return code;
+}
+
+static enum exit_code print_day(const struct options *options, const json_t *day,
+                                enum detail detail)
+{
     const json_t *chapters = json_object_get(day, "chapters");
     const json_t *missing = json_object_get(day, "why_missing");
+    const bool whole = detail != SUMMARY && json_array_size(chapters) != 0;
     enum exit_code code = EXIT_OK;
 
-    for (size_t i = 0; i < json_array_size(chapters); i++)
-        add_chapter(table, json_array_get(chapters, i));
     if (options->form == OUTPUT_CSV) {
         day_note_former_rates(options, day);
         day_note_expired(options, chapters);
         day_note_unknown(options, day);
-        return table_print(table);
+        day_note_groups(options, day);
+        return print_figures(options, day, detail);
     }
     print_heading(options, day);
-    whole &= json_array_size(chapters) != 0;
     if (whole) {
         fputc('\n', stdout);
-        code = table_print(table);
-        if (options->verbose)
-            table_explain(table);
+        if ((code = print_figures(options, day, detail)) == EXIT_OK)
+            code = print_groups(options, day);
+    } else {
+        day_note_groups(options, day);
     }
     for (size_t i = 0; i < json_array_size(chapters); i++)
         print_remarks(json_array_get(chapters, i), json_text(day, "date"));
@@ -198,7 +262,8 @@ static enum exit_code print_day(const struct options *options, const json_t *day
     return code;
 }
 
-static enum exit_code ask(struct session *session, const char *command, json_t *args)
+static enum exit_code ask(struct session *session, const char *command, json_t *args,
+                          enum detail detail)
 {
     const struct options *options = session_options(session);
     json_auto_t *day = NULL;
@@ -206,13 +271,15 @@ static enum exit_code ask(struct session *session, const char *command, json_t *
 
     if (code != EXIT_OK)
         return code;
+    if (detail == BY_REGION && !regions_are_sent(options, day))
+        return EXIT_FAILED;
     if (strcmp(command, "days.declare") == 0 &&
         json_is_true(json_object_get(day, "large_rates")))
         report_warning(options,
                        "a chapter with an older chapterd cannot show rates this large. It "
                        "counts as usual, and shows its dues after an upgrade.");
     if (options->form != OUTPUT_JSON)
-        return print_day(options, day, strcmp(command, "days.show") == 0);
+        return print_day(options, day, detail);
     print_json(stdout, day);
     return EXIT_OK;
 }
@@ -263,14 +330,17 @@ enum exit_code command_days_list(struct session *session, int argc, char **argv)
 
 enum exit_code command_days_show(struct session *session, int argc, char **argv)
 {
+    static const struct argument_rule rule = { "--by", "by", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    bool by_region;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments) ||
+    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments) ||
+        !regions_take_by(options, arguments.args, false, &by_region) ||
         !arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     (void)json_object_set_new(arguments.args, "deep", json_boolean(options->verbose));
-    return ask(session, "days.show", arguments.args);
+    return ask(session, "days.show", arguments.args, by_region ? BY_REGION : BY_CHAPTER);
 }
 
 enum exit_code command_days_open(struct session *session, int argc, char **argv)
@@ -282,7 +352,7 @@ enum exit_code command_days_open(struct session *session, int argc, char **argv)
         !arguments_date(options, arguments.words[0], arguments.args))
         return EXIT_USAGE;
     session_extend_timeout(session, OPEN_SECONDS);
-    return ask(session, "days.open", arguments.args);
+    return ask(session, "days.open", arguments.args, SUMMARY);
 }
 
 static bool take_rate(const struct options *options, const char *word, const char *currency,
@@ -328,7 +398,7 @@ enum exit_code command_days_declare(struct session *session, int argc, char **ar
             return EXIT_USAGE;
     if (json_object_size(rates) != 0)
         (void)json_object_set(arguments.args, "rates", rates);
-    return ask(session, "days.declare", arguments.args);
+    return ask(session, "days.declare", arguments.args, SUMMARY);
 }
 
 enum exit_code command_days_withdraw(struct session *session, int argc, char **argv)
@@ -377,6 +447,6 @@ enum exit_code command_days_close(struct session *session, int argc, char **argv
         }
     (void)json_object_set(arguments.args, "without", codes);
     return confirm_close(session, arguments.words[0])
-               ? ask(session, "days.close", arguments.args)
+               ? ask(session, "days.close", arguments.args, SUMMARY)
                : EXIT_FAILED;
 }

@@ -4,6 +4,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/day_notes.h"
+#include "client/commands/regions.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
@@ -40,10 +41,12 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
         { "IS OWED", "is_owed", NULL, COLUMN_RIGHT, 0 },
         { "IN", "currency", NULL, 0, 5 },
         { "COUNTED BY", "counted_by", NULL, 0, 4 },
-        { "NAME", "name", NULL, COLUMN_SHRINKS, 6 }
+        { "NAME", "name", NULL, COLUMN_SHRINKS, 6 },
+        REGION_COLUMN
     };
-    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
     const json_t *rows = json_object_get(dues, "rows");
+    CLEANUP(table_free)
+    struct table *table = table_new_for(options, columns, COUNT_OF(columns), rows);
     char count[24];
 
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -59,6 +62,41 @@ static enum exit_code print_rows(const struct options *options, const json_t *du
         add_amount(table, row, json_text(dues, "currency"));
     }
     return table_print(table);
+}
+
+static enum exit_code print_regions(const struct options *options, const json_t *dues)
+{
+    static const struct table_column columns[] = {
+        { "REGION", "region", NULL, COLUMN_SHRINKS, 0 },
+        { "CHAPTERS", "chapters", NULL, COLUMN_RIGHT, 4 },
+        { "INDIVIDUALS", "individuals", NULL, COLUMN_RIGHT, 1 },
+        { "ORGS", "organizations", NULL, COLUMN_RIGHT, 2 },
+        { "AFFILIATES", "affiliates", NULL, COLUMN_RIGHT, 3 },
+        { "OWES", "owes", NULL, COLUMN_RIGHT, 0 },
+        { "IS OWED", "is_owed", NULL, COLUMN_RIGHT, 0 },
+        { "IN", "currency", NULL, 0, 5 }
+    };
+    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    const json_t *regions = json_object_get(dues, "regions");
+
+    for (size_t i = 0; i < json_array_size(regions); i++) {
+        regions_add_row(options, table, json_array_get(regions, i));
+        add_amount(table, json_array_get(regions, i), json_text(dues, "currency"));
+    }
+    return table_print(table);
+}
+
+static enum exit_code print_all(const struct options *options, const json_t *dues,
+                                bool by_region)
+{
+    if (!by_region) {
+        const enum exit_code code = print_rows(options, dues);
+
+        if (code != EXIT_OK || !regions_are_wanted(options, dues))
+            return code;
+        fputc('\n', stdout);
+    }
+    return print_regions(options, dues);
 }
 
 static enum exit_code print_statement(const struct options *options, const json_t *dues)
@@ -96,13 +134,16 @@ static enum exit_code print_statement(const struct options *options, const json_
 
 enum exit_code command_dues(struct session *session, int argc, char **argv)
 {
+    static const struct argument_rule rule = { "--by", "by", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *dues = NULL;
     char text[MONEY_TEXT_SIZE];
+    bool by_region;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 2, &arguments) ||
+    if (!arguments_parse(options, argc, argv, &rule, 1, 1, 2, &arguments) ||
+        !regions_take_by(options, arguments.args, arguments.word_count == 2, &by_region) ||
         !arguments_date(options, arguments.words[0], arguments.args) ||
         (arguments.word_count == 2 && !arguments_code(options, arguments.words[1])))
         return EXIT_USAGE;
@@ -110,16 +151,20 @@ enum exit_code command_dues(struct session *session, int argc, char **argv)
         (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[1]));
     if ((code = session_request(session, "dues", arguments.args, &dues)) != EXIT_OK)
         return code;
+    if (by_region && !regions_are_sent(options, dues))
+        return EXIT_FAILED;
     if (options->form == OUTPUT_JSON) {
         print_json(stdout, dues);
         return EXIT_OK;
     }
-    code =
-        arguments.word_count == 2 ? print_statement(options, dues) : print_rows(options, dues);
+    code = arguments.word_count == 2 ? print_statement(options, dues)
+                                     : print_all(options, dues, by_region);
     if (options->form == OUTPUT_TEXT)
         print_line("in total, HQ %s %s %s", json_count(dues, "total") < 0 ? "owes" : "is owed",
                    size_of(json_count(dues, "total"), json_text(dues, "currency"), text),
                    json_text(dues, "currency"));
+    if (arguments.word_count == 1)
+        day_note_groups(options, dues);
     day_note_expired(options, json_object_get(dues, "rows"));
     day_note_unknown(options, dues);
     day_note_former_rates(options, dues);

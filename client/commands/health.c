@@ -6,6 +6,7 @@
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/regions.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -96,22 +97,52 @@ static size_t add_rows(struct table *table, const json_t *chapters, const char *
     return count;
 }
 
-static enum exit_code print_all(const struct options *options, const json_t *chapters)
+static enum exit_code print_regions(const struct options *options, const json_t *result)
 {
-    static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 0 },
-                                                   { "NAME", "name", NULL, COLUMN_VERBOSE, 5 },
-                                                   { "STATE", "state", NULL, 0, 0 },
-                                                   { "SINCE", "since", NULL, 0, 0 },
-                                                   { "TO DO", "remedy", NULL, COLUMN_SHRINKS,
-                                                     0 } };
-    CLEANUP(table_free) struct table *table = table_new(options, columns, COUNT_OF(columns));
+    static const struct table_column columns[] = {
+        { "REGION", "region", NULL, COLUMN_SHRINKS, 0 },
+        { "CHAPTERS", "chapters", NULL, COLUMN_RIGHT, 1 },
+        { "FAILING", "failing", NULL, COLUMN_RIGHT, 0 },
+        { "AT RISK", "at_risk", NULL, COLUMN_RIGHT, 0 },
+        { "GOOD", "good", NULL, COLUMN_RIGHT, 0 }
+    };
+
+    if (!regions_are_sent(options, result))
+        return EXIT_FAILED;
+    if (options->form != OUTPUT_JSON)
+        return regions_print(options, columns, COUNT_OF(columns), result);
+    print_json(stdout, json_object_get(result, "regions"));
+    return EXIT_OK;
+}
+
+static enum exit_code print_all(const struct options *options, const json_t *result)
+{
+    static const struct table_column columns[] = {
+        { "CHAPTER", "chapter", NULL, 0, 0 },
+        { "NAME", "name", NULL, COLUMN_VERBOSE, 5 },
+        { "STATE", "state", NULL, 0, 0 },
+        { "SINCE", "since", NULL, 0, 0 },
+        { "TO DO", "remedy", NULL, COLUMN_SHRINKS, 0 },
+        REGION_COLUMN,
+        { "TYPE", "type", NULL, COLUMN_IF_USED, 3 }
+    };
+    json_t *chapters = json_object_get(result, "health");
+
+    regions_hide_unused_type(chapters);
+    CLEANUP(table_free)
+    struct table *table = table_new_for(options, columns, COUNT_OF(columns), chapters);
     const size_t failing = add_rows(table, chapters, "failing", CELL_BAD);
     const size_t at_risk = add_rows(table, chapters, "at-risk", CELL_WARNING);
     const size_t good = add_rows(table, chapters, "good", CELL_GOOD);
 
     if (options->form == OUTPUT_TEXT)
         print_line("%zu failing, %zu at risk, %zu good", failing, at_risk, good);
-    return table_print(table);
+    const enum exit_code code = table_print(table);
+
+    if (code != EXIT_OK || !regions_are_wanted(options, result))
+        return code;
+    fputc('\n', stdout);
+    return print_regions(options, result);
 }
 
 static enum exit_code print_one(const struct options *options, json_t *chapter)
@@ -141,29 +172,36 @@ static enum exit_code print_one(const struct options *options, json_t *chapter)
 
 enum exit_code command_health(struct session *session, int argc, char **argv)
 {
+    static const struct argument_rule rule = { "--by", "by", ARGUMENT_TEXT };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    json_auto_t *chapters = NULL;
+    json_auto_t *result = NULL;
+    json_t *chapters;
     json_t *first;
+    bool by_region;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 1, &arguments) ||
+    if (!arguments_parse(options, argc, argv, &rule, 1, 0, 1, &arguments) ||
+        !regions_take_by(options, arguments.args, arguments.word_count == 1, &by_region) ||
         (arguments.word_count == 1 && !arguments_code(options, arguments.words[0])))
         return EXIT_USAGE;
     if (arguments.word_count == 1)
         (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
-    if ((code = answer_gather(session, "health", arguments.args, "health", &chapters)) !=
-        EXIT_OK)
+    if ((code = session_request(session, "health", arguments.args, &result)) != EXIT_OK)
         return code;
+    chapters = json_object_get(result, "health");
     first = json_array_get(chapters, 0);
     for (size_t i = 0; i < json_array_size(chapters); i++)
         hide_undated(options, json_array_get(chapters, i));
-    if (options->form == OUTPUT_JSON)
+    if (by_region)
+        code = print_regions(options, result);
+    else if (options->form == OUTPUT_JSON)
         print_json(stdout, chapters);
     else
-        code = arguments.word_count == 1 ? print_one(options, first)
-                                         : print_all(options, chapters);
-    explain_undated(options, chapters);
+        code =
+            arguments.word_count == 1 ? print_one(options, first) : print_all(options, result);
+    if (!by_region)
+        explain_undated(options, chapters);
     if (first != NULL && json_array_size(json_object_get(first, "rules")) == 0)
         report_notice(options, "There are no rules yet. To set one, run chapterctl health "
                                "rules set RULE=VALUE at HQ.");

@@ -21,6 +21,14 @@ static const struct table_column columns[] = { { "CHAPTER", "chapter", NULL, 0, 
                                                { "STATE", "state", NULL, 0, 8 },
                                                { "ID", "id", NULL, 0, 5 } };
 
+static bool has_revoked_chapter(const json_t *offices)
+{
+    for (size_t i = 0; i < json_array_size(offices); i++)
+        if (json_is_true(json_object_get(json_array_get(offices, i), "chapter_revoked")))
+            return true;
+    return false;
+}
+
 enum exit_code command_offices_list(struct session *session, int argc, char **argv)
 {
     static const struct argument_rule rules[] = { { "--all", "all", ARGUMENT_FLAG },
@@ -44,6 +52,9 @@ enum exit_code command_offices_list(struct session *session, int argc, char **ar
     else
         code =
             table_print_objects(options, columns, sizeof columns / sizeof columns[0], offices);
+    if (has_revoked_chapter(offices))
+        report_notice(options,
+                      "The terms of a revoked chapter have ended, whatever their dates.");
     if (json_array_size(offices) == 0)
         report_notice(options, "No terms of office found. Use offices list --all to include "
                                "past terms, or offices add to record one.");

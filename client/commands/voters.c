@@ -393,6 +393,7 @@ static void print_quorum(const struct options *options, const struct electorate 
                json_text(result, "date"));
     day_note_expired(options, json_object_get(day, "chapters"));
     day_note_unknown(options, day);
+    day_note_groups(options, day);
     day_note_closed_twice(options, day);
     if (strcmp(json_text(day, "for"), "election") != 0)
         return;

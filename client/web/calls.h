@@ -24,7 +24,7 @@
     X("health", "chapter", false)                                                              \
     X("import.list", "", false)                                                                \
     X("import.undo", "import cursor", true)                                                    \
-    X("invite", "chapter name country approve", true)                                          \
+    X("invite", "chapter name country region type approve", true)                              \
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \
     X("invite.revoke", "invitation", true)                                                     \

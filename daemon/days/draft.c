@@ -5,6 +5,7 @@
 #include "daemon/days/draft.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/early.h"
+#include "daemon/days/ledger.h"
 #include "daemon/days/publish.h"
 #include "daemon/days/rolls.h"
 #include "daemon/io/clock.h"
@@ -120,16 +121,23 @@ static enum status find_moment(struct node *node, struct tally *tally)
 static enum status add_roll(struct node *node, struct tally_record *record)
 {
     const struct calendar_day *day = calendar_find(calendar_of(node), record->tally.date);
+    struct ledger_day held;
     struct comparison now;
-    enum status status;
+    enum status status = ledger_get_day(node, record->tally.date, &held);
+
+    if (status != OK)
+        return status;
+    /* R23.24: an interest group does not vote. */
+    const bool is_group = ledger_has_group(&held, node->self->code);
 
     /* R23.21: the election was withdrawn, but the first of a month is still counted. */
-    if (record->tally.has_roll && calendar_is_withdrawn(node, record->tally.date)) {
+    if (record->tally.has_roll &&
+        (is_group || calendar_is_withdrawn(node, record->tally.date))) {
         record->tally.has_roll = false;
         return turn_write(node) == NULL ? node->turn->error
                                         : rolls_forget(node, record->tally.date);
     }
-    if (record->tally.has_roll || day == NULL || day->purpose != FOR_ELECTION)
+    if (record->tally.has_roll || is_group || day == NULL || day->purpose != FOR_ELECTION)
         return OK;
     if ((status = compare_tally(node, node->feeds->own, record, &now)) != OK ||
         now.verdict != VERDICT_SAME)

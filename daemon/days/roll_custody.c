@@ -20,10 +20,10 @@ static bool get_own_tally(struct node *node, int32_t date, struct ledger_entry *
 
     if (ledger_get_day(node, date, &held) != OK)
         return false;
-    for (size_t i = 0; i < held.day.result.count; i++)
-        if (strcmp(held.day.tallies[i].code, node->self->code) == 0)
-            return ledger_get_counting(node, &held.day, i, out, &slot) == OK;
-    return false;
+    const size_t index = ledger_index_of(&held.day, node->self->code);
+
+    return index < held.day.result.count &&
+           ledger_get_counting(node, &held.day, index, out, &slot) == OK;
 }
 
 enum roll_custody roll_custody_of(struct node *node, const struct calendar_day *day)
@@ -54,7 +54,9 @@ bool roll_custody_in_doubt(struct node *node, const struct tally *tally)
         return false;
     if (strcmp(tally->code, node->self->code) == 0)
         return roll_custody_of(node, day) == ROLL_LOST;
-    return place != NULL && place->entry.epoch > tally->epoch;
+    /* R25.2: the epochs of HQ's custody are no recoveries of the chapter's node. */
+    return place != NULL && (place->entry.custody ? place->entry.former_epoch
+                                                  : place->entry.epoch) > tally->epoch;
 }
 
 int32_t roll_custody_unsaved(struct node *node)

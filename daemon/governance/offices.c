@@ -2,6 +2,8 @@
 /* offices.c - Read and write offices, and find terms that end without a successor. */
 #include "daemon/governance/offices.h"
 #include "daemon/own/typed_records.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 
@@ -23,10 +25,18 @@ static int compare_offices(const void *a, const void *b)
     return order != 0 ? order : memcmp(left->id, right->id, ID_SIZE);
 }
 
+static bool is_revoked(const struct node *node, uint32_t feed)
+{
+    const struct roster_node *place =
+        feed == NO_PEER ? NULL : roster_find(node, node->feeds->list[feed]->stored.origin);
+
+    return place != NULL && place->entry.state == CHAPTER_REVOKED;
+}
+
 enum status offices_load(struct node *node, uint32_t feed, struct offices *out)
 {
     struct typed_records records = typed_records_of(node, feed, RECORD_OFFICE);
-    struct offices offices = { NULL, 0 };
+    struct offices offices = { .revoked = is_revoked(node, feed) };
     struct change record;
 
     while (typed_records_next(&records, &record)) {
@@ -95,7 +105,8 @@ bool offices_needs_successor(const struct offices *offices, const struct office 
     size_t leaving = 0;
     size_t coming = 0;
 
-    if (office->ends > today + OFFICE_NOTICE_DAYS || office->ends < today - OFFICE_NOTICE_DAYS)
+    if (offices->revoked || office->ends > today + OFFICE_NOTICE_DAYS ||
+        office->ends < today - OFFICE_NOTICE_DAYS)
         return false;
     for (size_t i = 0; i < offices->count; i++) {
         const struct office *other = &offices->list[i];

@@ -16,6 +16,7 @@ struct node;
 struct offices {
     struct office *list;
     size_t count;
+    bool revoked; /* the chapter is revoked, so all its terms have ended (R24.2) */
 };
 
 enum status offices_load(struct node *node, uint32_t feed, struct offices *out) MUST_CHECK;

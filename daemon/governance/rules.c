@@ -126,6 +126,23 @@ static struct health_seat look_at_seat(const struct offices *offices, const char
     return seat;
 }
 
+/* Add a date on which the chapter was an interest group.  Closing does not wait for a group, so
+ * the date is not missed before it is over. */
+static enum status add_group_day(struct node *node, int32_t date, const char *code,
+                                 struct health_facts *facts)
+{
+    struct health_day seen = { .date = date, .members = HEALTH_NOT_COUNTED };
+    struct ledger_entry entry;
+    const enum status status = ledger_get_group(node, date, code, &entry);
+
+    seen.missed = status != OK;
+    if (status == OK)
+        seen.members = kinds_sum(entry.record.tally.active);
+    if (!seen.missed || date < facts->today)
+        facts->days[facts->day_count++] = seen;
+    return status == NOT_FOUND ? OK : status;
+}
+
 /* Add one count date to the facts.  HQ's count of a chapter that sent no tally is used only
  * once the date is closed, because until then only HQ has it. */
 static enum status add_day(struct node *node, int32_t date, const char *code,
@@ -135,15 +152,13 @@ static enum status add_day(struct node *node, int32_t date, const char *code,
     struct ledger_entry entry;
     struct ledger_day held;
     enum ledger_slot slot;
-    size_t index = 0;
+    size_t index;
     enum status status;
 
     if ((status = ledger_get_day(node, date, &held)) != OK)
         return status;
-    while (index < held.day.result.count && strcmp(held.day.tallies[index].code, code) != 0)
-        index++;
-    if (index == held.day.result.count)
-        return OK;
+    if ((index = ledger_index_of(&held.day, code)) == held.day.result.count)
+        return ledger_has_group(&held, code) ? add_group_day(node, date, code, facts) : OK;
     if ((status = ledger_get(node, date, code, LEDGER_FIRST, &entry)) != OK &&
         status != NOT_FOUND)
         return status;
@@ -200,7 +215,7 @@ static enum status add_days(struct node *node, const struct rules *rules, const 
 enum status rules_facts(struct node *node, const struct rules *rules, const char *code,
                         struct health_facts *out_facts)
 {
-    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    CLEANUP(offices_done) struct offices offices = { 0 };
     const uint32_t feed = feeds_find(node, code);
     const enum status status = offices_load(node, feed, &offices);
 

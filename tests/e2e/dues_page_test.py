@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Test withdrawing, changing rates and the warning of expired members in a real browser."""
+"""Test withdrawing, changing rates, expired members, regions and groups in a real browser."""
 
 from browser import MISSING, Browser, start_driver
 from dated import Dated
@@ -23,6 +23,8 @@ def test_corrections():
         f.hq.ctl("days", "declare", VOTE, "--for", "election")
         f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=1250")
         fill(f.join("lu"), 1)
+        f.hq.ctl("chapters", "edit", "fr", "--region", "<b>West")
+        fill(f.join("youth", token=f.invite("youth", "--type", "group")), 7)
         f.agree()
         f.nodes["lu"].stop()
         browser = Browser(driver, page)
@@ -48,6 +50,9 @@ def test_corrections():
         browser.type("#field-individual", "25.000.000\n")
         browser.sees(".dues", "25,000,000.000")
         browser.sees(".former-rates", "1,250.00")
+        browser.sees(".regions tr", "<b>West\t1\t20")
+        browser.sees(".regions tr", "(no region)\t1\t1")
+        browser.sees(".groups tr", "youth\t7")
         browser.fits("day-rates")
         browser.press("Close this count date")
         f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=5")
@@ -56,6 +61,15 @@ def test_corrections():
         equal(f.hq.json("days", "show", JULY)["closed"], False)
         browser.press("Count dates")
         browser.sees("tr", "Rates changed")
+        f.hq.ctl("days", "close", JULY, "--without", "lu")
+        f.hq.ctl("health", "rules", "set", "members_min=10")
+        browser.press("Jul 1, 2031")
+        browser.sees(".dues .regions tr", "<b>West\t1\t€100.00")
+        browser.press("Chapters")
+        browser.sees("tr", "Interest group")
+        browser.sees(".regions tr", "(no region)\t0\t2\t0")
+        browser.press("Chapter fr")
+        browser.sees("p", "Region: <b>West")
         browser.is_well()
         driver.get("about:blank")
 

@@ -57,6 +57,27 @@ static void test_waits_for_approval(void **state)
     assert_int_equal(ask(hq, &fr), ENROL_OK);
 }
 
+static void test_region_and_type_survive_approval_and_new_keys(void **state)
+{
+    struct hq *hq = *state;
+    const struct token token =
+        invite_as(hq, "fr",
+                  (struct invite_terms){
+                      .approve = true, .region = slice_of_text("Europe"), .is_group = true });
+    const struct asker fr = asker_new(&token);
+    const char *error = "";
+
+    assert_int_equal(ask(hq, &fr), ENROL_WAITING);
+    assert_ok(approve(hq, &token, &error));
+    const struct token rekey = invite_as(hq, "fr", (struct invite_terms){ .rekey = true });
+    const struct asker fresh = asker_new(&rekey);
+
+    assert_int_equal(ask(hq, &fresh), ENROL_OK);
+    assert_int_equal(roster_find(hq->node, "fr")->entry.epoch, 2);
+    assert_string_equal(roster_find(hq->node, "fr")->entry.region, "Europe");
+    assert_true(roster_find(hq->node, "fr")->entry.is_group);
+}
+
 /* While it waited, another chapter was taken in with one of its keys. */
 static void test_its_key_was_taken_since(void **state)
 {
@@ -162,6 +183,7 @@ int main(void)
 #define TEST(test) cmocka_unit_test_setup_teardown(test, hq_new, hq_free)
     const struct CMUnitTest tests[] = {
         TEST(test_waits_for_approval),
+        TEST(test_region_and_type_survive_approval_and_new_keys),
         TEST(test_its_key_was_taken_since),
         TEST(test_its_chapter_is_there_since),
         TEST(test_no_key_of_others),

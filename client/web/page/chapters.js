@@ -5,6 +5,7 @@ import { markHealth } from "./health.js";
 import { _, ago, number } from "./language.js";
 import { follow } from "./live.js";
 import { mark, table, verdict } from "./pieces.js";
+import { drawRegions, markGroup, regionColumn } from "./regions.js";
 import { ask } from "./server.js";
 
 /* The colour, the word, and how much attention it needs. */
@@ -15,9 +16,10 @@ const states = {
     suspended: ["warn", _("Suspended"), 2],
     forked: ["bad", _("Frozen"), 4],
     revoked: ["off", _("Revoked"), -2],
+    dissolved: ["off", _("Dissolved"), -3],
 };
-const stateOf = (chapter) => states[chapter.hold_reason] ?? states[chapter.state] ??
-                             ["warn", chapter.state, 2];
+const stateOf = (chapter) => chapter.dissolved ? states.dissolved
+    : states[chapter.hold_reason] ?? states[chapter.state] ?? ["warn", chapter.state, 2];
 const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? "good") !== "good");
 
 export const markState = (chapter) => mark(...stateOf(chapter));
@@ -34,10 +36,16 @@ function sayMembers({ members, left_out: leftOut }) {
 
 /* chapters: who needs attention first, then by size.  nodes: with headquarters. */
 export async function askChapters() {
-    const [status, counts, { health }] = await Promise.all([
-        ask("status"), ask("counts", { by: "chapter" }), ask("health")]);
+    const [status, counts, { health, regions }, roster] = await Promise.all([
+        ask("status"), ask("counts", { by: "chapter" }), ask("health"), ask("chapters.list")]);
+    const entryOf = (code) => {
+        const { region, type, dissolved, into } = roster.chapters.find((row) => row.chapter === code) ?? {};
+
+        return { region, type, dissolved, into };
+    };
     const nodes = status.feeds.map((feed) => ({
         ...feed,
+        ...entryOf(feed.chapter),
         name: feed.name || feed.chapter,
         members: membersOf(counts, feed.chapter),
         health: health.find((row) => row.chapter === feed.chapter),
@@ -45,7 +53,7 @@ export async function askChapters() {
     }));
 
     nodes.sort((a, b) => attention(b) - attention(a) || b.members - a.members);
-    return { status, counts, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
+    return { status, counts, regions, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
 }
 
 export function inStep({ chapters_current: current, chapters_total: total, incomplete }) {
@@ -61,8 +69,9 @@ export function inStep({ chapters_current: current, chapters_total: total, incom
 export function drawChapters(chapters) {
     return chapters.length === 0 ? el("p", { class: "detail" }, _("No chapter has joined yet."))
         : table(_("Chapters"), [
-            [_("Chapter"), ({ chapter, name }) => el("a", { href: `#/chapter/${chapter}` },
-                                                     el("bdi", {}, name))],
+            [_("Chapter"), (row) => [el("a", { href: `#/chapter/${row.chapter}` }, el("bdi", {}, row.name)),
+                                     markGroup(row)]],
+            regionColumn(chapters),
             [_("State"), markState],
             [_("Members"), sayMembers, "figure"],
             [_("Health"), ({ health }) => health && markHealth(health)],
@@ -74,9 +83,15 @@ export async function showChapters(main, page) {
     const list = el("div", {});
 
     await follow(list, page, async () => {
-        const { counts, chapters } = await askChapters();
+        const { counts, regions, chapters } = await askChapters();
 
-        update(list, inStep(counts), drawChapters(chapters));
+        update(list, inStep(counts), drawChapters(chapters),
+               chapters.some(({ health }) => health?.rules.length > 0) &&
+               drawRegions(_("Health by region"), regions, [
+                   [_("Failing"), (row) => number(row.failing), "figure"],
+                   [_("At risk"), (row) => number(row.at_risk), "figure"],
+                   [_("Good"), (row) => number(row.good), "figure"],
+               ]));
     });
     replace(main,
             el("div", { class: "apart" }, el("h1", {}, _("Chapters")),

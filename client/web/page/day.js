@@ -7,6 +7,7 @@ import { _, date, moneyIn, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, say, trouble } from "./message.js";
 import { figures, form, mark, save, table } from "./pieces.js";
+import { drawRegions, regionColumn } from "./regions.js";
 import { ask, chapterNames } from "./server.js";
 
 const nameCell = (row) => el("bdi", {}, row.name || row.chapter);
@@ -30,9 +31,29 @@ function drawTallies(day, nameOf) {
         .map((chapter) => ({ chapter, name: nameOf(chapter) }));
 
     return [el("h2", {}, _("Chapters")), table(_("Chapters"), [
-        [_("Chapter"), nameCell], [_("State"), markTally],
+        [_("Chapter"), nameCell], regionColumn(day.chapters), [_("State"), markTally],
         [_("Members"), (row) => "memberships" in row && number(row.memberships), "figure"],
     ], [...absent, ...day.chapters].sort((a, b) => lacks(b) - lacks(a)))];
+}
+
+function drawDayRegions({ regions }) {
+    return drawRegions(_("Members by region"), regions, [
+        [_("Chapters"), (row) => number(row.chapters), "figure"],
+        regions?.some((row) => row.not_counted > 0) &&
+            [_("Chapters not counted"), (row) => number(row.not_counted), "figure"],
+        [_("Members"), (row) => number(row.memberships), "figure"],
+    ]);
+}
+
+function drawGroups({ groups }) {
+    return groups?.length > 0 && el("section", { class: "groups" },
+        el("h2", {}, _("Interest groups")),
+        el("p", {}, _("Their members also belong to a chapter, so they are left out of the figures above,"
+          + " of dues and of elections.")),
+        table(_("Interest groups"), [
+            [_("Interest group"), nameCell], regionColumn(groups),
+            [_("Members"), (row) => row.memberships === null ? _("Missing") : number(row.memberships), "figure"],
+        ], groups));
 }
 
 function drawExpired(day, nameOf) {
@@ -132,13 +153,19 @@ async function drawDues(day, page) {
     return el("section", { class: "dues" },
         el("div", { class: "apart" }, el("h2", {}, _("Dues")),
            dues && el("strong", {}, fill(_("Total: {amount}"), { amount: money(dues.total) }))),
+        day.groups?.some((row) => row.chapter === page.chapter) &&
+            el("p", {}, _("An interest group owes no dues.")),
         !dues && el("ul", {}, rated.map(([kind, text]) => el("li", {}, text, " ", money(day.rates[kind])))),
         dues && table(_("Dues"), [
-            [_("Chapter"), nameCell],
+            [_("Chapter"), nameCell], regionColumn(dues.rows),
             ...rated.map(([kind, text]) => [
                 text, (row) => `${number(countOf(row, kind))} × ${money(day.rates[kind])}`, "figure"]),
             [_("Owes"), (row) => el("strong", {}, money(row.amount)), "figure"],
         ], dues.rows),
+        dues && drawRegions(_("Dues by region"), dues.regions, [
+            [_("Chapters"), (row) => number(row.chapters), "figure"],
+            [_("Owes"), (row) => el("strong", {}, money(row.amount)), "figure"],
+        ]),
         rated.some(([kind]) => day.rates[kind] < 0) &&
             el("p", { class: "small" }, _("A negative amount is owed by headquarters to the chapter.")));
 }
@@ -166,7 +193,7 @@ export async function showDay(main, page, when) {
                day.closed && drawCertificate(day, page),
                day.currency && await drawDues(day, page).catch(trouble),
                day.former_rates?.length > 0 && await drawFormerRates(day),
-               day.opened && drawTallies(day, nameOf));
+               day.opened && [drawTallies(day, nameOf), drawDayRegions(day), drawGroups(day)]);
     };
 
     await follow(shown, page, redraw);

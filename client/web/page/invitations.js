@@ -71,6 +71,8 @@ export async function showInvitations(main, page) {
         field("name", _("Name of the chapter"), { required: true, dir: "auto" }),
         field("chapter", _("Short code, such as fr"), { required: true, maxlength: 15 }),
         field("country", _("Country"), {}, [["", ""], ...countries()]),
+        field("region", _("Region"), { dir: "auto" }),
+        field("type", _("Type"), {}, [["", _("Chapter")], ["group", _("Interest group")]]),
         el("label", { class: "choice wide" }, el("input", { type: "checkbox", name: "approve" }),
            _("Require my approval before the chapter joins")),
     ], _("Invite a chapter"), async (given) => {

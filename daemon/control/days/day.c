@@ -5,7 +5,9 @@
  * and which chapters are missing. */
 #include "daemon/control/days/day.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/request.h"
+#include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/days/compare.h"
 #include "daemon/days/ledger.h"
@@ -176,7 +178,8 @@ static const char *problem_of(struct node *node, const struct day *day, const st
         return line->held ? "late" : "replaced";
     if (day->closed && !line->held)
         return "not-here";
-    if (place != NULL && place->entry.state != CHAPTER_ENROLLED)
+    /* The roster does not say when a chapter was shut out, which may be after the closing. */
+    if (!day->closed && place != NULL && place->entry.state != CHAPTER_ENROLLED)
         return "shut-out";
     if (feed != NO_PEER && node->feeds->list[feed]->replica.feed.freeze != FREEZE_NONE)
         return "forked";
@@ -269,6 +272,7 @@ static void write_line(struct request *request, const struct line *line, const c
     mp_write_key_text(writer, "name", roster_name_of(request->node, line->code));
     mp_write_key_uint(writer, "organizations", tally->active[KIND_ORGANIZATION - 1]);
     write_text(writer, "problem", problem);
+    subtotals_write_region(writer, request->node, line->code);
     write_removed(request, line, writer);
     write_text(writer, "roll", roll);
     mp_write_key_bool(writer, "roll_in_doubt",
@@ -276,6 +280,59 @@ static void write_line(struct request *request, const struct line *line, const c
     mp_write_key_uint(writer, "seq", tally->seq);
     mp_write_key_bool(writer, "signed_two", line->has_second);
     mp_map_end(writer, map);
+}
+
+static void add_to_region(const struct node *node, const struct line *line,
+                          struct subtotals *regions)
+{
+    static const uint32_t none[KINDS];
+    const uint32_t *active = line->held ? line->entry.record.tally.active : none;
+
+    subtotals_add(regions, node, line->code,
+                  (const int64_t[SUBTOTAL_FIGURES_MAX]){
+                      active[KIND_AFFILIATE - 1], strcmp(line->code, "hq") != 0,
+                      active[KIND_INDIVIDUAL - 1], (int64_t)kinds_sum(active), !line->held,
+                      active[KIND_ORGANIZATION - 1] });
+}
+
+/* --- interest groups ---------------------------------------------------------------------- */
+
+static void write_group(const struct node *node, const char *code, bool known,
+                        const uint32_t active[KINDS], struct mp_writer *writer)
+{
+    const size_t map = mp_map_begin(writer);
+    write_count(writer, "affiliates", known, active[KIND_AFFILIATE - 1]);
+    mp_write_key_text(writer, "chapter", code);
+    write_count(writer, "individuals", known, active[KIND_INDIVIDUAL - 1]);
+    write_count(writer, "memberships", known, kinds_sum(active));
+    mp_write_key_text(writer, "name", roster_name_of(node, code));
+    write_count(writer, "organizations", known, active[KIND_ORGANIZATION - 1]);
+    subtotals_write_region(writer, node, code);
+    mp_map_end(writer, map);
+}
+
+/* R23.24: write the keys "group_memberships" and "groups". */
+static enum status write_groups(struct node *node, const struct ledger_day *held,
+                                struct mp_writer *writer)
+{
+    CLEANUP(listing_done) struct listing groups = { 0 };
+    uint64_t memberships = 0;
+
+    listing_init(&groups);
+    for (size_t i = 0; i < held->group_count; i++) {
+        struct ledger_entry entry = { .came_s = 0 };
+        const enum status status =
+            ledger_get_group(node, held->day.result.terms.date, held->groups[i], &entry);
+
+        if (status != OK && status != NOT_FOUND)
+            return status;
+        memberships += status == OK ? kinds_sum(entry.record.tally.active) : 0;
+        write_group(node, held->groups[i], status == OK, entry.record.tally.active,
+                    listing_add(&groups));
+    }
+    mp_write_key_uint(writer, "group_memberships", memberships);
+    listing_write(writer, "groups", &groups);
+    return OK;
 }
 
 /* --- a count date ------------------------------------------------------------------------- */
@@ -342,9 +399,8 @@ void day_write_former_rates(struct mp_writer *writer, const struct day *day)
     }
 }
 
-/* Write the keys that sort after "chapters". */
-static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
-                          const struct sum *sum)
+/* Write the keys from "closed" to "former_rates". */
+static void write_terms(struct mp_writer *writer, const struct ledger_day *held)
 {
     const struct day_terms *terms = &held->day.result.terms;
 
@@ -354,6 +410,14 @@ static void write_summary(struct mp_writer *writer, const struct ledger_day *hel
     day_write_date(writer, "date", terms->date);
     write_text(writer, "for", day_purpose_name(terms->purpose));
     day_write_former_rates(writer, &held->day);
+}
+
+/* Write the keys from "individuals" to "rates". */
+static void write_summary(struct mp_writer *writer, const struct ledger_day *held,
+                          const struct sum *sum)
+{
+    const struct day_terms *terms = &held->day.result.terms;
+
     mp_write_key_uint(writer, "individuals", sum->active[KIND_INDIVIDUAL - 1]);
     day_write_lapses_unknown(writer, &held->day, sum->unknown);
     mp_write_key_uint(writer, "lapses_waiting", sum->waiting);
@@ -389,6 +453,8 @@ enum status day_show(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
     struct ledger_day held;
+    struct subtotals regions = { .keys = { "affiliates", "chapters", "individuals",
+                                           "memberships", "not_counted", "organizations" } };
     struct line line;
     struct sum sum;
     enum status status;
@@ -406,8 +472,13 @@ enum status day_show(struct request *request, struct mp_writer *writer)
             return request_store_error(request, status);
         if (line.held || line.has_own)
             write_line(request, &line, sum.problems[i], writer);
+        add_to_region(node, &line, &regions);
     }
+    write_terms(writer, &held);
+    if ((status = write_groups(node, &held, writer)) != OK)
+        return request_store_error(request, status);
     write_summary(writer, &held, &sum);
+    subtotals_write(writer, &regions);
     write_why(node, &held.day, &sum, writer);
     mp_map_end(writer, map);
     return OK;
@@ -449,6 +520,7 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
             return request_store_error(request, status);
         const size_t entry = mp_map_begin(writer);
         mp_write_key_uint(writer, "affiliates", sum.active[KIND_AFFILIATE - 1]);
+        write_terms(writer, &held);
         write_summary(writer, &held, &sum);
         mp_map_end(writer, entry);
     }

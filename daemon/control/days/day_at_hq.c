@@ -12,6 +12,7 @@
 #include "daemon/records/day_start.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/hq_keys.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -82,10 +83,11 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
 
 /* --- closing ------------------------------------------------------------------------------ */
 
-static enum status read_without(struct request *request, const struct day *day,
+static enum status read_without(struct request *request, const struct ledger_day *held,
                                 bool out[ORIGINS_MAX])
 {
     const struct argument *without = ARGUMENT(request, without);
+    const struct day *day = &held->day;
     char quote[CONTROL_QUOTE_SIZE];
     struct mp_reader reader;
 
@@ -98,6 +100,10 @@ static enum status read_without(struct request *request, const struct day *day,
 
         while (i < day->result.count && !slice_is_text(code, day->tallies[i].code))
             i++;
+        if (ledger_has_group(held, request_quote(code, quote)))
+            return request_error(
+                request, REFUSED, "leave it out of --without",
+                "%s is an interest group on that date, so closing does not wait for it", quote);
         if (i == day->result.count)
             return request_error(request, NOT_FOUND, "chapterctl chapters list",
                                  "\"%s\" is not one of the chapters counted on that date",
@@ -107,22 +113,41 @@ static enum status read_without(struct request *request, const struct day *day,
     return OK;
 }
 
+/* Say what the operator can do instead of closing without the chapters that have no tally. */
+static const char *alternative(const struct node *node, const bool missing[ORIGINS_MAX],
+                               const struct day *day)
+{
+    const char *text = "you can also wait";
+
+    for (size_t i = 0; i < day->result.count; i++) {
+        const struct roster_node *place = roster_find(node, day->tallies[i].code);
+
+        if (!missing[i] || place == NULL)
+            continue;
+        if (place->entry.state == CHAPTER_REVOKED)
+            return "a revoked chapter can no longer sign";
+        if (place->entry.state == CHAPTER_SUSPENDED)
+            text = "a suspended chapter can sign only after chapters resume";
+    }
+    return text;
+}
+
 /* R23.15: the operator must name every chapter that has no valid tally, and must not name one
  * whose tally matches HQ's rows. */
 static enum status check_without(struct request *request, const struct day *day,
-                                 bool without[ORIGINS_MAX])
+                                 const bool without[ORIGINS_MAX])
 {
     char remedy[CONTROL_TEXT_SIZE];
     char codes[CONTROL_TEXT_SIZE / 2] = "";
     char text[DATE_TEXT_SIZE];
+    bool missing[ORIGINS_MAX] = { false };
     bool named = true;
     size_t used = 0;
-    enum status status = read_without(request, day, without);
 
     (void)snprintf(remedy, sizeof remedy,
                    "chapterctl days show %s   (shows why, and how to close the count)",
                    date_format(day->result.terms.date, text));
-    for (size_t i = 0; i < day->result.count && status == OK; i++) {
+    for (size_t i = 0; i < day->result.count; i++) {
         const char *code = day->tallies[i].code;
         struct ledger_entry entry;
         enum ledger_slot slot;
@@ -139,18 +164,19 @@ static enum status check_without(struct request *request, const struct day *day,
                  OK))
             return request_error(request, REFUSED, remedy,
                                  "%s has signed its figures and cannot be left out", code);
-        named &= slot == LEDGER_FIRST || without[i];
-        if (slot != LEDGER_FIRST && used < sizeof codes)
+        missing[i] = slot != LEDGER_FIRST;
+        named &= !missing[i] || without[i];
+        if (missing[i] && used < sizeof codes)
             used += (size_t)snprintf(codes + used, sizeof codes - used, "%s%s",
                                      used == 0 ? "" : ",", code);
     }
-    if (status != OK || named)
-        return status;
+    if (named)
+        return OK;
     if (used < sizeof codes)
         (void)snprintf(remedy, sizeof remedy,
                        "chapterctl days close %s --without %s   (permanently uses HQ's own "
-                       "count instead; you can also wait)",
-                       text, codes);
+                       "count instead; %s)",
+                       text, codes, alternative(request->node, missing, day));
     return request_error(request, REFUSED, remedy, "valid signed figures are missing from %s%s",
                          codes, used < sizeof codes ? "" : "...");
 }
@@ -203,7 +229,8 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
                KEY_SIZE) != 0)
         return request_error(request, REFUSED, "try again in a second",
                              "HQ's signing key is being replaced");
-    if ((status = check_without(request, &held.day, without)) != OK ||
+    if ((status = read_without(request, &held, without)) != OK ||
+        (status = check_without(request, &held.day, without)) != OK ||
         (status = check_dues(request, &held.day, without)) != OK)
         return status;
     return day_answer(request, result_close(node, &held.day, without), writer);

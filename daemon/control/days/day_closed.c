@@ -3,7 +3,9 @@
  * and give the same result on every node. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
+#include "daemon/control/listing.h"
 #include "daemon/control/request.h"
+#include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/core/feed.h"
 #include "daemon/days/ledger.h"
@@ -129,7 +131,36 @@ static void write_statement(struct mp_writer *writer, const struct node *node,
     }
     mp_write_key_uint(writer, "lapses_waiting", day_expired(record));
     mp_write_key_text(writer, "name", roster_name_of(node, tally->code));
+    subtotals_write_region(writer, node, tally->code);
     mp_map_end(writer, map);
+}
+
+static void add_to_region(const struct node *node, const struct day_terms *terms,
+                          const struct tally *tally, struct subtotals *regions)
+{
+    subtotals_add(regions, node, tally->code,
+                  (const int64_t[SUBTOTAL_FIGURES_MAX]){
+                      tally->active[KIND_AFFILIATE - 1], day_dues(terms, tally->active), 1,
+                      tally->active[KIND_INDIVIDUAL - 1],
+                      tally->active[KIND_ORGANIZATION - 1] });
+}
+
+static void write_groups(struct mp_writer *writer, const struct ledger_day *held)
+{
+    mp_write_text(writer, "groups");
+    mp_write_array(writer, held->group_count);
+    for (size_t i = 0; i < held->group_count; i++)
+        mp_write_text(writer, held->groups[i]);
+}
+
+static enum status refuse_unbilled(struct request *request, const struct ledger_day *held)
+{
+    const char *code = ARGUMENT(request, chapter)->code;
+
+    return request_error(
+        request, NOT_FOUND, "run the command without a chapter to see all dues",
+        "there are no dues for %s on that count date%s", code,
+        ledger_has_group(held, code) ? ", because it was counted as an interest group" : "");
 }
 
 _Static_assert(DAY_DUES_MAX <= INT64_MAX / ORIGINS_MAX, "the total cannot overflow");
@@ -144,6 +175,9 @@ static bool is_billed(const struct request *request, const char *code)
 
 enum status control_dues(struct request *request, struct mp_writer *writer)
 {
+    CLEANUP(listing_done) struct listing rows = { 0 };
+    struct subtotals regions = { .keys = { "affiliates", "amount", "chapters", "individuals",
+                                           "organizations" } };
     struct ledger_day held;
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
@@ -151,7 +185,6 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     struct ledger_entry entry;
     enum ledger_slot slot;
     int64_t total = 0;
-    size_t rows = 0;
     enum status status = day_of_request(request, DAY_CLOSED, &held);
 
     if (status != OK)
@@ -159,25 +192,7 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     if (terms->currency[0] == '\0')
         return request_error(request, NOT_FOUND, "chapterctl help days declare",
                              "HQ declared no dues rates for that count date");
-    for (size_t i = 0; i < day->result.count; i++) {
-        if (!is_billed(request, day->tallies[i].code))
-            continue;
-        rows++;
-        unknown[i] = ledger_get_counting(request->node, day, i, &entry, &slot) == OK &&
-                     day_expired_is_unknown(&entry.record, slot);
-    }
-    if (rows == 0 && ARGUMENT(request, chapter)->given)
-        return request_error(
-            request, NOT_FOUND, "run the command without a chapter to see all dues",
-            "there are no dues for %s on that count date", ARGUMENT(request, chapter)->code);
-    const size_t map = mp_map_begin(writer);
-    mp_write_key_bool(writer, "closed_twice", held.closed_twice);
-    mp_write_key_text(writer, "currency", terms->currency);
-    day_write_date(writer, "date", terms->date);
-    day_write_former_rates(writer, day);
-    day_write_lapses_unknown(writer, day, unknown);
-    mp_write_text(writer, "rows");
-    mp_write_array(writer, rows);
+    listing_init(&rows);
     for (size_t i = 0; i < day->result.count; i++) {
         if (!is_billed(request, day->tallies[i].code))
             continue;
@@ -187,9 +202,24 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
             return request_error(request, REFUSED, "ask HQ to declare another count date",
                                  "the dues of %s are too large to compute exactly",
                                  day->tallies[i].code);
-        write_statement(writer, request->node, terms, &entry.record, ledger_is_hqs(slot));
+        unknown[i] = day_expired_is_unknown(&entry.record, slot);
+        write_statement(listing_add(&rows), request->node, terms, &entry.record,
+                        ledger_is_hqs(slot));
+        add_to_region(request->node, terms, &entry.record.tally, &regions);
         total += day_dues(terms, entry.record.tally.active);
     }
+    if (rows.count == 0 && ARGUMENT(request, chapter)->given)
+        return refuse_unbilled(request, &held);
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_bool(writer, "closed_twice", held.closed_twice);
+    mp_write_key_text(writer, "currency", terms->currency);
+    day_write_date(writer, "date", terms->date);
+    day_write_former_rates(writer, day);
+    write_groups(writer, &held);
+    day_write_lapses_unknown(writer, day, unknown);
+    if (!ARGUMENT(request, chapter)->given)
+        subtotals_write(writer, &regions);
+    listing_write(writer, "rows", &rows);
     write_amount(writer, "total", total);
     mp_map_end(writer, map);
     return OK;

@@ -27,7 +27,7 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
     struct ledger_entry entry;
     struct ledger_day held;
     enum ledger_slot slot;
-    size_t index = 0;
+    size_t index;
     enum status status = day_of_request(request, DAY_OPENED, &held);
 
     memset(out, 0, sizeof *out);
@@ -37,9 +37,13 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
         return request_error(
             request, NOT_FOUND, "chapterctl days list",
             "that count date has no voter roll because HQ did not declare it for an election");
-    while (index < held.day.result.count &&
-           strcmp(held.day.tallies[index].code, node->self->code) != 0)
-        index++;
+    if (ledger_has_group(&held, node->self->code))
+        return request_error(
+            request, NOT_FOUND, "ask the member's own chapter for the proof",
+            "%s was counted as an interest group on that date, so it has no voter "
+            "roll. Its members vote through their chapters.",
+            node->self->code);
+    index = ledger_index_of(&held.day, node->self->code);
     if (index == held.day.result.count ||
         ledger_get_counting(node, &held.day, index, &entry, &slot) != OK ||
         !entry.record.tally.has_roll)

@@ -53,7 +53,7 @@ static void about_term(const struct office *office, int32_t today, struct listin
 
 static enum status about_terms(struct node *node, struct listing *notices)
 {
-    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    CLEANUP(offices_done) struct offices offices = { 0 };
     const enum status status = offices_load(node, node->feeds->own, &offices);
     const int32_t today = clock_wall_day();
 

@@ -4,6 +4,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/subtotals.h"
 #include "daemon/control/values.h"
 #include "daemon/governance/rules.h"
 #include "daemon/records/today.h"
@@ -185,15 +186,27 @@ static void write_chapter(struct mp_writer *writer, const struct roster_entry *e
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", entry->code);
     mp_write_key_text(writer, "name", entry->name);
+    value_write_key_text(writer, "region", slice_of_text(entry->region));
     listing_write(writer, "rules", &findings);
     write_since(writer, verdict->health.state != HEALTH_GOOD, verdict->health.since);
     mp_write_key_text(writer, "state", states[verdict->health.state]);
+    mp_write_key_text(writer, "type", entry->is_group ? "group" : "chapter");
     mp_write_key_bool(writer, "undated", verdict->health.undated);
     mp_map_end(writer, map);
 }
 
+static void add_to_region(const struct node *node, const char *code,
+                          const struct health *health, struct subtotals *regions)
+{
+    subtotals_add(regions, node, code,
+                  (const int64_t[SUBTOTAL_FIGURES_MAX]){ health->state == HEALTH_AT_RISK, 1,
+                                                         health->state == HEALTH_FAILING,
+                                                         health->state == HEALTH_GOOD });
+}
+
 enum status control_health(struct request *request, struct mp_writer *writer)
 {
+    struct subtotals regions = { .keys = { "at_risk", "chapters", "failing", "good" } };
     CLEANUP(listing_done) struct listing chapters = { 0 };
     const struct argument *only = ARGUMENT(request, chapter);
     struct node *node = request->node;
@@ -216,12 +229,15 @@ enum status control_health(struct request *request, struct mp_writer *writer)
             return request_store_error(request, status);
         health_judge(&verdict->rules, &verdict->facts, &verdict->health);
         write_chapter(listing_add(&chapters), entry, verdict);
+        add_to_region(node, entry->code, &verdict->health, &regions);
     }
     if (only->given && chapters.count == 0)
         return request_error(request, REFUSED, "chapterctl health",
                              "the rules do not apply to HQ or to revoked chapters");
     const size_t map = mp_map_begin(writer);
     listing_write(writer, "health", &chapters);
+    if (!only->given)
+        subtotals_write(writer, &regions);
     mp_map_end(writer, map);
     return OK;
 }

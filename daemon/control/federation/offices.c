@@ -21,7 +21,7 @@
 
 /* overlaps is NULL in a list, and otherwise holds the ids of the terms that overlap this
  * one. */
-static void write_office(struct mp_writer *writer, const char *chapter,
+static void write_office(struct mp_writer *writer, const char *chapter, bool revoked,
                          const struct office *office, const struct listing *overlaps)
 {
     const int32_t today = clock_wall_day();
@@ -32,6 +32,7 @@ static void write_office(struct mp_writer *writer, const char *chapter,
     value_write_date(writer, office->begins);
     value_write_key_text(writer, "body", office->body);
     mp_write_key_text(writer, "chapter", chapter);
+    mp_write_key_bool(writer, "chapter_revoked", revoked);
     mp_write_text(writer, "ends");
     if (office->ends == OFFICE_OPEN_END)
         mp_write_nil(writer);
@@ -44,24 +45,26 @@ static void write_office(struct mp_writer *writer, const char *chapter,
         listing_write(writer, "overlaps", overlaps);
     value_write_key_text(writer, "seat", office->seat);
     mp_write_key_text(writer, "state",
-                      office_has_ended(office, today) ? "ended"
-                      : office_is_held(office, today) ? "serving"
-                                                      : "coming");
+                      revoked || office_has_ended(office, today) ? "ended"
+                      : office_is_held(office, today)            ? "serving"
+                                                                 : "coming");
     mp_map_end(writer, map);
 }
 
-void offices_write_term(struct mp_writer *writer, const char *chapter,
+void offices_write_term(struct mp_writer *writer, const char *chapter, bool revoked,
                         const struct office *office)
 {
-    write_office(writer, chapter, office, NULL);
+    write_office(writer, chapter, revoked, office, NULL);
 }
 
-static bool is_wanted(const struct request *request, const struct office *office)
+static bool is_wanted(const struct request *request, bool revoked, const struct office *office)
 {
     const struct argument *body = ARGUMENT(request, body);
     const struct argument *expiring = ARGUMENT(request, expiring);
 
     if (body->given && !offices_same_name(body->text, office->body))
+        return false;
+    if (revoked && !ARGUMENT(request, all)->flag)
         return false;
     if (!expiring->given)
         return ARGUMENT(request, all)->flag || !office_has_ended(office, clock_wall_day());
@@ -71,13 +74,13 @@ static bool is_wanted(const struct request *request, const struct office *office
 
 static enum status list_feed(struct request *request, uint32_t feed, struct listing *listing)
 {
-    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    CLEANUP(offices_done) struct offices offices = { 0 };
     const enum status status = offices_load(request->node, feed, &offices);
 
     for (size_t i = 0; i < offices.count; i++)
-        if (is_wanted(request, &offices.list[i]))
+        if (is_wanted(request, offices.revoked, &offices.list[i]))
             write_office(listing_add(listing),
-                         request->node->feeds->list[feed]->replica.feed.origin,
+                         request->node->feeds->list[feed]->replica.feed.origin, offices.revoked,
                          &offices.list[i], NULL);
     return status;
 }
@@ -163,7 +166,7 @@ static enum status put(struct request *request, const struct office *office,
     }
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "office");
-    write_office(writer, request->node->self->code, office, &overlaps);
+    write_office(writer, request->node->self->code, false, office, &overlaps);
     if (overlaps.count != 0)
         write_warning(writer, &named, overlaps.count);
     mp_map_end(writer, map);

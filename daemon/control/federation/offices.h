@@ -5,7 +5,7 @@
 
 #include "proto/seats.h"
 
-void offices_write_term(struct mp_writer *writer, const char *chapter,
+void offices_write_term(struct mp_writer *writer, const char *chapter, bool revoked,
                         const struct office *office);
 
 #endif

@@ -177,7 +177,7 @@ enum status held_memberships(struct held *held)
 
 static enum status list_offices(struct held *held, uint32_t feed)
 {
-    CLEANUP(offices_done) struct offices offices = { NULL, 0 };
+    CLEANUP(offices_done) struct offices offices = { 0 };
     enum status status = offices_load(held->node, feed, &offices);
 
     for (size_t i = 0; i < offices.count && status == OK; i++) {
@@ -188,7 +188,8 @@ static enum status list_offices(struct held *held, uint32_t feed)
         if ((status = held_has_trait(held, HELD_NAME, office->holder, &holds)) == OK)
             status = held_has_trait(held, HELD_NAME, office->appointed_by, &appointed);
         if (holds)
-            offices_write_term(held_add(held, HELD_OFFICES), code_of(held, feed), office);
+            offices_write_term(held_add(held, HELD_OFFICES), code_of(held, feed),
+                               offices.revoked, office);
         if (appointed)
             add_other(held, "appointment",
                       "A term of office of %s (%.*s) was appointed by \"%.*s\". This was "
