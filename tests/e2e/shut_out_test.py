@@ -6,6 +6,7 @@ import json
 import os
 import signal
 
+from dated import Dated
 from federation import MENDED, Federation, check, main, wait_until
 
 PAID = {"joined": "2019-03-04", "expires": "2099-05-06"}
@@ -77,6 +78,7 @@ def erases_and_unsubscribes(f, fr):
     ids = {name: add(fr, name) for name in ("Erna", "Uma", "Ida", "Ivo")}
     wait_until(lambda: f.files_contain("hq", "ivo@example.org"), MENDED, "HQ has the members")
     shut_out(f, fr, "suspend", "suspended")
+    f.pass_to("2031-07-01 12:00")  # a count date, which fr cannot count
     only_unsubscribes(f, fr, ids)
     is_cut_off(fr, ids["Erna"], "suspended")
     check(not f.files_contain("fr", "erna@example.org"), "the chapter's files are clean")
@@ -93,7 +95,7 @@ def erases_and_unsubscribes(f, fr):
 
 
 def test_suspended():
-    with Federation() as f:
+    with Dated() as f:
         erases_and_unsubscribes(f, f.join("fr"))
         f.check_logs()
 

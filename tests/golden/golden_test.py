@@ -188,6 +188,8 @@ COMMANDS = [
     ("export-diff-csv", "fr", ["--csv", "export", "--diff", "FILE"], 4),
     ("export-diff-same", "fr", ["export", "--diff", "OUT"], 0),
     ("export-diff-output", "fr", ["export", "--diff", "FILE", "-o", "OUT"], 2),
+    ("export-chapter", "hq", ["export", "--chapter", "fr"], 0),
+    ("export-chapter-not-hq", "lu", ["export", "--chapter", "fr"], 1),
     ("export-wrong", "fr", ["export", "--for", "civi"], 2),
     ("export-nowhere", "fr", ["export", "-o", "/nowhere/members.csv"], 1),
     ("import", "fr", ["import", "FILE"], 4),

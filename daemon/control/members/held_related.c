@@ -382,15 +382,16 @@ static enum status list_revoked(struct held *held)
 {
     enum status status = OK;
 
-    for (size_t i = 0; i < held->node->feeds->replica.feed_count && status == OK; i++) {
+    for (uint32_t i = 0; i < held->node->feeds->replica.feed_count && status == OK; i++) {
         const struct node_feed *feed = held->node->feeds->list[i];
+        struct change row;
 
-        for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
-            if (feed->replica.revoked && feed != held->feed &&
-                feed->stored.tier[tier].generation != 0 &&
-                (held->is_member || tier == TIER_FEDERATION))
-                status = add_row_copy(held, "leftover", feed->stored.tier[tier].generation,
-                                      1u << tier);
+        if (feed->replica.revoked && feed != held->feed &&
+            typed_records_get(held->node, i, RECORD_MEMBER, held->id, &row)) {
+            struct slice values[TIERS_ALL] = { row.value[TIER_FEDERATION], row.value[TIER_HQ] };
+
+            status = add_copy(held, "leftover", values);
+        }
     }
     return status;
 }
@@ -406,9 +407,9 @@ enum status held_copies(struct held *held)
         if ((status = add_row_copy(held, "recovery", last.generation, last.tiers)) == OK)
             status = store_next_retained(held->txn, &last, &retained);
     }
-    if (status != NOT_FOUND || (status = list_revoked(held)) != OK)
+    if (status != NOT_FOUND)
         return status;
-    return held->is_member ? OK : list_leftovers(held);
+    return held->is_member ? list_revoked(held) : list_leftovers(held);
 }
 
 /* --- hashes and notes --------------------------------------------------------------------- */
