@@ -3,14 +3,25 @@
 #include "daemon/erasure/cut_off.h"
 #include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
+#include "daemon/records/expiry.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <stdio.h>
 
 #define CHUNK_IDS 256
+
+/* The tally takes the times of changes from the history, which an erasure deletes. */
+enum status cut_off_note_erasure(struct node *node)
+{
+    if (standing_of(node) != STANDING_SUSPENDED)
+        return OK;
+    return turn_check(
+        node, store_put_meta_uint(&node->turn->txn, META_PRUNED_EDIT, expiry_stamp_s(node)));
+}
 
 const char *cut_off_waits_for(const struct node *node, const struct erase_report *report)
 {

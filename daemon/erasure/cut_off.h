@@ -16,6 +16,9 @@ struct cut_off_erasures {
     char ids[CUT_OFF_NAMED_MAX * UUID_TEXT_SIZE + 1];
 };
 
+/* Call this after erasing a member.  A suspended chapter counts a count date only afterward, and
+ * its tally must then say that it includes a later change. */
+enum status cut_off_note_erasure(struct node *node) MUST_CHECK;
 /* Return why the erasure cannot go on, or NULL if the chapter is not cut off. */
 const char *cut_off_waits_for(const struct node *node, const struct erase_report *report);
 /* Visit the copies at HQ and the other nodes, if the chapter is cut off from them. */

@@ -78,8 +78,8 @@ def erases_and_unsubscribes(f, fr):
     ids = {name: add(fr, name) for name in ("Erna", "Uma", "Ida", "Ivo")}
     wait_until(lambda: f.files_contain("hq", "ivo@example.org"), MENDED, "HQ has the members")
     shut_out(f, fr, "suspend", "suspended")
-    f.pass_to("2031-07-01 12:00")  # a count date, which fr cannot count
     only_unsubscribes(f, fr, ids)
+    f.pass_to("2031-07-01 12:00")  # a count date, which fr cannot count
     is_cut_off(fr, ids["Erna"], "suspended")
     check(not f.files_contain("fr", "erna@example.org"), "the chapter's files are clean")
     check(member(f.hq, ids["Erna"])["name"] == "Erna Example", "HQ still has the member")
@@ -92,6 +92,8 @@ def erases_and_unsubscribes(f, fr):
     check(not f.files_contain("hq", "erna@example.org"), "HQ's files are clean")
     for name in ("Uma", "Ida", "Ivo"):
         check(member(f.hq, ids[name]).get("mail") == "no", name + " is unsubscribed at HQ")
+    f.signed("2031-07-01")
+    check("fr counted late" in f.hq.ctl("days", "show", "2031-07-01")[1], "the tally says so")
 
 
 def test_suspended():

@@ -129,7 +129,8 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     if (result.status != OK)
         return request_error(request, result.status, "chapterctl members list --search TEXT",
                              "%s", result.error);
-    if ((status = erase_report(request->node, id, report)) != OK)
+    if ((status = cut_off_note_erasure(request->node)) != OK ||
+        (status = erase_report(request->node, id, report)) != OK)
         return request_store_error(request, status);
     return answer_report(request, writer, id, report);
 }
