@@ -114,23 +114,29 @@ static void cell_span(struct table *table, const json_t *object, const char *key
     table_cell(table, key, span);
 }
 
-static void add_feed(struct table *table, const json_t *feed)
+static void cell_members(struct table *table, const json_t *feed)
 {
     const json_t *active = json_object_get(feed, "active");
+    const json_int_t members = json_count(feed, "members");
+    const bool left_out = json_text(feed, "left_out")[0] != '\0';
+    char text[80];
+
+    if (active != NULL && json_integer_value(active) != members)
+        (void)snprintf(text, sizeof text,
+                       "%" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " active%s)", members,
+                       json_integer_value(active), left_out ? ", not in total" : "");
+    else
+        (void)snprintf(text, sizeof text, "%" JSON_INTEGER_FORMAT "%s", members,
+                       left_out && members != 0 ? " (not in total)" : "");
+    table_cell(table, "members", text);
+}
+
+static void add_feed(struct table *table, const json_t *feed)
+{
     char age[SPAN_TEXT_SIZE];
-    char members[64];
 
     table_row_of(table, feed);
-    if (json_text(feed, "left_out")[0] != '\0' && json_count(feed, "members") != 0) {
-        (void)snprintf(members, sizeof members, "%" JSON_INTEGER_FORMAT " (not in total)",
-                       json_count(feed, "members"));
-        table_cell(table, "members", members);
-    } else if (active != NULL && json_integer_value(active) != json_count(feed, "members")) {
-        (void)snprintf(members, sizeof members,
-                       "%" JSON_INTEGER_FORMAT " (%" JSON_INTEGER_FORMAT " active)",
-                       json_count(feed, "members"), json_integer_value(active));
-        table_cell(table, "members", members);
-    }
+    cell_members(table, feed);
     table_color(table, "state", color_of(json_text(feed, "state")));
     cell_hash(table, "digest", json_text(feed, "digest"));
     if (json_count(feed, "behind_changes") == 0)
