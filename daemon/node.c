@@ -345,6 +345,7 @@ void node_close(struct node **node_pointer)
     search_index_drop_all(node);
     jobs_drop_all(node);
     serve_drop_all(node);
+    transfers_done(node->transfers);
     batch_forget(node);
     free(node->batch);
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++) {

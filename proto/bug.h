@@ -106,6 +106,9 @@
     X(MOVER_LET_GO_UNHEARD, "a member is released while the new chapter is offline")           \
     X(MOVER_ACTIVE_EARLY, "a member is admitted before the old chapter released them")         \
     X(MOVER_FORGOTTEN, "a transfer ends before the member has arrived")                        \
+    X(OLD_ANSWER_RELEASES, "one answer releases the rest of a batch, however old it is")       \
+    X(WITHOUT_FORGOTTEN, "a box that is sealed again has the fields that were left out")       \
+    X(LEFT_OUT_NOT_KEPT, "a member who is taken back lacks the fields that were left out")     \
     X(ENDED_TAKEN, "heads past the end of a feed are accepted")                                \
     X(REVOKED_KEPT, "a feed that is past its revocation is not rolled back")                   \
     X(CHANGED_BEFORE_COUNT, "members can change between midnight and the count")               \

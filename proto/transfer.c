@@ -5,7 +5,6 @@
 
 #include <sodium.h>
 
-#define PAIR_SIZE 4 /* the last bytes of an id, which identify the two chapters */
 #define LABEL_SIZE_MAX (TRANSFER_PLAIN_MAX - TRANSFER_FIELDS_MAX)
 
 _Static_assert(TRANSFER_SEALED_MAX == TRANSFER_PLAIN_MAX + crypto_box_SEALBYTES,
@@ -33,8 +32,8 @@ void transfer_mark_id(struct transfer *transfer)
     const uint64_t pair = code_pair_hash(transfer->from, transfer->to);
 
     typed_records_mark_id(RECORD_TRANSFER, transfer->id);
-    for (int i = 0; i < PAIR_SIZE; i++)
-        transfer->id[ID_SIZE - PAIR_SIZE + i] = (uint8_t)(pair >> (56 - 8 * i));
+    for (int i = 0; i < TRANSFER_PAIR_SIZE; i++)
+        transfer->id[ID_SIZE - TRANSFER_PAIR_SIZE + i] = (uint8_t)(pair >> (56 - 8 * i));
 }
 
 void transfer_new_member(const struct transfer *transfer, uint8_t out_id[ID_SIZE])

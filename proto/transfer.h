@@ -31,6 +31,7 @@ enum transfer_why { WHY_NONE, WHY_DECLINED, WHY_UNREADABLE, WHY_UNFIT, WHY_COUNT
 #define TRANSFER_PLAIN_MAX (62 * TRANSFER_PADDING)
 #define TRANSFER_SEALED_MAX (TRANSFER_PLAIN_MAX + 48)
 #define TRANSFER_FIELDS_MAX (TRANSFER_PLAIN_MAX - 128) /* this many bytes always fit */
+#define TRANSFER_PAIR_SIZE 4    /* the last bytes of an id, which identify the two chapters */
 #define TRANSFER_WITHOUT_MAX 32 /* fields that one transfer can leave out */
 #define TRANSFER_NAME_HASH_SIZE 8
 

@@ -156,31 +156,42 @@
       "\n"                                                                                     \
       "  --confirm  go ahead even if this affects more than five members and more\n"           \
       "             than 10% of the active members\n")                                         \
-    X(MEMBERS, command_members_transfer, "members", "transfer", "ID --to CHAPTER",             \
-      "offer to transfer a member to another chapter", 0,                                      \
+    X(MEMBERS, command_members_transfer, "members", "transfer",                                \
+      "ID...|--all --to CHAPTER [--without FIELD]... [--dry-run]",                             \
+      "offer to transfer members to another chapter", 0,                                       \
       "The other chapter answers with members transfers. It receives every field\n"            \
-      "except external_id, including the notes. The fields are encrypted so that only\n"       \
-      "that chapter can read them. The member is counted here until the other chapter\n"       \
-      "has accepted and the two nodes have heard from each other.\n"                           \
+      "except external_id, including the notes. The command first shows which private\n"       \
+      "fields go along, and asks if it runs at a terminal. The fields are encrypted so\n"      \
+      "that only that chapter can read them. A member is counted here until the other\n"       \
+      "chapter has accepted and the two nodes have heard from each other. If the\n"            \
+      "command is interrupted, run it again.\n"                                                \
       "\n"                                                                                     \
-      "  --to CHAPTER  offer the member to this chapter\n"                                     \
+      "  --to CHAPTER     offer the members to this chapter\n"                                 \
+      "  --all            offer all members, also those who have lapsed or left\n"             \
+      "  --without FIELD  leave this field out (may be repeated)\n"                            \
+      "  --dry-run        only show what would be sent\n"                                      \
       "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members transfer ID --to lu\n")                                            \
+      "Examples:\n"                                                                            \
+      "  chapterctl members transfer ID --to lu\n"                                             \
+      "  chapterctl members transfer --all --to lu --without notes\n")                         \
     X(MEMBERS, command_members_transfers, "members", "transfers",                              \
-      "[accept|refuse|withdraw ID] [--again] [--confirm]",                                     \
+      "[accept|refuse|withdraw ID|all] [--from CHAPTER] [--to CHAPTER] [--again] [--confirm]", \
       "list, accept, refuse or withdraw transfers", 0,                                         \
       "Without arguments, lists the transfers from and to this chapter. The new\n"             \
       "chapter can accept or refuse a transfer. The old chapter can withdraw it. ID\n"         \
-      "is the id of the transfer, or the member's id at the old chapter.\n"                    \
+      "is the id of the transfer, or the member's id at the old chapter. With all, the\n"      \
+      "command names the members that it had to skip, and then exits with 1.\n"                \
       "\n"                                                                                     \
-      "  --again    accept the member even if this chapter erased them earlier, or\n"          \
-      "             already has a member with the same e-mail address\n"                       \
-      "  --confirm  withdraw the transfer even if the member has left this chapter\n"          \
-      "             and has not yet arrived at the new one\n"                                  \
+      "  --from CHAPTER  list or answer only the transfers from this chapter\n"                \
+      "  --to CHAPTER    list or answer only the transfers to this chapter\n"                  \
+      "  --again         accept the member even if this chapter erased them earlier,\n"        \
+      "                  or already has a member with the same e-mail address\n"               \
+      "  --confirm       withdraw the transfer even if the member has left this\n"             \
+      "                  chapter and has not yet arrived at the new one\n"                     \
       "\n"                                                                                     \
-      "Example:\n"                                                                             \
-      "  chapterctl members transfers accept ID\n")                                            \
+      "Examples:\n"                                                                            \
+      "  chapterctl members transfers accept ID\n"                                             \
+      "  chapterctl members transfers accept all --from be\n")                                 \
     X(MEMBERS, command_members_dupes, "members", "dupes", "[keep ID] [--all]",                 \
       "find people who belong to several chapters (HQ)", 0,                                    \
       "Lists active individuals who have the same e-mail address in more than one\n"           \

@@ -46,6 +46,11 @@ static bool ask(const struct options *options, const char *subject, const char *
     return false;
 }
 
+bool confirm_ask(const struct options *options, const char *subject, const char *question)
+{
+    return !can_ask(options) || ask(options, subject, question);
+}
+
 bool confirm_revoke(struct session *session, const char *code)
 {
     const struct options *options = session_options(session);

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* transfers.c - Implement `members transfer` and `members transfers`, which pass members
- * between chapters. */
+/* transfers.c - Implement `members transfers`, which lists and answers transfers. */
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/transfer_batch.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -23,43 +23,16 @@ static const struct table_column columns[] = {
     { "MEMBER", "member", NULL, COLUMN_VERBOSE, 9 }
 };
 
-enum exit_code command_members_transfer(struct session *session, int argc, char **argv)
-{
-    static const struct argument_rule rules[] = { { "--to", "to", ARGUMENT_CODE } };
-    const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
-    enum exit_code code;
-
-    if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments) ||
-        !arguments_id(options, arguments.words[0]))
-        return EXIT_USAGE;
-    if (json_object_get(arguments.args, "to") == NULL) {
-        report_error(options, "chapterctl members transfer ID --to CHAPTER",
-                     "members transfer needs --to and the code of the new chapter");
-        return EXIT_USAGE;
-    }
-    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
-    code = answer_change(session, "members.transfer", arguments.args, "transfer", "offered");
-    if (code == EXIT_OK)
-        report_notice(options,
-                      "The member stays in this chapter until %s accepts. To follow the "
-                      "transfer, run chapterctl members transfers.",
-                      json_text(arguments.args, "to"));
-    return code;
-}
-
 static enum exit_code list(struct session *session, json_t *args)
 {
     const struct options *options = session_options(session);
-    json_auto_t *result = NULL;
-    enum exit_code code = session_request(session, "transfers.list", args, &result);
-    json_auto_t *transfers = json_sorted(json_object_get(result, "transfers"), "since", "name");
+    json_auto_t *found = NULL;
+    enum exit_code code = answer_gather(session, "transfers.list", args, "transfers", &found);
+    json_auto_t *transfers = json_sorted(found, "since", "name");
     size_t waiting = 0;
 
     if (code != EXIT_OK)
         return code;
-    if (json_is_true(json_object_get(result, "more")))
-        report_warning(options, "there are more transfers. Answer these to see the rest.");
     if (options->form == OUTPUT_JSON) {
         print_json(stdout, transfers);
         return EXIT_OK;
@@ -79,16 +52,75 @@ static enum exit_code list(struct session *session, json_t *args)
     if (waiting != 0)
         report_notice(options,
                       "%zu %s waiting for your answer. Run %s members transfers accept ID (or "
-                      "refuse ID).",
+                      "refuse ID).%s",
                       waiting, words_plural(waiting, "transfer is", "transfers are"),
-                      options->program);
+                      options->program,
+                      waiting == 1 ? "" : " To answer them all, write all instead of ID.");
     return code;
+}
+
+static enum exit_code answer_all(struct session *session, json_t *args, const char *done)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *total = json_object();
+    const enum exit_code code =
+        transfer_batch_run(session, "transfers.answer_all", args, total);
+    const json_t *skipped = json_object_get(total, "skipped");
+    const json_int_t count = json_count(total, "answered");
+    const json_t *warning;
+    size_t i;
+
+    if (code != EXIT_OK) {
+        if (count != 0)
+            report_warning(
+                options,
+                "%" JSON_INTEGER_FORMAT
+                " %s %s before that. Run the command again for the rest.",
+                count, json_plural(total, "answered", "transfer was", "transfers were"), done);
+        return code;
+    }
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, total);
+    else if (!options->quiet)
+        print_line("%s %" JSON_INTEGER_FORMAT " %s", done, count,
+                   json_plural(total, "answered", "transfer", "transfers"));
+    json_array_foreach(json_object_get(total, "warnings"), i, warning)
+        report_warning(options, "%s", json_text(warning, "text"));
+    if (json_is_true(json_object_get(total, "behind")))
+        report_warning(options, "this node is not in sync with the old chapter, so more offers "
+                                "may be on their way. Run the command again later.");
+    if (json_array_size(skipped) > 1 && strcmp(done, "accepted") == 0)
+        report_notice(options,
+                      "Refuse the transfers of people who are members here already. Then "
+                      "accept the rest with %s members transfers accept all --again.",
+                      options->program);
+    return transfer_batch_report_skipped(options, skipped);
+}
+
+static enum exit_code answer(struct session *session, json_t *args, const char *which,
+                             const char *done)
+{
+    const struct options *options = session_options(session);
+
+    if (strcmp(which, "all") == 0)
+        return answer_all(session, args, done);
+    if (!arguments_id(options, which))
+        return EXIT_USAGE;
+    if (json_object_get(args, "chapter") != NULL || json_object_get(args, "to") != NULL) {
+        report_error(options, "chapterctl help members transfers",
+                     "--from and --to go with \"all\", and not with an ID");
+        return EXIT_USAGE;
+    }
+    (void)json_object_set_new(args, "id", json_string(which));
+    return answer_change(session, "transfers.answer", args, "transfer", done);
 }
 
 enum exit_code command_members_transfers(struct session *session, int argc, char **argv)
 {
     static const struct argument_rule rules[] = { { "--again", "confirm", ARGUMENT_FLAG },
-                                                  { "--confirm", "confirm", ARGUMENT_FLAG } };
+                                                  { "--confirm", "confirm", ARGUMENT_FLAG },
+                                                  { "--from", "chapter", ARGUMENT_CODE },
+                                                  { "--to", "to", ARGUMENT_CODE } };
     static const struct {
         const char *word, *done;
     } answers[] = { { "accept", "accepted" },
@@ -97,23 +129,20 @@ enum exit_code command_members_transfers(struct session *session, int argc, char
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
 
-    if (!arguments_parse(options, argc, argv, rules, 2, 0, 2, &arguments))
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 2,
+                         &arguments))
         return EXIT_USAGE;
-    if (arguments.word_count == 0 && json_object_size(arguments.args) == 0)
+    if (arguments.word_count == 0 && json_object_get(arguments.args, "confirm") == NULL)
         return list(session, arguments.args);
     for (size_t i = 0; arguments.word_count == 2 && i < sizeof answers / sizeof answers[0];
          i++) {
         if (strcmp(arguments.words[0], answers[i].word) != 0)
             continue;
-        if (!arguments_id(options, arguments.words[1]))
-            return EXIT_USAGE;
         (void)json_object_set_new(arguments.args, "answer", json_string(answers[i].word));
-        (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[1]));
-        return answer_change(session, "transfers.answer", arguments.args, "transfer",
-                             answers[i].done);
+        return answer(session, arguments.args, arguments.words[1], answers[i].done);
     }
     report_error(options, "chapterctl help members transfers",
-                 "members transfers takes either no arguments, or \"accept ID\", \"refuse ID\" "
-                 "or \"withdraw ID\"");
+                 "members transfers takes either no arguments, or accept, refuse or withdraw "
+                 "followed by an ID or \"all\"");
     return EXIT_USAGE;
 }

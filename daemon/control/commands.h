@@ -55,12 +55,21 @@
     X("members.restore", control_members_restore, TAKES(id), TAKES(id), WRITES)                \
     X("members.who_sees", control_members_who_sees, TAKES(id), TAKES(id), READS)               \
     X("members.lapse", control_members_lapse, TAKES(confirm), 0, ACTS)                         \
-    X("members.transfer", control_members_transfer, TAKES(id) | TAKES(to),                     \
+    X("members.transfer", control_members_transfer, TAKES(id) | TAKES(to) | TAKES(without),    \
       TAKES(id) | TAKES(to), WRITES)                                                           \
     X("members.dupes", control_members_dupes, TAKES(cursor), 0, READS)                         \
     X("members.dupes_keep", control_members_dupes_keep, TAKES(chapter) | TAKES(id),            \
       TAKES(chapter) | TAKES(id), ACTS)                                                        \
-    X("transfers.list", control_transfers_list, 0, 0, READS)                                   \
+    X("transfers.list", control_transfers_list,                                                \
+      TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(to), 0, READS)                     \
+    X("transfers.preview", control_transfers_preview,                                          \
+      TAKES(all) | TAKES(cursor) | TAKES(id) | TAKES(ids) | TAKES(to) | TAKES(without), 0,     \
+      READS)                                                                                   \
+    X("transfers.offer", control_transfers_offer,                                              \
+      TAKES(all) | TAKES(cursor) | TAKES(ids) | TAKES(to) | TAKES(without), TAKES(to), WRITES) \
+    X("transfers.answer_all", control_transfers_answer_all,                                    \
+      TAKES(answer) | TAKES(chapter) | TAKES(confirm) | TAKES(cursor) | TAKES(to),             \
+      TAKES(answer), WRITES)                                                                   \
     X("transfers.answer", control_transfers_answer,                                            \
       TAKES(answer) | TAKES(confirm) | TAKES(id), TAKES(answer) | TAKES(id), WRITES)           \
     X("offices.list", control_offices_list,                                                    \

@@ -3,6 +3,8 @@
 #include "daemon/core/transfer.h"
 #include "proto/bug.h"
 
+#define LATE_ANSWERS_MIN 3 /* fewer may be due to a restart or a backlog, and not to the link */
+
 bool transfer_is_twice(const struct transfer_view *view)
 {
     return view->old.state == TRANSFER_WITHDRAWN && view->is_at_old && view->is_at_new;
@@ -14,14 +16,57 @@ bool transfer_waits(const struct transfer_view *view)
            (view->old.state == TRANSFER_OFFERED || view->old.state == TRANSFER_RELEASED);
 }
 
+uint64_t transfer_patience_ms(unsigned late)
+{
+    uint64_t patience_ms = TRANSFER_HEARD_MS;
+
+    for (; late >= LATE_ANSWERS_MIN && patience_ms < TRANSFER_HEARD_MAX_MS; late--)
+        patience_ms *= 2;
+    return patience_ms;
+}
+
 /* A feed still counts as current for 90 s after its node goes offline. A recent answer is
  * better proof that the new chapter is online. */
-static bool is_answer_fresh(const struct transfer_view *view)
+static bool is_recent(const struct transfer_view *view, uint64_t asked_ms)
 {
-    const uint64_t asked_ms = view->old.asked_ms;
-
     return asked_ms != 0 && view->now_ms >= asked_ms &&
-           view->now_ms - asked_ms <= TRANSFER_HEARD_MS;
+           view->now_ms - asked_ms <= transfer_patience_ms(view->late);
+}
+
+void transfer_contact_read(struct transfer_contact *contact, struct transfer_view *view)
+{
+    const bool is_unanswered = view->old.state == TRANSFER_OFFERED &&
+                               view->new.state == TRANSFER_TAKEN &&
+                               view->new.answers != view->old.seq;
+
+    if ((memcmp(contact->question, view->old.id, ID_SIZE) == 0 && !is_unanswered) ||
+        view->now_ms - contact->asked_ms >= TRANSFER_ASK_AGAIN_MS)
+        contact->is_asking = false;
+    view->heard_ms = contact->releases != 0 ? contact->heard_ms : 0;
+    view->other_asks = contact->is_asking;
+    view->late = contact->late;
+}
+
+bool transfer_contact_note(struct transfer_contact *contact, const struct transfer_view *view,
+                           enum transfer_step step)
+{
+    if (step == STEP_ASK) {
+        contact->late += view->old.asked_ms != 0 && view->old.asked_ms == contact->asked_ms;
+        contact->is_asking = true;
+        contact->asked_ms = view->now_ms;
+        memcpy(contact->question, view->old.id, ID_SIZE);
+    }
+    if (step != STEP_RELEASE || view->new.state != TRANSFER_TAKEN)
+        return false;
+    if (!is_recent(view, view->old.asked_ms)) {
+        contact->releases -= contact->releases != 0;
+        return false;
+    }
+    contact->heard_ms = view->old.asked_ms;
+    contact->releases = TRANSFER_RELEASES_MAX - 1;
+    if (view->now_ms - view->old.asked_ms <= TRANSFER_HEARD_MS)
+        contact->late = 0;
+    return true;
 }
 
 static enum transfer_step after_offer(const struct transfer_view *view)
@@ -39,7 +84,10 @@ static enum transfer_step after_offer(const struct transfer_view *view)
     if (view->new.state != TRANSFER_TAKEN || view->new.answers != view->old.seq ||
         !view->other_current || view->day_is_near)
         return STEP_WAIT;
-    return is_answer_fresh(view) ? STEP_RELEASE : STEP_ASK;
+    if (is_recent(view, view->old.asked_ms) || is_recent(view, view->heard_ms) ||
+        (view->heard_ms != 0 && BUG(OLD_ANSWER_RELEASES)))
+        return STEP_RELEASE;
+    return view->other_asks ? STEP_WAIT : STEP_ASK;
 }
 
 static enum transfer_step after_release(const struct transfer_view *view)

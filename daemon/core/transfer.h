@@ -20,7 +20,10 @@
 
 #include "proto/transfer.h"
 
-#define TRANSFER_HEARD_MS 5000 /* the longest time from a question to its answer */
+#define TRANSFER_HEARD_MS 5000      /* the longest time from a question to its answer */
+#define TRANSFER_HEARD_MAX_MS 40000 /* the same on a link on which answers are always late */
+#define TRANSFER_ASK_AGAIN_MS 60000 /* after this long without an answer, ask about another */
+#define TRANSFER_RELEASES_MAX 256   /* members released for one answer */
 /* how long the old chapter's operator sees a refusal */
 #define TRANSFER_REFUSAL_SHOWN_S (14 * 86400)
 
@@ -49,7 +52,31 @@ struct transfer_view {
     bool damaged;       /* a row could not be read, so a record that seems absent may exist */
     bool day_is_near;   /* members are being counted for a count date */
     uint64_t now_ms;    /* since 1970 */
+    /* Set by transfer_contact_read(), at the old chapter. */
+    uint64_t heard_ms; /* when another transfer asked the question that was answered; 0: none */
+    bool other_asks;   /* another transfer's question is waiting for its answer */
+    unsigned late;     /* answers in a row that came too late */
 };
+
+/* What the old chapter knows about whether one new chapter is online.  One question serves many
+ * transfers (R24.6).  Losing this state only costs another question. */
+struct transfer_contact {
+    bool is_asking;
+    uint8_t question[ID_SIZE]; /* the transfer that asked last */
+    uint64_t asked_ms;
+    uint64_t heard_ms; /* when the last question that was answered in time was asked */
+    unsigned releases; /* how many more members that answer may release */
+    unsigned late;
+};
+
+/* Complete the view of an outgoing transfer before its next step is decided. */
+void transfer_contact_read(struct transfer_contact *contact, struct transfer_view *view);
+/* Record the step that was decided.  Returns true if an answer has just come in time, so that
+ * other members can be released too. */
+bool transfer_contact_note(struct transfer_contact *contact, const struct transfer_view *view,
+                           enum transfer_step step);
+/* Return the longest time from a question to its answer, after so many late answers. */
+uint64_t transfer_patience_ms(unsigned late);
 
 enum transfer_step transfer_next_at_old(const struct transfer_view *view);
 enum transfer_step transfer_next_at_new(const struct transfer_view *view);

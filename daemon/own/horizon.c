@@ -10,6 +10,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/meta.h"
+#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -131,6 +132,14 @@ static void ask_hq(struct node *node)
     hello_send(node, link);
 }
 
+bool horizon_hq_holds(struct node *node, uint64_t seq)
+{
+    if (horizon_hq_stated(node) >= seq)
+        return true;
+    ask_hq(node);
+    return false;
+}
+
 /* --- moving it ---------------------------------------------------------------------------- */
 
 static enum status forget_row(struct node *node, uint32_t generation, const uint8_t id[ID_SIZE])
@@ -164,6 +173,7 @@ static enum status sign_horizon(struct node *node, uint64_t horizon, uint8_t (*i
         status = forget_row(node, generation, ids[i]);
     if (status != OK)
         return status;
+    node->pending_work->horizon_goes_on = count == HORIZON_REMOVALS_MAX;
     node->batch->horizon = horizon;
     node->batch->seq++;
     return batch_sign(node);

@@ -320,11 +320,6 @@ static enum status put_change(struct node *node, uint32_t index, unsigned news,
     calendar_note(node, index, change->type);
     if ((status = follow_removal(node, feed, news, change)) != OK)
         return status;
-    if ((news & TIERS_FEDERATION) && (old->tiers & TIERS_FEDERATION) &&
-        change->type == RECORD_MEMBER)
-        removals_note(node, index,
-                      value_is_removal(change->value[TIER_FEDERATION]) -
-                          value_is_removal(old->value[TIER_FEDERATION]));
     return node->self->is_hq && !BUG(PERSON_LOST) ? persons_state(node, index, &put) : OK;
 }
 
@@ -353,6 +348,7 @@ static enum status drop_behind_horizon(struct node *node, const struct node_feed
         const struct store_feed_tier *held = &feed->stored.tier[tier];
         uint8_t ids[HORIZON_BATCH][ID_SIZE];
         size_t count = HORIZON_BATCH;
+        size_t dropped = 0;
 
         while ((tiers & (1u << tier)) && count == HORIZON_BATCH && !BUG(FORGOTTEN_KEPT)) {
             enum status status =
@@ -365,7 +361,9 @@ static enum status drop_behind_horizon(struct node *node, const struct node_feed
                         store_drop_row(&node->turn->txn, held->generation, 1u << tier, ids[i]);
             if (status != OK)
                 return status;
+            dropped += count;
         }
+        node->pending_work->horizon_goes_on |= dropped >= HORIZON_REMOVALS_MAX;
     }
     return OK;
 }
@@ -397,6 +395,7 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
     struct node_feed *feed = node->feeds->list[index];
     struct change change;
     bool removes = false;
+    int64_t removed = 0;
     enum status status;
 
     if ((status = give_generations(node, feed, tiers, head)) != OK)
@@ -412,10 +411,17 @@ static enum status put_list(struct node *node, uint32_t index, unsigned tiers,
             return status;
         if ((news = news_of(judge, tiers, &change, &old)) == 0)
             continue;
+        if (news & TIERS_FEDERATION)
+            removed += removals_of_change(
+                change.type,
+                old.tiers & TIERS_FEDERATION ? old.value[TIER_FEDERATION] : SLICE_NONE,
+                change.value[TIER_FEDERATION]);
         if ((status = put_change(node, index, news, &change, &old)) != OK)
             return status;
         removes |= (news & TIERS_FEDERATION) && value_is_removal(change.value[TIER_FEDERATION]);
     }
+    if (removed != 0)
+        removals_note(node, index, removed);
     if (removes && (status = removal_times_note(&node->turn->txn, head,
                                                 judge->from[TIER_FEDERATION])) != OK)
         return status;
@@ -506,7 +512,7 @@ enum status apply_list(struct node *node, uint32_t index, unsigned tiers,
  * bound. */
 static void note_shrinking(struct node *node, uint32_t index, uint64_t before)
 {
-    const uint64_t now = census_members(node, node->feeds->list[index], MEMBER_NONE);
+    const uint64_t now = removals_accounted_for(node, index);
 
     if (before > now)
         removals_note(node, index, (int64_t)(before - now));
@@ -546,7 +552,7 @@ enum status apply_switch_generation(struct node *node, uint32_t index, unsigned 
         return node->turn->error;
     if ((status = census_flush(node)) != OK)
         return turn_check(node, status);
-    members = census_members(node, feed, MEMBER_NONE);
+    members = removals_accounted_for(node, index);
     for (int tier = 0; tier < TIERS_PUBLISHED && status == OK; tier++)
         if (tiers & (1u << tier))
             status = switch_tier_generation(node, index, tier, generation, head);

@@ -16,6 +16,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/transfer.h"
+#include "proto/typed_records.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -87,13 +89,74 @@ static void tell(const char *origin, struct removal_window *window, uint64_t now
     window->told_removed = window->removed;
 }
 
+static bool is_watched(const struct node *node, uint32_t index)
+{
+    return node->self->is_hq || index == node->feeds->own;
+}
+
+void removals_pause(struct node *node, bool paused)
+{
+    node->removals->paused = paused;
+}
+
+/* Each transferred member leaves one such record: first a released transfer, then a
+ * departure. */
+static bool explains_removal(enum record_type type, struct slice value)
+{
+    struct slice state;
+
+    if (type == RECORD_DEPARTURE)
+        return value.size != 0 && !value_is_removal(value);
+    return type == RECORD_TRANSFER && mp_map_get_text(value, "state", &state) &&
+           slice_is_text(state, transfer_state_name(TRANSFER_RELEASED));
+}
+
+int removals_of_change(enum record_type type, struct slice before, struct slice after)
+{
+    if (type == RECORD_MEMBER)
+        return before.size == 0 ? 0 : value_is_removal(after) - value_is_removal(before);
+    return explains_removal(type, before) - explains_removal(type, after);
+}
+
+static uint64_t count_explained(struct store_txn *txn, uint32_t generation,
+                                enum record_type type)
+{
+    uint8_t after[ID_SIZE] = { 0 };
+    uint8_t id[ID_SIZE];
+    struct store_row row;
+    uint64_t count = 0;
+
+    typed_records_mark_id(type, after);
+    memset(after + TYPED_RECORDS_PREFIX_SIZE, 0, ID_SIZE - TYPED_RECORDS_PREFIX_SIZE);
+    while (store_next_id(txn, generation, after, id) == OK &&
+           memcmp(id, after, TYPED_RECORDS_PREFIX_SIZE) == 0) {
+        memcpy(after, id, ID_SIZE);
+        count += store_get_row(txn, generation, id, &row) == OK &&
+                 (row.tiers & TIERS_FEDERATION) &&
+                 explains_removal(row.type, row.value[TIER_FEDERATION]);
+    }
+    return count;
+}
+
+uint64_t removals_accounted_for(struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+    const uint32_t generation = feed->stored.tier[TIER_FEDERATION].generation;
+
+    if (!is_watched(node, index) || generation == 0)
+        return 0;
+    return census_members(node, feed, MEMBER_NONE) +
+           count_explained(&node->turn->txn, generation, RECORD_TRANSFER) +
+           count_explained(&node->turn->txn, generation, RECORD_DEPARTURE);
+}
+
 void removals_note(struct node *node, uint32_t index, int64_t removed)
 {
     const struct node_feed *feed = node->feeds->list[index];
     struct removal_window *window = &node->removals->windows[index];
     const uint64_t now_s = clock_wall_s();
 
-    if (!node->self->is_hq && !feed->replica.own)
+    if (!is_watched(node, index) || node->removals->paused)
         return;
     if (is_over(window, now_s)) {
         if (removed <= 0)

@@ -12,6 +12,7 @@
 
 #include "chapterd/limits.h"
 #include "chapterd/status.h"
+#include "proto/record.h"
 
 struct node;
 struct store_txn;
@@ -30,6 +31,7 @@ struct removal_window {
 struct removals {
     struct removal_window windows[ORIGINS_MAX]; /* by feed; a chapter uses only its own */
     uint64_t refused; /* removals refused since startup for lack of confirmation */
+    bool paused;
 };
 
 /* Check whether removing `more` further members needs the operator's confirmation. */
@@ -39,6 +41,14 @@ void removals_confirmed(struct node *node);
 /* Count members of the feed that this turn removed. A negative number counts restored
  * members. */
 void removals_note(struct node *node, uint32_t index, int64_t removed);
+/* Stop or resume counting.  A member who is transferred is not a removal. */
+void removals_pause(struct node *node, bool paused);
+/* Return what a received change of tier federation adds to the count.  A transfer's changes
+ * cancel each other out, so add up a whole list before calling removals_note(). */
+int removals_of_change(enum record_type type, struct slice before, struct slice after);
+/* Count the feed's members and those that it has transferred, to compare two snapshots.
+ * Returns 0 if this node does not count the feed's removals. */
+uint64_t removals_accounted_for(struct node *node, uint32_t index);
 /* HQ: Check whether the feed has a recent alarm, and get its figures. */
 bool removals_told(const struct node *node, uint32_t index, uint64_t *out_removed,
                    uint64_t *out_records);

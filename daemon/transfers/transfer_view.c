@@ -5,6 +5,7 @@
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
 #include "daemon/sync/beats.h"
+#include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -132,26 +133,62 @@ bool transfer_view_find(struct node *node, const uint8_t id[ID_SIZE],
     return false;
 }
 
-void transfer_view_each(struct node *node, transfer_view_visit *visit, void *context)
+bool transfer_view_own(struct node *node, const uint8_t id[ID_SIZE],
+                       struct transfer_view *out_view)
 {
-    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
-        struct typed_records records = typed_records_of(node, feed, RECORD_TRANSFER);
-        struct transfer_view view;
+    struct change record;
 
-        while (transfer_view_next(&records, &view))
-            if (feed != node->feeds->own || !transfer_view_is_incoming(node, &view))
-                visit(context, &view);
+    return typed_records_get(node, node->feeds->own, RECORD_TRANSFER, id, &record) &&
+           take_if_mine(node, node->feeds->own, &record, out_view);
+}
+
+/* Return the feed after that of `code`: the other chapters in order of code, then this node's.  The
+ * order does not depend on when this node learned of a chapter. */
+static uint32_t next_feed(const struct node *node, const char *code)
+{
+    if (strcmp(code, node->self->code) == 0)
+        return NO_PEER;
+    for (size_t i = 0; i < node->roster->count; i++) {
+        const char *other = node->roster->list[i]->entry.code;
+
+        if (strcmp(other, code) > 0 && strcmp(other, node->self->code) != 0 &&
+            feeds_find(node, other) != NO_PEER)
+            return feeds_find(node, other);
     }
+    return node->feeds->own;
+}
+
+struct transfer_walk transfer_walk_begin(struct node *node)
+{
+    return (
+        struct transfer_walk){ typed_records_of(node, next_feed(node, ""), RECORD_TRANSFER) };
+}
+
+bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_view)
+{
+    struct node *node = walk->records.node;
+
+    for (uint32_t feed; (feed = walk->records.feed) != NO_PEER;) {
+        while (transfer_view_next(&walk->records, out_view))
+            if (feed != node->feeds->own || !transfer_view_is_incoming(node, out_view))
+                return true;
+        walk->records = typed_records_of(
+            node, next_feed(node, node->feeds->list[feed]->replica.feed.origin),
+            RECORD_TRANSFER);
+    }
+    return false;
 }
 
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view)
 {
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
+    struct by_member *index = &node->transfers->by_member;
+    const struct id_entry *entry = NULL;
 
-    while (transfer_view_next(&records, out_view))
-        if (!transfer_view_is_incoming(node, out_view) && out_view->old.dissolved[0] == '\0' &&
-            memcmp(out_view->old.member, member, ID_SIZE) == 0)
+    if (turn_check(node, by_member_update(node, index)) != OK)
+        return false;
+    while ((entry = id_table_next(&index->table, member, entry)) != NULL)
+        if (transfer_view_own(node, entry->id, out_view))
             return true;
     return false;
 }
@@ -163,6 +200,19 @@ static bool get_private(struct node *node, const uint8_t id[ID_SIZE], struct sli
         txn == NULL ? node->turn->error : store_get_private(txn, id, out_map);
 
     return status == OK || status == NOT_FOUND;
+}
+
+bool transfer_view_member(struct node *node, const uint8_t id[ID_SIZE],
+                          struct slice out_values[TIERS_ALL])
+{
+    struct change member;
+
+    if (!typed_records_get(node, node->feeds->own, RECORD_MEMBER, id, &member))
+        return false;
+    out_values[TIER_FEDERATION] = member.value[TIER_FEDERATION];
+    out_values[TIER_HQ] = member.value[TIER_HQ];
+    out_values[TIER_CHAPTER] = SLICE_NONE;
+    return get_private(node, id, &out_values[TIER_CHAPTER]);
 }
 
 bool transfer_view_fields(struct node *node, const struct transfer_view *view,

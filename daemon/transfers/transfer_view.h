@@ -19,13 +19,25 @@ bool transfer_view_is_incoming(const struct node *node, const struct transfer_vi
 
 /* Advance an iterator over transfer records to the next one that involves this chapter. */
 bool transfer_view_next(struct typed_records *records, struct transfer_view *out_view);
-/* Visit each transfer from or to this chapter for which the old chapter has a record. */
-typedef void transfer_view_visit(void *context, const struct transfer_view *view);
-void transfer_view_each(struct node *node, transfer_view_visit *visit, void *context);
+/* Build the view of a transfer of which this node has a record. */
+bool transfer_view_own(struct node *node, const uint8_t id[ID_SIZE],
+                       struct transfer_view *out_view);
+
+/* An iterator over the transfers for which the old chapter has a record: first the incoming
+ * ones, then the outgoing ones. */
+struct transfer_walk {
+    struct typed_records records;
+};
+struct transfer_walk transfer_walk_begin(struct node *node);
+bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_view);
+
 /* Find the outgoing transfer of one of this chapter's members. */
 bool transfer_view_of_member(struct node *node, const uint8_t member[ID_SIZE],
                              struct transfer_view *out_view);
 
+/* Get the values of all tiers of one of this chapter's members. */
+bool transfer_view_member(struct node *node, const uint8_t id[ID_SIZE],
+                          struct slice out_values[TIERS_ALL]);
 /* Get the transferred fields as a map in `buffer`.  At the old chapter, these are the member's
  * current fields, or the fields at the time of release.  At the new chapter, they come from the
  * sealed box.  Returns false if they are too large or unavailable. */

@@ -6,26 +6,60 @@
  * id. */
 #include "daemon/transfers/transfers.h"
 #include "daemon/io/clock.h"
-#include "daemon/members/lapse.h"
 #include "daemon/own/batch.h"
+#include "daemon/own/fields.h"
 #include "daemon/own/history.h"
+#include "daemon/own/tiers.h"
 #include "daemon/own/write.h"
-#include "daemon/records/day_start.h"
 #include "daemon/records/erased.h"
-#include "daemon/records/persons.h"
+#include "daemon/records/removals.h"
 #include "daemon/transfers/trail.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
-#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
-#include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
-#define LOOK_SPACING_MS 50    /* minimum time between checks, however fast feeds advance */
-#define LOOK_INTERVAL_MS 2000 /* time and heartbeats can also trigger a step */
-#define STEPS_PER_TURN 64
+#include <sodium.h>
+
+#define LOG_LINES_MAX 100 /* in each period */
+#define LOG_PERIOD_MS 60000
+#define RECORDS_PER_ARRIVAL 2 /* the member and the arrival */
+#define BYTES_PER_ARRIVAL 512 /* a generous estimate for one tier */
+
+void transfers_done(struct transfers *transfers)
+{
+    id_table_done(&transfers->by_member.table);
+    addresses_done(&transfers->addresses);
+}
+
+/* A batch must not push everything else out of the log. */
+static void log_state(struct node *node, const struct transfer *transfer)
+{
+    struct transfers *transfers = node->transfers;
+
+    if (turn_now(node) >= transfers->logged_ms + LOG_PERIOD_MS) {
+        transfers->logged_ms = turn_now(node);
+        transfers->logged = 0;
+    }
+    if (++transfers->logged < LOG_LINES_MAX)
+        log_event(LOG_NOTICE, "event=transfer from=%s to=%s state=%s", transfer->from,
+                  transfer->to, transfer_state_name(transfer->state));
+    else if (transfers->logged == LOG_LINES_MAX)
+        log_event(LOG_NOTICE,
+                  "event=many_transfers remedy=\"The rest of this minute's transfers are not "
+                  "logged. Run chapterctl members transfers to list them.\"");
+}
+
+/* Have the transfers examined soon, because this node has changed one. */
+static void wake(struct node *node)
+{
+    struct schedule *schedule = &node->transfers->schedule;
+
+    schedule->any = schedule->found = schedule->news = true;
+}
 
 static enum status refuse(struct write_result *result, const char *error)
 {
@@ -42,7 +76,9 @@ static enum status write_member(struct node *node, struct write_op op,
     op.transfers = true;
     op.has_id = true;
     memcpy(op.id, id, ID_SIZE);
+    removals_pause(node, true);
     status = write_apply(node, &op, HISTORY_BY_TRANSFER, result);
+    removals_pause(node, false);
     return status == OK && result->status != OK ? REFUSED : status;
 }
 
@@ -62,33 +98,55 @@ static enum status put(struct node *node, struct transfer transfer, enum transfe
     status = typed_records_put(node, RECORD_TRANSFER, transfer.id, mp_writer_bytes(&writer),
                                SLICE_NONE);
     if (status == OK && is_news)
-        log_event(LOG_NOTICE, "event=transfer from=%s to=%s state=%s", transfer.from,
-                  transfer.to, transfer_state_name(state));
+        log_state(node, &transfer);
+    if (status == OK)
+        wake(node);
     return status;
 }
 
 /* --- the old chapter ---------------------------------------------------------------------- */
 
-/* Leave out external_id, because the same number may mean someone else in the new chapter. */
-static void write_without_number(struct mp_writer *writer, struct slice fields)
+bool transfers_may_leave_out(struct slice field)
 {
-    static const char number[] = "external_id";
+    /* Without `mail`, a member who has unsubscribed would get mail again. */
+    static const char *const needed[] = { "expires", "joined", "mail", "name" };
+
+    for (size_t i = 0; i < sizeof needed / sizeof needed[0]; i++)
+        if (slice_is_text(field, needed[i]))
+            return false;
+    return !tiers_is_fixed(field);
+}
+
+void transfers_leave_out(struct transfer *transfer, const struct transfer_offer *offer,
+                         uint8_t hashes[TRANSFER_WITHOUT_MAX][TRANSFER_NAME_HASH_SIZE])
+{
+    for (size_t i = 0; i < offer->without_count; i++)
+        transfer_hash_name(transfer, offer->without[i], hashes[i]);
+    transfer->without = slice_of(hashes, offer->without_count * sizeof hashes[0]);
+}
+
+/* Write the fields that go into the box.  `writer` may be NULL.  Returns their number. */
+static size_t write_sent(struct mp_writer *writer, const struct transfer *transfer,
+                         struct slice fields)
+{
     struct slice last = SLICE_NONE;
     struct mp_reader reader;
-    size_t count;
+    size_t count = 0;
 
     mp_reader_init_validated(&reader, fields);
-    count = mp_read_map(&reader, SIZE_MAX);
-    mp_write_map(writer, count - (mp_map_get(fields, number).size != 0));
-    for (size_t i = 0; i < count; i++) {
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
         const struct slice name = mp_read_key(&reader, &last);
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
 
-        if (!slice_is_text(name, number)) {
+        if (transfer_leaves_out(transfer, name))
+            continue;
+        count++;
+        if (writer != NULL) {
             mp_write_str(writer, name);
             mp_write_raw(writer, raw);
         }
     }
+    return count;
 }
 
 /* Write the transfer record, with the member's current fields sealed for the current key. */
@@ -112,7 +170,12 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
         return refuse(result, "that chapter is not in the federation's roster");
     memcpy(transfer.key, place->entry.curve_key, KEY_SIZE);
     mp_writer_init(&writer, sent, sizeof sent);
-    write_without_number(&writer, fields);
+    if (BUG(WITHOUT_FORGOTTEN) && transfer.state != TRANSFER_NONE)
+        transfer.without = SLICE_NONE;
+    mp_write_map(&writer, write_sent(NULL, &transfer, fields));
+    (void)write_sent(&writer, &transfer, fields);
+    if (BUG(LEFT_OUT_NOT_KEPT))
+        fields = mp_writer_bytes(&writer);
     if (transfer_seal(&transfer, node->self->federation, mp_writer_bytes(&writer), box) != OK)
         return refuse(result, "the member's data cannot be encrypted with that chapter's key");
     if ((status = put(node, transfer, state)) != OK || state != TRANSFER_RELEASED)
@@ -122,7 +185,8 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
 
 enum status transfers_wipe_later(struct node *node)
 {
-    return typed_records_wipe(node);
+    wake(node); /* boxes.c finds the removal in the next pass */
+    return node->turn->failed ? node->turn->error : OK;
 }
 
 /* Write the transfer record without its sealed box, or remove it for TRANSFER_NONE. */
@@ -193,9 +257,10 @@ static enum status take_back(struct node *node, const struct transfer_view *view
     return status == OK ? put_unsealed(node, &transfer, state) : status;
 }
 
-enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
-                            struct write_result *result)
+enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
+                            const struct transfer_offer *offer, struct write_result *result)
 {
+    uint8_t without[TRANSFER_WITHOUT_MAX][TRANSFER_NAME_HASH_SIZE];
     struct transfer_view view;
     enum status status;
 
@@ -207,11 +272,11 @@ enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE], co
     }
     memset(&view, 0, sizeof view);
     memcpy(view.old.from, node->self->code, CODE_SIZE);
-    (void)slice_copy_text(slice_of_text(to), view.old.to, CODE_SIZE);
+    memcpy(view.old.to, offer->to, CODE_SIZE);
     memcpy(view.old.member, member, ID_SIZE);
-    if ((status = typed_records_new_id(node, RECORD_TRANSFER, view.old.id)) != OK)
-        return status;
+    randombytes_buf(view.old.id, ID_SIZE);
     transfer_mark_id(&view.old);
+    transfers_leave_out(&view.old, offer, without);
     memcpy(result->id, view.old.id, ID_SIZE);
     return put_sealed(node, &view, TRANSFER_OFFERED, result);
 }
@@ -250,9 +315,10 @@ enum status transfers_forget(struct node *node, const uint8_t member[ID_SIZE])
 bool transfers_ever(struct node *node)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_DEPARTURE);
+    struct typed_records transfers = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
     struct change record;
 
-    return node->transfers->any || typed_records_next(&records, &record);
+    return typed_records_next(&records, &record) || typed_records_next(&transfers, &record);
 }
 
 enum status transfers_destination(struct node *node, const uint8_t member[ID_SIZE],
@@ -268,8 +334,7 @@ enum status transfers_destination(struct node *node, const uint8_t member[ID_SIZ
     if (status != OK || is_member)
         return status == OK ? NOT_FOUND : status;
     /* The departure is written only once the member has arrived. */
-    if (node->transfers->any && transfer_view_of_member(node, member, &view) &&
-        view.old.state == TRANSFER_RELEASED)
+    if (transfer_view_of_member(node, member, &view) && view.old.state == TRANSFER_RELEASED)
         memcpy(later.chapter, view.old.to, CODE_SIZE);
     else if ((status = trail_follow(node, RECORD_DEPARTURE, &here, &later)) != OK)
         return status;
@@ -313,50 +378,24 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     return trail_put(node, RECORD_ARRIVAL, member, &former);
 }
 
-static bool hash_email(struct slice fields, uint8_t out_hash[PERSON_HASH_SIZE])
+/* Get the size of this node's feed once the accepted members have arrived, except for the
+ * member record that is being tried. */
+static enum status usage_after(struct node *node, uint64_t awaited,
+                               struct write_usage *out_usage)
 {
-    struct slice email;
+    const enum status status = write_usage(node, out_usage);
 
-    return mp_map_get_text(fields, "email", &email) && persons_email_hash(email, out_hash);
+    out_usage->records += RECORDS_PER_ARRIVAL * awaited;
+    for (int tier = 0; tier < TIERS_PUBLISHED; tier++)
+        out_usage->bytes[tier] += BYTES_PER_ARRIVAL * awaited;
+    return turn_check(node, status);
 }
 
-/* Return EXISTS if a member has the same e-mail address as `fields`, in any tier.  This scans
- * all members, because only HQ has an index. */
-static enum status check_email(struct node *node, struct slice fields, uint8_t out_id[ID_SIZE])
+enum status transfers_accept(struct node *node, const struct transfer_view *view,
+                             const struct transfer_acceptance *how, struct write_result *result)
 {
-    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
-    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
-    struct store_txn *txn = &node->turn->txn;
-    uint8_t wanted[PERSON_HASH_SIZE];
-    struct change row;
-    enum status status;
-
-    if (!hash_email(fields, wanted))
-        return OK;
-    status = store_cursor_open(txn, generation, TIERS_BOTH, 0, &cursor);
-    while (status == OK && (status = store_cursor_next(&cursor, &row)) == OK) {
-        uint8_t hash[PERSON_HASH_SIZE];
-        struct slice kept;
-        bool has_email = false;
-
-        if (row.type != RECORD_MEMBER)
-            continue;
-        FOR_TIERS (tier, row.tiers)
-            has_email = has_email || hash_email(row.value[tier], hash);
-        if (!has_email && store_get_private(txn, row.id, &kept) == OK)
-            has_email = hash_email(kept, hash);
-        if (has_email && memcmp(hash, wanted, sizeof hash) == 0) {
-            memcpy(out_id, row.id, ID_SIZE);
-            return EXISTS;
-        }
-    }
-    return status == NOT_FOUND ? OK : status;
-}
-
-enum status transfers_accept(struct node *node, const struct transfer_view *view, bool again,
-                             struct write_result *result)
-{
-    struct write_op op = { .again = again, .trial = true };
+    struct write_usage usage = { .records = 0 };
+    struct write_op op = { .again = how->again, .trial = true, .usage = &usage };
     uint8_t buffer[TRANSFER_PLAIN_MAX];
     uint8_t member[ID_SIZE];
     enum status status;
@@ -367,14 +406,16 @@ enum status transfers_accept(struct node *node, const struct transfer_view *view
                           ? "the member's encrypted data cannot be decrypted"
                           : "the member's data is encrypted with this chapter's previous key; "
                             "try again when the old chapter is online and has resent it");
-    if (view->new.state == TRANSFER_NONE &&
-        (status = typed_records_new_id(node, RECORD_TRANSFER, member)) != OK)
-        return status; /* called only to check that another record fits */
     transfer_new_member(&view->old, member);
-    status = write_member(node, op, member, result);
-    if (status == OK && !again && (status = check_email(node, op.fields, result->id)) != EXISTS)
-        status = turn_check(node, status);
-    return status == OK ? answer(node, view, TRANSFER_TAKEN, WHY_NONE) : status;
+    if ((status = usage_after(node, how->addresses->awaited, &usage)) != OK ||
+        (status = write_member(node, op, member, result)) != OK)
+        return status;
+    if (!how->again && addresses_find(node, how->addresses, op.fields,
+                                      how->families ? view->old.from : NULL, result->id))
+        return EXISTS;
+    if ((status = answer(node, view, TRANSFER_TAKEN, WHY_NONE)) == OK)
+        how->addresses->awaited++;
+    return status;
 }
 
 enum status transfers_refuse(struct node *node, const struct transfer_view *view)
@@ -384,8 +425,8 @@ enum status transfers_refuse(struct node *node, const struct transfer_view *view
 
 /* --- automatic steps ---------------------------------------------------------------------- */
 
-static enum status take_step(struct node *node, struct transfer_view *view,
-                             enum transfer_step step)
+enum status transfers_step(struct node *node, struct transfer_view *view,
+                           enum transfer_step step)
 {
     struct write_result result;
     enum status status = OK;
@@ -420,9 +461,7 @@ static enum status take_step(struct node *node, struct transfer_view *view,
     return status;
 }
 
-/* Sign a half-full batch early.  A full batch is signed at once, which could split the
- * changes of a step between two heads. */
-static enum status make_room(struct node *node)
+enum status transfers_make_room(struct node *node)
 {
     const struct own_batch *batch = node->batch;
 
@@ -430,47 +469,4 @@ static enum status make_room(struct node *node)
                    (batch->changes > TURN_WRITES_MAX / 2 || batch->bytes > EVENT_FILL_SIZE / 2)
                ? turn_check(node, batch_seal(node))
                : OK;
-}
-
-static void look(struct node *node)
-{
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
-    struct transfer_view view;
-    size_t steps = 0;
-
-    while (steps < STEPS_PER_TURN && make_room(node) == OK &&
-           transfer_view_next(&records, &view)) {
-        const enum transfer_step step = transfer_view_is_incoming(node, &view)
-                                            ? transfer_next_at_new(&view)
-                                            : transfer_next_at_old(&view);
-
-        steps += step != STEP_WAIT && !day_start_holds(node) && !lapse_holds(node) &&
-                 take_step(node, &view, step) == OK;
-    }
-}
-
-int64_t transfers_next_ms(const struct node *node)
-{
-    if (!node->transfers->any)
-        return INT64_MAX;
-    return node->transfers->looked_ms +
-           (node->pending_work->transfers_known ? LOOK_INTERVAL_MS : LOOK_SPACING_MS);
-}
-
-void transfers_turn(struct node *node)
-{
-    struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
-    struct transfers *transfers = node->transfers;
-    struct change record;
-    const char *error;
-    const char *remedy;
-
-    if (node->turn->failed || (transfers->any ? turn_now(node) < transfers_next_ms(node)
-                                              : node->pending_work->transfers_known))
-        return;
-    node->pending_work->transfers_known = true;
-    transfers->looked_ms = turn_now(node);
-    transfers->any = typed_records_next(&records, &record);
-    if (transfers->any && signing_ready(node, &error, &remedy) == OK)
-        look(node);
 }

@@ -2,23 +2,41 @@
 /* transfers.h - Transfer members from one chapter to another.
  *
  * The control commands call this module when an operator offers, accepts, refuses or withdraws
- * a transfer.  node_turn() calls transfers_turn() to carry out the remaining steps
+ * a transfer.  schedule.c calls it to carry out the remaining steps
  * automatically.  core/transfer.h decides which step comes next. */
 #ifndef CHAPTERD_TRANSFERS_TRANSFERS_H
 #define CHAPTERD_TRANSFERS_TRANSFERS_H
 
-#include "daemon/core/transfer.h"
+#include "daemon/transfers/addresses.h"
+#include "daemon/transfers/by_member.h"
+#include "daemon/transfers/schedule.h"
 
 struct node;
 struct write_result;
 
 struct transfers {
-    bool any; /* this node's feed had a transfer record at the last check */
-    int64_t looked_ms;
+    struct schedule schedule;
+    struct by_member by_member;
+    struct addresses addresses; /* while a batch is being accepted */
+    int64_t logged_ms;          /* when the present count of log lines began */
+    unsigned logged;
 };
 
-void transfers_turn(struct node *node);
-int64_t transfers_next_ms(const struct node *node);
+/* An offer to one chapter, of any number of members. */
+struct transfer_offer {
+    char to[CODE_SIZE];
+    struct slice without[TRANSFER_WITHOUT_MAX]; /* the names of the fields that stay behind */
+    size_t without_count;
+};
+
+/* How to accept members. */
+struct transfer_acceptance {
+    bool again;    /* also a person who was erased here, or whose e-mail address is in use */
+    bool families; /* members from one chapter may share an address if their names differ */
+    struct addresses *addresses; /* must be complete */
+};
+
+void transfers_done(struct transfers *transfers);
 
 /* Purge the sealed box that was just removed from every node's files, once its batch is over. */
 enum status transfers_wipe_later(struct node *node) MUST_CHECK;
@@ -30,18 +48,32 @@ bool transfers_ever(struct node *node);
 enum status transfers_destination(struct node *node, const uint8_t member[ID_SIZE],
                                   char out_chapter[CODE_SIZE]) MUST_CHECK;
 
+/* Check whether a transfer may leave the field out. */
+bool transfers_may_leave_out(struct slice field);
+/* Hash the names of the offer's left-out fields, and point transfer->without into `hashes`. */
+void transfers_leave_out(struct transfer *transfer, const struct transfer_offer *offer,
+                         uint8_t hashes[TRANSFER_WITHOUT_MAX][TRANSFER_NAME_HASH_SIZE]);
+
 /* The node must be ready to sign before the functions below are called.  They return TOO_LARGE
  * if the feed is full, or REFUSED with the reason in `*result`.  Any other error fails the
  * turn. */
 
-/* Offer a member to the chapter `to`.  Sets `result->id` to the id of the transfer. */
-enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE], const char *to,
+/* Offer a member to another chapter.  Sets `result->id` to the id of the transfer. */
+enum status transfers_offer(struct node *node, const uint8_t member[ID_SIZE],
+                            const struct transfer_offer *offer,
                             struct write_result *result) MUST_CHECK;
 /* Accept an offered member.  Unless `again` is set, a person who was erased here is refused,
  * and a member with the same e-mail address causes EXISTS, with that member's id in
  * `result->id`. */
-enum status transfers_accept(struct node *node, const struct transfer_view *view, bool again,
+enum status transfers_accept(struct node *node, const struct transfer_view *view,
+                             const struct transfer_acceptance *how,
                              struct write_result *result) MUST_CHECK;
+/* Sign a half-full batch early, before a transfer is read.  A full batch is signed at once,
+ * which could split the changes of a step between two heads. */
+enum status transfers_make_room(struct node *node) MUST_CHECK;
+/* Carry out an automatic step. */
+enum status transfers_step(struct node *node, struct transfer_view *view,
+                           enum transfer_step step);
 enum status transfers_refuse(struct node *node, const struct transfer_view *view) MUST_CHECK;
 /* Return true if the member was released and will never arrive, and this node has lost the
  * member's fields in a restore. */

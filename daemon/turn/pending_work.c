@@ -5,15 +5,20 @@
 #include "daemon/turn/turn.h"
 
 #define COMPACT_AFTER_MS 1000 /* lets horizons that move together share one compaction */
+#define NEXT_HORIZON_MS 5000  /* how long to wait for the next head of a series (R13.17) */
 
 void pending_work_compact(struct node *node)
 {
     struct pending_work *pending_work = node->pending_work;
-    const int64_t at = turn_now(node) + COMPACT_AFTER_MS;
+    const bool is_free = pending_work->compact_at_ms == 0 || pending_work->compact_waits;
+    const int64_t at =
+        turn_now(node) + (pending_work->horizon_goes_on ? NEXT_HORIZON_MS : COMPACT_AFTER_MS);
 
-    if (pending_work->compact_at_ms == 0)
+    if (is_free)
         pending_work->compact_at_ms =
             at > pending_work->compact_not_before_ms ? at : pending_work->compact_not_before_ms;
+    pending_work->compact_waits = is_free && pending_work->horizon_goes_on;
+    pending_work->horizon_goes_on = false;
 }
 
 void pending_work_beat(struct node *node, int64_t spacing_ms)

@@ -34,6 +34,8 @@ struct pending_work {
     bool sweep_more;
     int64_t compact_at_ms; /* when a compaction is due; 0: none is */
     int64_t compact_not_before_ms;
+    bool horizon_goes_on; /* the head being applied drops so many tombstones that more follow */
+    bool compact_waits;   /* the compaction that is due waits only for those heads */
     unsigned recount[ORIGINS_MAX]; /* by feed: the tiers whose local rows may be damaged */
     bool recount_due;              /* some entry of `recount` is set */
     bool dial_due;     /* a dialled link came up or went down, so review the peers */

@@ -57,6 +57,9 @@
     X("members.dupes", "list active individuals who share an e-mail address (HQ only)")        \
     X("members.dupes_keep", "mark a duplicate membership as intentional (HQ only)")            \
     X("transfers.list", "list the transfers of members from and to this chapter")              \
+    X("transfers.preview", "show what offering members to another chapter would send")         \
+    X("transfers.offer", "offer many members to another chapter")                              \
+    X("transfers.answer_all", "accept, refuse or withdraw many transfers")                     \
     X("transfers.answer", "accept, refuse or withdraw a transfer")                             \
     X("offices.list", "list terms of office")                                                  \
     X("offices.add", "record a term of office")                                                \

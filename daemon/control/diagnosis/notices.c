@@ -68,14 +68,14 @@ struct transfer_counts {
     size_t waiting, refused, unanswered;
 };
 
-static void count_transfer(void *context, const struct transfer_view *view)
+static void count_transfer(struct transfer_counts *counts, const struct transfer_view *view)
 {
-    struct transfer_counts *counts = context;
-
     if (transfer_view_is_incoming(counts->node, view)) {
         counts->waiting += transfer_waits(view);
         return;
     }
+    if (view->old.dissolved[0] != '\0') /* the dissolution reports on itself */
+        return;
     counts->refused += view->old.state == TRANSFER_REFUSED;
     counts->unanswered +=
         transfer_waits(view) && view->now_ms / 1000 >= view->old.since + UNANSWERED_TOLD_S;
@@ -146,11 +146,14 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing notices = { 0 };
     struct transfer_counts counts = { .node = node };
+    struct transfer_walk walk = transfer_walk_begin(node);
+    struct transfer_view view;
     enum status status;
 
     listing_init(&notices);
     under_way_add_notices(node, &notices);
-    transfer_view_each(node, count_transfer, &counts);
+    while (transfer_walk_next(&walk, &view))
+        count_transfer(&counts, &view);
     about_transfers("incoming transfer is waiting for your answer",
                     "incoming transfers are waiting for your answer", counts.waiting, &notices);
     about_transfers("transfer was refused, so the member stays in this chapter",
@@ -171,36 +174,67 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
 
 static bool is_nowhere(const struct transfer_view *view)
 {
-    return view->old.state == TRANSFER_RELEASED && view->new.state != TRANSFER_ARRIVED &&
-           !view->is_at_new && view->now_ms / 1000 >= view->old.since + NOWHERE_TOLD_S;
+    return view->old.state == TRANSFER_RELEASED && view->old.dissolved[0] == '\0' &&
+           view->new.state != TRANSFER_ARRIVED && !view->is_at_new &&
+           view->now_ms / 1000 >= view->old.since + NOWHERE_TOLD_S;
+}
+
+static void write_alarm(struct mp_writer *writer, const char *text)
+{
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "level", "warning");
+    mp_write_key_text(writer, "remedy", TRANSFERS);
+    mp_write_key_text(writer, "text", text);
+    mp_map_end(writer, map);
+}
+
+/* The transfers whose members are miscounted in one way. */
+struct miscounted {
+    size_t count;
+    struct transfer first;
+};
+
+static size_t write_miscounted(struct mp_writer *writer, const struct miscounted *miscounted,
+                               const char *how)
+{
+    const struct transfer *first = &miscounted->first;
+    char id[UUID_TEXT_SIZE];
+    char text[TEXT_SIZE];
+
+    if (miscounted->count == 0)
+        return 0;
+    uuid_format(first->id, id);
+    if (miscounted->count == 1)
+        (void)snprintf(text, sizeof text,
+                       "the member in transfer %s from %s to %s is counted %s", id, first->from,
+                       first->to, how);
+    else
+        (void)snprintf(
+            text, sizeof text,
+            "in each of %zu transfers, such as %s from %s to %s, the member is counted %s",
+            miscounted->count, id, first->from, first->to, how);
+    write_alarm(writer, text);
+    return 1;
 }
 
 size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
 {
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
+    struct miscounted twice = { .count = 0 };
+    struct miscounted nowhere = { .count = 0 };
     struct transfer_view view;
-    size_t count = 0;
+    size_t count;
 
-    while (count < TOLD_MAX && transfer_view_next(&records, &view)) {
-        const bool twice = transfer_is_twice(&view);
-        char id[UUID_TEXT_SIZE];
-        char text[TEXT_SIZE];
+    while (transfer_view_next(&records, &view)) {
+        struct miscounted *kind = transfer_is_twice(&view) ? &twice : &nowhere;
 
-        if (!twice && !is_nowhere(&view))
-            continue;
-        uuid_format(view.old.id, id);
-        (void)snprintf(text, sizeof text,
-                       "the member in transfer %s from %s to %s is counted %s", id,
-                       view.old.from, view.old.to,
-                       twice ? "in both chapters, so one of them must remove the member"
-                             : "in neither chapter until the new chapter is back online or the "
-                               "old chapter withdraws the transfer");
-        const size_t map = mp_map_begin(writer);
-        mp_write_key_text(writer, "level", "warning");
-        mp_write_key_text(writer, "remedy", TRANSFERS);
-        mp_write_key_text(writer, "text", text);
-        mp_map_end(writer, map);
-        count++;
+        if ((kind == &twice || is_nowhere(&view)) && kind->count++ == 0)
+            kind->first = view.old;
     }
-    return count;
+    count = write_miscounted(writer, &twice,
+                             "in both chapters, so one of them must remove the member");
+    return count +
+           write_miscounted(writer, &nowhere,
+                            "in neither chapter until the new chapter is back online or "
+                            "the old chapter withdraws the transfer");
 }

@@ -1,0 +1,273 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* transfer_offers.c - Implement `members transfer`, which offers members to another chapter.
+ *
+ * The command first gets a preview from the daemon, shows which private fields go along, and
+ * asks at a terminal. */
+#include <ctype.h>
+#include <limits.h>
+
+#include "client/commands/answer.h"
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/commands/confirm.h"
+#include "client/commands/transfer_batch.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "proto/record.h"
+#include "proto/words.h"
+
+#define LINE_SIZE 256
+#define USAGE_LINE "chapterctl members transfer ID... --to CHAPTER   (or --all --to CHAPTER)"
+
+/* --- the preview -------------------------------------------------------------------------- */
+
+static const char *nearest_field(const json_t *preview, const char *name)
+{
+    const json_t *fields = json_object_get(preview, "fields");
+    struct suggestion suggestion = words_suggest(name);
+    size_t count = 0;
+    const struct field_rule *rules = field_rules(&count);
+
+    for (size_t i = 0; i < json_array_size(fields); i++)
+        words_offer(&suggestion, json_text(json_array_get(fields, i), "field"));
+    for (size_t i = 0; i < count; i++)
+        words_offer(&suggestion, rules[i].name);
+    return suggestion.best;
+}
+
+/* A misspelled name would send the very field that was meant to stay. */
+static bool check_without(const struct options *options, const json_t *args,
+                          const json_t *preview)
+{
+    const json_t *without = json_object_get(args, "without");
+
+    for (size_t i = 0; json_count(preview, "offered") != 0 && i < json_array_size(without);
+         i++) {
+        const char *name = json_string_value(json_array_get(without, i));
+        const char *nearest = nearest_field(preview, name);
+        char remedy[LINE_SIZE] = "list the fields with --dry-run instead of --without";
+
+        if (json_is_true(json_array_get(json_object_get(preview, "without_known"), i)))
+            continue;
+        if (nearest != NULL)
+            (void)snprintf(remedy, sizeof remedy, "did you mean --without %s?", nearest);
+        report_error(options, remedy,
+                     "no member to be transferred has a field \"%s\". Nothing was sent.", name);
+        return false;
+    }
+    return true;
+}
+
+/* The preview is the result of a dry run.  Otherwise, it must not mix with the result. */
+static void say(const struct options *options, bool is_result, const char *line)
+{
+    if (is_result)
+        print_line("%s", line);
+    else if (!options->quiet)
+        print_wrapped_error("", line);
+}
+
+/* List the fields that are sent, or those that are not.  Returns how many there are. */
+static size_t show_fields(const struct options *options, bool is_result, const json_t *preview,
+                          bool sent, const char *heading)
+{
+    json_auto_t *fields = json_sorted(json_object_get(preview, "fields"), "tier", "field");
+    char line[LINE_SIZE];
+    size_t count = 0;
+
+    for (size_t i = 0; i < json_array_size(fields); i++) {
+        const json_t *field = json_array_get(fields, i);
+
+        if (json_is_true(json_object_get(field, "sent")) != sent)
+            continue;
+        if (count++ == 0)
+            say(options, is_result, heading);
+        (void)snprintf(line, sizeof line, "- %s: %" JSON_INTEGER_FORMAT " %s (%s)",
+                       json_text(field, "field"), json_count(field, "members"),
+                       json_plural(field, "members", "member", "members"),
+                       strcmp(json_text(field, "tier"), "hq") == 0 ? "shared with HQ only"
+                                                                   : "never shared before");
+        say(options, is_result, line);
+    }
+    return count;
+}
+
+static void show(const struct options *options, bool is_result, const json_t *preview,
+                 const char *to)
+{
+    char line[LINE_SIZE];
+
+    if (options->form == OUTPUT_JSON)
+        return;
+    (void)snprintf(line, sizeof line, "%" JSON_INTEGER_FORMAT " %s be offered to %s.",
+                   json_count(preview, "offered"),
+                   json_plural(preview, "offered", is_result ? "member would" : "member will",
+                               is_result ? "members would" : "members will"),
+                   to);
+    say(options, is_result, line);
+    (void)snprintf(line, sizeof line,
+                   "That includes %" JSON_INTEGER_FORMAT
+                   " who %s lapsed, left or been suspended. Every member keeps their status.",
+                   json_count(preview, "inactive"),
+                   json_plural(preview, "inactive", "has", "have"));
+    if (json_count(preview, "inactive") != 0)
+        say(options, is_result, line);
+    (void)show_fields(options, is_result, preview, true,
+                      "These private fields go along (--without FIELD leaves one out):");
+    (void)show_fields(
+        options, is_result, preview, false,
+        "These fields are left out, and are not kept for members who have moved:");
+}
+
+static bool agrees(const struct options *options, const json_t *preview, const char *to)
+{
+    char subject[LINE_SIZE];
+
+    if (json_count(preview, "offered") == 0)
+        return true;
+    show(options, false, preview, to);
+    (void)snprintf(subject, sizeof subject,
+                   "%s can read the fields as soon as the offer is sent.", to);
+    return confirm_ask(options, subject, "Send the offer?");
+}
+
+/* --- sending ------------------------------------------------------------------------------ */
+
+static enum exit_code offer_one(struct session *session, json_t *args)
+{
+    const struct options *options = session_options(session);
+    const char *to = json_text(args, "to");
+    json_auto_t *preview = NULL;
+    enum exit_code code;
+
+    /* An older daemon has no preview, and can still offer a member with all fields. */
+    if (json_object_get(args, "without") == NULL)
+        preview = session_look_up(session, "transfers.preview", "id", json_text(args, "id"));
+    else if ((code = session_request(session, "transfers.preview", args, &preview)) != EXIT_OK)
+        return code;
+    if (!check_without(options, args, preview))
+        return EXIT_USAGE;
+    if (!agrees(options, preview, to))
+        return EXIT_FAILED;
+    code = answer_change(session, "members.transfer", args, "transfer", "offered");
+    if (code == EXIT_OK)
+        report_notice(options,
+                      "The member stays in this chapter until %s accepts. To follow the "
+                      "transfer, run chapterctl members transfers.",
+                      to);
+    return code;
+}
+
+/* `total` is a preview, or the outcome of the offers. */
+static enum exit_code conclude(const struct options *options, json_t *total, const char *to,
+                               bool dry_run)
+{
+    const json_int_t offered = json_count(total, "offered");
+
+    (void)json_object_del(total, "without_known");
+    (void)json_object_set_new(total, "dry_run", json_boolean(dry_run));
+    (void)json_object_set_new(total, "to", json_string(to));
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, total);
+    else if (dry_run)
+        show(options, true, total, to);
+    else if (!options->quiet)
+        print_line("offered %" JSON_INTEGER_FORMAT " %s to %s", offered,
+                   json_plural(total, "offered", "member", "members"), to);
+    if (json_count(total, "already") != 0)
+        report_notice(options, "%" JSON_INTEGER_FORMAT " %s been offered to %s before.",
+                      json_count(total, "already"),
+                      json_plural(total, "already", "member had", "members had"), to);
+    if (!dry_run && offered != 0)
+        report_notice(options,
+                      "The members stay in this chapter until %s runs chapterctl members "
+                      "transfers accept all.",
+                      to);
+    return transfer_batch_report_skipped(options, json_object_get(total, "skipped"));
+}
+
+static enum exit_code offer_many(struct session *session, const json_t *args, bool dry_run)
+{
+    const struct options *options = session_options(session);
+    const char *to = json_text(args, "to");
+    json_auto_t *preview = json_object();
+    json_auto_t *total = json_object();
+    enum exit_code code = transfer_batch_run(session, "transfers.preview", args, preview);
+
+    if (code != EXIT_OK)
+        return code;
+    if (!check_without(options, args, preview))
+        return EXIT_USAGE;
+    if (dry_run || json_count(preview, "offered") == 0)
+        return conclude(options, preview, to, dry_run);
+    if (!agrees(options, preview, to))
+        return EXIT_FAILED;
+    if ((code = transfer_batch_run(session, "transfers.offer", args, total)) == EXIT_OK) {
+        (void)json_object_update_missing(total, preview);
+        return conclude(options, total, to, false);
+    }
+    if (json_count(total, "offered") != 0)
+        report_warning(options,
+                       "%" JSON_INTEGER_FORMAT
+                       " %s offered before that. Run the command again for the rest.",
+                       json_count(total, "offered"),
+                       json_plural(total, "offered", "member was", "members were"));
+    return code;
+}
+
+/* --- the command -------------------------------------------------------------------------- */
+
+/* Put the ids into the request, each one once. */
+static bool read_ids(const struct options *options, const struct arguments *arguments)
+{
+    json_auto_t *ids = json_array();
+    json_auto_t *seen = json_object();
+
+    for (int i = 0; i < arguments->word_count; i++) {
+        char *id = arguments->words[i];
+
+        if (!arguments_id(options, id))
+            return false;
+        for (char *letter = id; *letter != '\0'; letter++)
+            *letter = (char)tolower((unsigned char)*letter);
+        if (json_object_get(seen, id) == NULL &&
+            json_object_set_new(seen, id, json_true()) == 0)
+            (void)json_array_append_new(ids, json_string(id));
+    }
+    return arguments->word_count == 0 || json_object_set(arguments->args, "ids", ids) == 0;
+}
+
+enum exit_code command_members_transfer(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--all", "all", ARGUMENT_FLAG },
+                                                  { "--dry-run", "dry_run", ARGUMENT_FLAG },
+                                                  { "--to", "to", ARGUMENT_CODE },
+                                                  { "--without", "without", ARGUMENT_LIST } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    bool dry_run;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, INT_MAX,
+                         &arguments))
+        return EXIT_USAGE;
+    if ((json_object_get(arguments.args, "all") != NULL) == (arguments.word_count != 0) ||
+        (arguments.word_count == 1 && strcmp(arguments.words[0], "all") == 0)) {
+        report_error(options, USAGE_LINE,
+                     "members transfer needs either members' ids or --all");
+        return EXIT_USAGE;
+    }
+    if (!read_ids(options, &arguments))
+        return EXIT_USAGE;
+    if (json_object_get(arguments.args, "to") == NULL) {
+        report_error(options, USAGE_LINE,
+                     "members transfer needs --to and the code of the new chapter");
+        return EXIT_USAGE;
+    }
+    dry_run = json_object_del(arguments.args, "dry_run") == 0;
+    if (dry_run || arguments.word_count != 1)
+        return offer_many(session, arguments.args, dry_run);
+    (void)json_object_del(arguments.args, "ids");
+    (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
+    return offer_one(session, arguments.args);
+}
