@@ -206,21 +206,32 @@ static enum exit_code print_figures(const struct options *options, const json_t 
     return regions_print(options, region_columns, COUNT_OF(region_columns), day);
 }
 
+static bool lacks_figures(const json_t *group)
+{
+    return json_is_null(json_object_get(group, "memberships"));
+}
+
 static enum exit_code print_groups(const struct options *options, const json_t *day)
 {
     const json_t *groups = json_object_get(day, "groups");
+    bool complete = true;
 
     if (json_array_size(groups) == 0)
         return EXIT_OK;
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        complete &= !lacks_figures(json_array_get(groups, i));
     fputc('\n', stdout);
-    print_line("interest groups, not included above: %" JSON_INTEGER_FORMAT " %s",
-               json_count(day, "group_memberships"),
-               json_plural(day, "group_memberships", "membership", "memberships"));
+    if (complete)
+        print_line("interest groups, not included above: %" JSON_INTEGER_FORMAT " %s",
+                   json_count(day, "group_memberships"),
+                   json_plural(day, "group_memberships", "membership", "memberships"));
+    else
+        print_line("interest groups, not included above:");
     const enum exit_code code =
         table_print_objects(options, group_columns, COUNT_OF(group_columns), groups);
 
     for (size_t i = 0; i < json_array_size(groups); i++)
-        if (json_is_null(json_object_get(json_array_get(groups, i), "memberships")))
+        if (lacks_figures(json_array_get(groups, i)))
             print_line("no valid count has arrived from %s. Closing does not wait for an "
                        "interest group.",
                        json_text(json_array_get(groups, i), "chapter"));

@@ -62,6 +62,7 @@ def close_without_the_revoked(f):
     hq = f.hq
     day = f.signed(JULY, missing=["be"])
     equal((day["memberships"], day["groups"][0]["memberships"]), (15, None))
+    has(lines_of(hq, "days", "show", JULY), "interest groups, not included above:")
     equal(by_region(f.signed(JULY, ["be"], at=f.nodes["fr"])["regions"], "not_counted"),
           [(ODD, 0), ("Europe", 1), (None, 0)])
     refused(hq, ["days", "close", JULY], "you can also wait")
