@@ -27,7 +27,8 @@ enum record_type {
     RECORD_RULES = 8,
     RECORD_ERASURE = 9,
     RECORD_ARRIVAL = 10,
-    RECORD_DEPARTURE = 11
+    RECORD_DEPARTURE = 11,
+    RECORD_PRIVACY = 12
 };
 
 enum tier { TIER_FEDERATION = 0, TIER_HQ = 1, TIER_CHAPTER = 2 };

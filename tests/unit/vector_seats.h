@@ -31,7 +31,7 @@ static inline void count_up(uint8_t first, uint8_t *out, size_t size)
 static inline void begin_shelved(struct shelved *record, enum record_type type)
 {
     record->change = (struct change){ .type = type, .seq = 6, .tiers = TIERS_BOTH };
-    if (type != RECORD_RULES)
+    if (type != RECORD_RULES && type != RECORD_PRIVACY)
         count_up(0x10, record->change.id, ID_SIZE);
     typed_records_mark_id(type, record->change.id);
     count_up(0xa0, record->change.salt, SALT_SIZE);
@@ -144,6 +144,26 @@ static inline void check_rules(const struct vector *vector)
     assert_true(rules.rule[RULE_MEMBERS_MIN].set && rules.rule[RULE_MEMBERS_MIN].number == 25);
     assert_false(rules.rule[RULE_GRACE_DAYS].set);
     assert_string_equal(rules.seats[1], "treasurer");
+}
+
+static inline void make_privacy(struct vector *vector)
+{
+    struct shelved record;
+
+    begin_shelved(&record, RECORD_PRIVACY);
+    mp_write_map(&record.value[TIER_FEDERATION], 1);
+    mp_write_key_text(&record.value[TIER_FEDERATION], "preset", "minimal");
+    end_shelved(vector, &record);
+}
+
+static inline void check_privacy(const struct vector *vector)
+{
+    const struct change change = read_shelved(vector);
+    struct slice preset = SLICE_NONE;
+
+    assert_string_equal(record_type_name(change.type), "privacy");
+    assert_true(mp_map_get_text(change.value[TIER_FEDERATION], "preset", &preset));
+    assert_true(slice_is_text(preset, "minimal"));
 }
 
 static inline void fixed_random(void *const buffer, const size_t size)

@@ -266,6 +266,9 @@ FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.",
 FORM("rules", "seats", "# Each chapter is to have 25 members, a chair and a treasurer.",
      make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))
 
+FORM("privacy", "seats", "# The chapter shares with other chapters only what counting needs.",
+     make_privacy, check_privacy, LABELS(CHANGE_BOTH_LABELS))
+
 FORM("tally", "day",
      "# fr's tally of 2027-07-01: three active individuals, two of them of FR, and a lapsed\n"
      "# affiliate.  certificate.hex shows the envelope's parts.",
