@@ -2,6 +2,7 @@
 /* daily.c - Start the daily maintenance: lapse expired members and delete old data. */
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
+#include "daemon/erasure/former_rule.h"
 #include "daemon/erasure/retention.h"
 #include "daemon/hq/invitation.h"
 #include "daemon/io/clock.h"
@@ -72,6 +73,7 @@ void daily_turn(struct node *node)
             reviews_forget_old(node) != OK || lapse_begin(node, false, NULL, NULL) != OK)
             return;
     }
+    former_rule_plan(node, today);
     pause = until_midnight_ms();
     node->daily->at_ms = now + (pause < DAILY_CHECK_MS ? pause : DAILY_CHECK_MS);
 }

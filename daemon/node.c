@@ -23,6 +23,7 @@
 #include "daemon/own/last_backup.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/own/write.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
@@ -633,6 +634,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             files_turn(node);
             last_backup_turn(node);
             erase_plan(node);
+            tiers_preset_turn(node);
             retier_plan(node);
             node->turn->more |= days_turn(node);
             horizon_turn(node);

@@ -251,6 +251,49 @@
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl tiers set country=hq joined=chapter\n")                                    \
+    X(MEMBERS, command_tiers_preset, "tiers", "preset", "minimal|default [--dry-run]",         \
+      "share with other chapters only what counting needs", 0,                                 \
+      "With minimal, other chapters get only each member's id, kind, status and time\n"        \
+      "of the last change. Countries, dates and organizations' names go to HQ only.\n"         \
+      "With default, that limit ends. Neither undoes a restriction from tiers set.\n"          \
+      "The command shows what will change and asks first.\n"                                   \
+      "\n"                                                                                     \
+      "  --dry-run  only show what would change\n"                                             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl tiers preset minimal\n")                                                   \
+    X(MEMBERS, command_members_count, "members", "count", "--chapter C --by country|month",    \
+      "count a chapter's members by a field that it withholds", COMMAND_READS,                 \
+      "Counts one chapter's active members by country or by month of joining. Unlike\n"        \
+      "counts, it also uses the fields that only HQ or the chapter itself can see.\n"          \
+      "\n"                                                                                     \
+      "  --chapter C  count the members of chapter C, such as fr\n"                            \
+      "  --by KEY     group by country or month\n"                                             \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl members count --chapter fr --by country\n")                                \
+    X(MEMBERS, command_retention_show, "retention", "show", "[--years N] [--all]",             \
+      "show which former members are due to be erased", COMMAND_READS,                         \
+      "Shows the rule that erases former members, who is due today, and when the\n"            \
+      "next ones are due. It changes nothing.\n"                                               \
+      "\n"                                                                                     \
+      "  --years N  preview a rule of N years\n"                                               \
+      "  --all      also list the former members who are due later\n"                          \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl retention show --years 3\n")                                               \
+    X(MEMBERS, command_retention_set, "retention", "set", "YEARS",                             \
+      "erase former members after a number of years", 0,                                       \
+      "Erases lapsed members and members who have left, YEARS years after their expiry\n"      \
+      "date or their last change, whichever is later. A member who was entered as a\n"         \
+      "former member counts from the expiry date. The command shows who is due and\n"          \
+      "asks first. The daemon then applies the rule every day. An erasure cannot be\n"         \
+      "undone.\n"                                                                              \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl retention set 3\n")                                                        \
+    X(MEMBERS, command_retention_off, "retention", "off", "", "stop erasing former members",   \
+      0, "")                                                                                   \
     X(FILES, command_import, "import", "",                                                     \
       "FILE [--apply] [--answer LINE] [--map FILE] [--dates dmy|mdy] [--encoding NAME]"        \
       " [--mode update|fill|skip] [--absent keep|lapse] [--force]",                            \

@@ -9,6 +9,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/removed.h"
+#include "client/commands/withheld.h"
 #include "client/commands/written.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
@@ -114,6 +115,8 @@ static enum exit_code ask_page(struct session *session, json_t *args, json_int_t
     *out_members = json_incref(json_object_get(result, "members"));
     note_dates_seen(result, undated);
     warn_of_revoked(session_options(session), result, revoked);
+    withheld_warn(session_options(session), result,
+                  "This list cannot select those members by country.");
     if (json_is_true(json_object_get(result, "incomplete")))
         report_warning(
             session_options(session),

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - Implement `tiers list`, `tiers set` and `who-sees`, which control who sees each
+/* tiers.c - Implement `tiers list`, `tiers set`, `tiers preset` and `who-sees`, which control who sees each
  * field. */
 #include <limits.h>
 #include <stdio.h>
@@ -8,6 +8,7 @@
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
+#include "client/commands/confirm.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/progress.h"
@@ -37,6 +38,10 @@ static enum exit_code print_tiers(const struct options *options, const json_t *r
         code = table_print_objects(options, tier_columns,
                                    sizeof tier_columns / sizeof tier_columns[0],
                                    json_object_get(result, "fields"));
+    if (strcmp(json_text(result, "preset"), "minimal") == 0)
+        report_notice(
+            options,
+            "The preset minimal applies, so other chapters get only the fixed fields.");
     if (json_is_object(pending))
         report_notice(options,
                       "updating the members' records: %" JSON_INTEGER_FORMAT
@@ -85,22 +90,13 @@ static enum exit_code follow(struct session *session, json_t **result)
     return code;
 }
 
-enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
+/* Send a request that changes tiers, and report the result once it is in effect. */
+static enum exit_code change_tiers(struct session *session, const char *command, json_t *args)
 {
     const struct options *options = session_options(session);
-    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_t *result = NULL;
-    json_t *fields;
-    enum exit_code code;
+    enum exit_code code = session_request(session, command, args, &result);
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments))
-        return EXIT_USAGE;
-    fields = json_object();
-    (void)json_object_set_new(arguments.args, "fields", fields);
-    if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
-        return EXIT_USAGE;
-    arguments_warn_unknown(options, fields, "the tier applies to a custom field of that name");
-    code = session_request(session, "tiers.set", arguments.args, &result);
     if (code == EXIT_OK)
         code = follow(session, &result);
     if (code == EXIT_OK && options->form == OUTPUT_JSON)
@@ -118,6 +114,135 @@ enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
     }
     json_decref(result);
     return code;
+}
+
+enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_t *fields;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, INT_MAX, &arguments))
+        return EXIT_USAGE;
+    fields = json_object();
+    (void)json_object_set_new(arguments.args, "fields", fields);
+    if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
+        return EXIT_USAGE;
+    arguments_warn_unknown(options, fields, "the tier applies to a custom field of that name");
+    return change_tiers(session, "tiers.set", arguments.args);
+}
+
+/* --- presets --------------------------------------------------------------------------- */
+
+/* List the fields whose tier differs between two replies, which have the same fields. */
+static json_t *changes_of(const json_t *before, const json_t *after)
+{
+    json_t *changes = json_array();
+    const json_t *field;
+    size_t at;
+
+    json_array_foreach(json_object_get(after, "fields"), at, field)
+    {
+        const json_t *was = json_array_get(json_object_get(before, "fields"), at);
+        const bool all = strcmp(json_text(was, "tier"), json_text(field, "tier")) != 0;
+        const char *key = all ? "tier" : "organizations";
+
+        if (strcmp(json_text(was, key), json_text(field, key)) != 0)
+            (void)json_array_append_new(
+                changes, json_pack("{s:s,s:s,s:s,s:s}", "field", json_text(field, "field"),
+                                   "of", all ? "all members" : "organizations", "from",
+                                   json_text(was, key), "to", json_text(field, key)));
+    }
+    return changes;
+}
+
+static void explain_minimal(void)
+{
+    print_line(
+        "Other chapters will see only each member's id, kind, status and time of the last "
+        "change. They can still count your members. They can no longer list them by "
+        "country or expiry date, and they delete the values that they have.");
+    print_line("HQ and this chapter keep every field that they have. Dues, election rolls, "
+               "lapsing and transfers work as before.");
+    print_line(
+        "The federation's figures are the same on every node. Counts by country or month "
+        "of joining will therefore show your members as unknown, also at HQ and here, and "
+        "estimates of past years cannot date them. HQ and you can count them with "
+        "chapterctl members count.");
+    print_line("The id of an existing member still shows when the member was entered. Tallies "
+               "that are already signed keep their figures by country.");
+}
+
+static enum exit_code print_changes(struct session *session, const json_t *changes,
+                                    bool minimal)
+{
+    static const struct table_column columns[] = { { "FIELD", "field", NULL, 0, 0 },
+                                                   { "OF", "of", NULL, 0, 0 },
+                                                   { "FROM", "from", NULL, 0, 0 },
+                                                   { "TO", "to", NULL, 0, 0 } };
+    const struct options *options = session_options(session);
+    json_auto_t *args = json_pack("{s:b}", "brief", true);
+    json_auto_t *rule = NULL;
+    enum exit_code code;
+
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, changes);
+        return EXIT_OK;
+    }
+    if (options->form != OUTPUT_CSV && json_array_size(changes) == 0) {
+        print_line("No field changes its tier.");
+        return EXIT_OK;
+    }
+    code = table_print_objects(options, columns, sizeof columns / sizeof columns[0], changes);
+    if (code != EXIT_OK || options->form == OUTPUT_CSV ||
+        (code = session_request(session, "retention.show", args, &rule)) != EXIT_OK)
+        return code;
+    if (minimal)
+        explain_minimal();
+    else
+        print_line("Every chapter will see these fields of all your members. Fields that you "
+                   "restricted with tiers set stay restricted.");
+    if (json_count(rule, "years") != 0)
+        print_line("This changes every member's record. For the retention rule, the years of "
+                   "your former members start again today.");
+    return EXIT_OK;
+}
+
+enum exit_code command_tiers_preset(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--dry-run", "dry_run", ARGUMENT_FLAG } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *before = NULL;
+    json_auto_t *after = NULL;
+    json_auto_t *changes = NULL;
+    bool dry_run;
+    bool minimal;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, rules, 1, 1, 1, &arguments))
+        return EXIT_USAGE;
+    dry_run = json_object_del(arguments.args, "dry_run") == 0;
+    minimal = strcmp(arguments.words[0], "minimal") == 0;
+    if ((code = session_request(session, "tiers.list", arguments.args, &before)) != EXIT_OK)
+        return code;
+    (void)json_object_set_new(arguments.args, "name", json_string(arguments.words[0]));
+    if ((code = session_request(session, "tiers.preset", arguments.args, &after)) != EXIT_OK)
+        return code;
+    changes = changes_of(before, after);
+    if (dry_run || options->form != OUTPUT_JSON)
+        code = print_changes(session, changes, minimal);
+    if (dry_run || code != EXIT_OK)
+        return code;
+    if (json_array_size(changes) != 0 &&
+        !confirm_ask(
+            options,
+            minimal ? "You can go back with chapterctl tiers preset default."
+                    : "You can withhold the fields again with chapterctl tiers preset minimal.",
+            "Change the tiers?"))
+        return EXIT_FAILED;
+    (void)json_object_set_new(arguments.args, "confirm", json_true());
+    return change_tiers(session, "tiers.preset", arguments.args);
 }
 
 /* --- who sees a member ----------------------------------------------------------------- */

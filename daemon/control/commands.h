@@ -150,7 +150,12 @@
     X("surplus.adopt", control_surplus_adopt, TAKES(id), 0, WRITES)                            \
     X("surplus.discard", control_surplus_discard, TAKES(id), 0, WRITES)                        \
     X("surplus.list", control_surplus_list, 0, 0, READS)                                       \
+    X("retention.show", control_retention_show,                                                \
+      TAKES(all) | TAKES(brief) | TAKES(cursor) | TAKES(years), 0, READS)                      \
+    X("retention.set", control_retention_set, TAKES(position) | TAKES(years), TAKES(years),    \
+      WRITES)                                                                                  \
     X("tiers.list", control_tiers_list, 0, 0, READS)                                           \
+    X("tiers.preset", control_tiers_preset, TAKES(confirm) | TAKES(name), TAKES(name), WRITES) \
     X("tiers.set", control_tiers_set, TAKES(fields), TAKES(fields), WRITES)                    \
     X("version", control_version, 0, 0, SHOWS)
 

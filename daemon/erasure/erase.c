@@ -159,7 +159,9 @@ static bool is_of_erased(void *context, struct slice value)
     by_transfer = slice_is_text(entry.who, HISTORY_BY_TRANSFER);
     removes = slice_is_text(entry.op, "remove");
     status = note_version(node, entry.id, entry.before,
-                          erased == ERASED_PRESUMED ? ERASED_BY_RECOVERY : "");
+                          erased == ERASED_PRESUMED           ? ERASED_BY_RECOVERY
+                          : erased_is_by_rule(node, entry.id) ? ERASED_BY_RULE
+                                                              : "");
     if (status == OK && by_transfer)
         status = note_transfer(node, entry.id, removes);
     return turn_check(node, status) == OK;
@@ -360,7 +362,8 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
     enum status status;
 
     if ((status = begin_purge(node)) != OK ||
-        (status = note_version(node, id, scratch->old, "")) != OK ||
+        (status = note_version(node, id, scratch->old,
+                               strcmp(who, ERASED_BY_RULE) == 0 ? who : "")) != OK ||
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = store_delete_offered(&node->turn->txn, id)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||

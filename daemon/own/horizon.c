@@ -19,6 +19,8 @@
 #include <string.h>
 
 #define HORIZON_RETRY_MS 250
+#define BATCH_PAUSE_MS 5000    /* the longest pause between the slices of a batch */
+#define BATCH_CONFIRM_MS 60000 /* how long HQ may take to confirm a whole batch */
 #define MARKS_MAX (REMOVALS_KEPT_DAYS + 2)
 #define MARKS_SIZE_MAX (3 + MARKS_MAX * 20)
 
@@ -238,6 +240,12 @@ enum status horizon_withdraw(struct node *node, uint64_t seq)
     return OK;
 }
 
+void horizon_batch(struct node *node, bool ended)
+{
+    node->horizon->at_ms = turn_now(node) + (ended ? 0 : BATCH_PAUSE_MS);
+    node->horizon->whole_until_ms = turn_now(node) + BATCH_CONFIRM_MS;
+}
+
 void horizon_turn(struct node *node)
 {
     struct horizon *horizon = node->horizon;
@@ -254,6 +262,8 @@ void horizon_turn(struct node *node)
         return;
     if (stated < wish)
         ask_hq(node);
+    if (stated < wish && now < horizon->whole_until_ms)
+        return;
     if (move(node, wish, wish < stated ? wish : stated))
         horizon->at_ms = now;
 }

@@ -16,10 +16,11 @@
 struct node;
 
 struct horizon {
-    uint64_t wish;       /* the horizon should reach this sequence number */
-    uint64_t withdrawn;  /* it must reach this one even if no tombstone is dropped */
-    int64_t at_ms;       /* time of the next check */
-    int64_t greet_at_ms; /* time of the next hello that asks for HQ's position */
+    uint64_t wish;          /* the horizon should reach this sequence number */
+    uint64_t withdrawn;     /* it must reach this one even if no tombstone is dropped */
+    int64_t at_ms;          /* time of the next check */
+    int64_t whole_until_ms; /* until then, it waits for HQ to confirm all of `wish` */
+    int64_t greet_at_ms;    /* time of the next hello that asks for HQ's position */
 };
 
 /* Let the horizon pass the tombstones that are old enough.  Call this once a day. */
@@ -27,6 +28,9 @@ enum status horizon_mark_day(struct node *node, int32_t today) MUST_CHECK;
 /* Let the horizon pass `seq`, so that every node compacts its store and loses the rows'
  * previous contents. */
 enum status horizon_withdraw(struct node *node, uint64_t seq) MUST_CHECK;
+/* Let many erasures share one move of the horizon, and so one compaction.  Call this after each
+ * slice of them, with `ended` after the last. */
+void horizon_batch(struct node *node, bool ended);
 /* Sign one head that drops tombstones, if any can be dropped now. */
 void horizon_turn(struct node *node);
 int64_t horizon_next_ms(const struct node *node);

@@ -27,8 +27,8 @@ bool tiers_is_fixed(struct slice field)
            slice_is_text(field, "chapter") || slice_is_text(field, "seq");
 }
 
-enum tier tiers_of_field(const struct tier_config *tier_config, struct slice field,
-                         bool organization)
+static enum tier without_preset(const struct tier_config *tier_config, struct slice field,
+                                bool organization)
 {
     const struct field_rule *rule = field_rule_of(field);
 
@@ -38,6 +38,15 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
     if (rule == NULL)
         return TIER_CHAPTER;
     return organization ? rule->organization_tier : rule->tier;
+}
+
+enum tier tiers_of_field(const struct tier_config *tier_config, struct slice field,
+                         bool organization)
+{
+    const enum tier tier = without_preset(tier_config, field, organization);
+
+    return tier_config->minimal && tier == TIER_FEDERATION && !tiers_is_fixed(field) ? TIER_HQ
+                                                                                     : tier;
 }
 
 /* Only the value "no" is shared.  Any other value of the field `mail` is the chapter's own
@@ -211,13 +220,17 @@ static enum status read_followed(struct slice value, struct tier_config *tier_co
 enum status tiers_load(struct node *node, struct store_txn *txn)
 {
     struct tier_config *tier_config = node->tier_config;
+    uint64_t minimal = 0;
     uint64_t narrow = 0;
     struct slice value;
     enum status status;
 
     tier_config->count = 0;
-    if ((status = store_get_meta_uint(txn, META_TIERS_NARROW, &narrow)) != OK)
+    if ((status = store_get_meta_uint(txn, META_TIERS_NARROW, &narrow)) != OK ||
+        (status = store_get_meta_uint(txn, META_TIERS_MINIMAL, &minimal)) != OK)
         return status;
+    tier_config->minimal = minimal != 0;
+    tier_config->preset_checked = 0;
     tier_config->narrows = narrow != 0;
     status = store_get_meta(txn, META_TIERS, &value);
     if (status == OK)

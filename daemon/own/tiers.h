@@ -23,6 +23,9 @@ struct tier_choice {
 struct tier_config {
     struct tier_choice choices[TIER_CHOICES_MAX]; /* sorted by field */
     size_t count;
+    /* the preset "minimal" applies, so only the fixed fields are in tier federation */
+    bool minimal;
+    uint64_t preset_checked; /* the feed's sequence number when it last matched `minimal` */
     /* a field is shared less widely than before, and records are being rewritten */
     bool narrows;
     /* Progress of rewriting this node's records to follow the choices: */

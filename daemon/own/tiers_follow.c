@@ -7,6 +7,7 @@
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/retier.h"
 #include "daemon/own/tiers.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/records/rows.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -296,7 +297,7 @@ enum status tiers_follow(struct node *node, uint64_t from_seq, uint64_t closed_s
 
     if (generation == 0 || generation != own->stored.tier[TIER_HQ].generation)
         return OK;
-    if ((status = expect_all(&follow)) == OK)
+    if ((status = tiers_preset_recall(node)) == OK && (status = expect_all(&follow)) == OK)
         status = follow_rows(&follow, generation, from_seq, closed_seq);
     if (status == OK && follow.fresh && follow.witness)
         status = keep_unseen(&follow);

@@ -26,7 +26,7 @@ enum status tiers_follow_narrow(const struct tier_config *tier_config,
  * `from_seq` are new to the directory, a field is restricted to what the feed shows:
  * 1. to tier hq, if one of those records has it only there;
  * 2. to tier chapter, if no member has it in a published tier.
- * The operator is notified. */
+ * The operator is notified.  A preset that the feed names is applied first. */
 enum status tiers_follow(struct node *node, uint64_t from_seq, uint64_t closed_seq) MUST_CHECK;
 
 #endif

@@ -11,6 +11,7 @@
 #include "daemon/own/fields.h"
 #include "daemon/own/membership.h"
 #include "daemon/own/provisional.h"
+#include "daemon/own/tiers.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/census.h"
 #include "daemon/records/erased.h"
@@ -443,6 +444,21 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     return OK;
 }
 
+/* R26.2: a UUIDv7 would tell every chapter when the member was entered. */
+static void make_id(struct node *node, uint8_t out_id[ID_SIZE])
+{
+    uint8_t random[10];
+
+    if (node->tier_config->minimal) {
+        draw_random(node->batch, out_id, ID_SIZE);
+        out_id[6] = (uint8_t)(0x40 | (out_id[6] & 0x0f)); /* version 4 */
+        out_id[8] = (uint8_t)(0x80 | (out_id[8] & 0x3f));
+        return;
+    }
+    draw_random(node->batch, random, sizeof random);
+    uuid_make_next(&node->batch->ids, (uint64_t)clock_wall_ms(), random, out_id);
+}
+
 enum status write_apply(struct node *node, const struct write_op *op, const char *who,
                         struct write_result *out_result)
 {
@@ -457,12 +473,9 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
     if (op->has_id) {
         memcpy(out_result->id, op->id, ID_SIZE);
     } else {
-        uint8_t random[10];
-
         if (op->remove)
             return result_error(out_result, USAGE, "an id is needed to remove a member");
-        draw_random(node->batch, random, sizeof random);
-        uuid_make_next(&node->batch->ids, (uint64_t)clock_wall_ms(), random, out_result->id);
+        make_id(node, out_result->id);
     }
     if ((status = write_load(node, out_result->id)) != OK)
         return turn_check(node, status);

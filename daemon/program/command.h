@@ -19,7 +19,7 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
       "create a federation and its headquarters (HQ); print the fingerprint and recovery key") \
     X("join", join,                                                                            \
       "[TOKEN|-] --dir DIR [--listen HOST:PORT [--advertise HOST] | --dial-only] "             \
-      "[--proxy URL|none] [--proxy-credentials FILE]",                                         \
+      "[--proxy URL|none] [--proxy-credentials FILE] [--preset minimal|default]",              \
       "enroll this chapter in a federation, using the invitation token from HQ")               \
     X("restore", restore, "FILE --dir DIR", "restore a node's directory from a backup")        \
     X("recover", recover, "--dir DIR",                                                         \

@@ -7,6 +7,7 @@
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
 #include "daemon/io/transport.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/program/addresses.h"
 #include "daemon/program/command.h"
 #include "daemon/program/enrol.h"
@@ -31,9 +32,10 @@ struct join {
     const char *dir;
     bool service;                /* system service: suggested commands omit --dir */
     const char *argument;        /* the token or "-", if given */
+    const char *preset;          /* the value of --preset, if given */
     char quoted[QUOTED_SIZE];    /* `dir`, quoted for a shell */
     char place[QUOTED_SIZE + 8]; /* --dir, for suggested commands */
-    char where[QUOTED_SIZE];     /* the network options, for suggested commands */
+    char where[QUOTED_SIZE];     /* the other options, for suggested commands */
     char text[TOKEN_SIZE_MAX];
     struct token token;
     struct membership membership; /* stored once HQ has agreed */
@@ -289,6 +291,12 @@ static int joined_already(const struct join *join, const struct membership *pres
 {
     if (same_genesis(join, present->genesis, present->genesis_size) &&
         strcmp(present->code, join->token.code) == 0) {
+        if (join->preset != NULL && join->membership.minimal != present->minimal) {
+            command_error("%s has already joined as %s, so the preset was not changed",
+                          join->dir, present->code);
+            command_remedy("chapterctl tiers preset %s", join->preset);
+            return COMMAND_FAILED;
+        }
         command_print("%s has already joined as %s. Nothing was changed.", join->dir,
                       present->code);
         if (join->proxy.changes)
@@ -365,6 +373,12 @@ static int report_joined(const struct join *join)
         command_print("  listens on   %s and the next port", join->membership.listen);
         command_print("  reachable at %s", join->membership.advertise);
     }
+    if (join->membership.minimal)
+        command_print("  preset       minimal: other chapters see only each member's id, kind, "
+                      "status and time of the last change. Countries, dates and names go to HQ "
+                      "only. The federation's counts by country and by month of joining show "
+                      "this chapter's members as unknown, also at HQ. To undo this: chapterctl "
+                      "tiers preset default");
     if (!join->service)
         command_print("Next: chapterd run --dir %s", join->quoted);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
@@ -393,6 +407,7 @@ static int ask(struct join *join)
     enum status status;
 
     if ((status = membership_make_keys(join->dir, &join->lock, &identity)) != OK ||
+        (status = pending_store_preset(join->dir, join->membership.minimal)) != OK ||
         (status = pending_store(join->dir, join->text)) != OK)
         return explain_failure(join->dir, status);
     if (join->service)
@@ -431,6 +446,8 @@ static int run(void *context)
         return explain_failure(join->dir, status);
     if (!pending_agrees(join))
         return COMMAND_FAILED;
+    if (join->preset == NULL)
+        join->membership.minimal = pending_is_minimal(join->dir);
     /* Check this before asking HQ, or an unusable address would end up in the roster. */
     if (!addresses_can_listen(&join->membership)) {
         command_remedy("or join with --dial-only instead (the token has not been used yet)");
@@ -454,9 +471,11 @@ static void remember_where(struct join *join, const char *listen, const char *ad
     char quoted[ADDRESS_SIZE + 4];
     size_t size = 0;
 
+    if (join->membership.minimal)
+        size = (size_t)snprintf(join->where, sizeof join->where, " --preset minimal");
     if (listen != NULL)
-        size = (size_t)snprintf(join->where, sizeof join->where, " --listen %s",
-                                words_quote(quoted, sizeof quoted, listen));
+        size += (size_t)snprintf(join->where + size, sizeof join->where - size, " --listen %s",
+                                 words_quote(quoted, sizeof quoted, listen));
     if (advertise != NULL)
         (void)snprintf(join->where + size, sizeof join->where - size, " --advertise %s",
                        words_quote(quoted, sizeof quoted, advertise));
@@ -489,6 +508,18 @@ static int prepare_and_run(struct join *join)
     return join->service ? put_in_service(join) : run(join);
 }
 
+static bool read_preset(struct join *join)
+{
+    if (join->preset == NULL || strcmp(join->preset, TIERS_PRESET_DEFAULT) == 0)
+        return true;
+    join->membership.minimal = strcmp(join->preset, TIERS_PRESET_MINIMAL) == 0;
+    if (join->membership.minimal)
+        return true;
+    command_error("\"%s\" is not a preset", join->preset);
+    command_remedy("use --preset minimal or --preset default");
+    return false;
+}
+
 int command_join(int argc, char **argv)
 {
     static struct join join = { .lock = -1, .proxy.system_fd = -1 };
@@ -501,6 +532,7 @@ int command_join(int argc, char **argv)
         { "--listen", &listen, NULL },
         { "--advertise", &advertise, NULL },
         { "--dial-only", NULL, &dial_only },
+        { "--preset", &join.preset, NULL },
         { "--proxy", &join.proxy.option, NULL },
         { "--proxy-credentials", &join.proxy.credentials_option, NULL },
     };
@@ -517,7 +549,7 @@ int command_join(int argc, char **argv)
         return COMMAND_USAGE;
     }
     if ((join.dir = command_directory(dir, buffer)) == NULL || !command_socket_fits(join.dir) ||
-        !addresses_choose(listen, advertise, &join.membership))
+        !addresses_choose(listen, advertise, &join.membership) || !read_preset(&join))
         return COMMAND_USAGE;
     command_harden(false);
     (void)words_quote(join.quoted, sizeof join.quoted, join.dir);

@@ -24,6 +24,7 @@ static enum status get_text(struct store_txn *txn, const char *name, char *out, 
 
 static enum status get_membership(struct store_txn *txn, struct membership *membership)
 {
+    uint64_t minimal = 0;
     struct slice value;
     enum status status;
 
@@ -42,8 +43,10 @@ static enum status get_membership(struct store_txn *txn, struct membership *memb
         (status = get_text(txn, META_HQ_ADDRESS, membership->hq_address, ADDRESS_SIZE)) != OK ||
         (status = get_text(txn, META_LISTEN, membership->listen, ADDRESS_SIZE)) != OK ||
         (status = get_text(txn, META_ADVERTISE, membership->advertise, ADDRESS_SIZE)) != OK ||
-        (status = store_get_meta_uint(txn, META_FLOOR_EPOCH, &membership->floor_epoch)) != OK)
+        (status = store_get_meta_uint(txn, META_FLOOR_EPOCH, &membership->floor_epoch)) != OK ||
+        (status = store_get_meta_uint(txn, META_TIERS_MINIMAL, &minimal)) != OK)
         return status;
+    membership->minimal = minimal != 0;
     return store_get_meta_uint(txn, META_FLOOR_SEQ, &membership->floor_seq);
 }
 
@@ -82,6 +85,8 @@ static enum status put_membership(struct store_txn *txn, const struct membership
         (status = put_text(txn, META_LISTEN, membership->listen)) != OK ||
         (status = put_text(txn, META_ADVERTISE, membership->advertise)) != OK ||
         (status = store_put_meta_uint(txn, META_FLOOR_EPOCH, membership->floor_epoch)) != OK)
+        return status;
+    if (membership->minimal && (status = store_put_meta_uint(txn, META_TIERS_MINIMAL, 1)) != OK)
         return status;
     return store_put_meta_uint(txn, META_FLOOR_SEQ, membership->floor_seq);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* pending.c - Keep the token of an unfinished join in DIR/keys/token. */
+/* pending.c - Keep the token and the preset of an unfinished join in DIR/keys. */
 #include "daemon/program/pending.h"
 
 #include "daemon/io/file.h"
@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #define PENDING_NAME "keys/token"
+#define MINIMAL_NAME "keys/preset-minimal" /* exists if the join has that preset */
 
 enum status pending_load(const char *dir, char out_text[TOKEN_SIZE_MAX])
 {
@@ -36,11 +37,32 @@ enum status pending_store(const char *dir, const char *text)
     return status != OK ? status : file_write_safely(path, 0600, slice_of_text(text));
 }
 
+bool pending_is_minimal(const char *dir)
+{
+    char path[PATH_MAX];
+
+    return file_path(path, dir, MINIMAL_NAME) == OK && access(path, F_OK) == 0;
+}
+
+enum status pending_store_preset(const char *dir, bool minimal)
+{
+    char path[PATH_MAX];
+    const enum status status = file_path(path, dir, MINIMAL_NAME);
+
+    if (status != OK)
+        return status;
+    if (minimal)
+        return file_write_safely(path, 0600, slice_of_text("minimal\n"));
+    return !pending_is_minimal(dir) || unlink(path) == 0 ? OK : status_of_errno(errno);
+}
+
 /* A leftover file is harmless, because HQ has already tied the token to this node's keys. */
 void pending_remove(const char *dir)
 {
     char path[PATH_MAX];
 
     if (file_path(path, dir, PENDING_NAME) == OK)
+        (void)unlink(path);
+    if (pending_is_minimal(dir) && file_path(path, dir, MINIMAL_NAME) == OK)
         (void)unlink(path);
 }

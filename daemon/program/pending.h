@@ -12,6 +12,9 @@
 /* Read the saved token.  Returns NOT_FOUND if no join is in progress. */
 enum status pending_load(const char *dir, char out_text[TOKEN_SIZE_MAX]) MUST_CHECK;
 enum status pending_store(const char *dir, const char *text) MUST_CHECK;
+/* Check whether the unfinished join was given --preset minimal. */
+bool pending_is_minimal(const char *dir);
+enum status pending_store_preset(const char *dir, bool minimal) MUST_CHECK;
 void pending_remove(const char *dir);
 
 #endif

@@ -325,6 +325,8 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
     size_t count = 0;
     enum status status = OK;
 
+    if (strcmp(who, ERASED_BY_RULE) == 0)
+        return OK;
     for (size_t i = 0; i < TRAITS; i++)
         for (int tier = 0; tier < TIERS_ALL; tier++) {
             struct slice text;
@@ -372,6 +374,21 @@ enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t i
     (void)mp_read_str(&reader, SIZE_MAX);
     *out_seq = mp_read_uint(&reader, UINT64_MAX);
     return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
+}
+
+bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE])
+{
+    uint8_t hash[ERASED_HASH_SIZE];
+    struct mp_reader reader;
+    struct slice value;
+
+    hash_of(node, ERASED_ID, slice_of(id, ID_SIZE), hash);
+    if (store_get_erased(&node->turn->txn, ERASED_ID, hash, &value) != OK)
+        return false;
+    mp_reader_init(&reader, value);
+    mp_read_array_exact(&reader, 3);
+    (void)mp_read_uint(&reader, UINT64_MAX);
+    return slice_is_text(mp_read_str(&reader, SIZE_MAX), ERASED_BY_RULE);
 }
 
 enum status erased_not_presumed(struct node *node, const uint8_t id[ID_SIZE])

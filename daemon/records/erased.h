@@ -22,7 +22,8 @@ struct erased {
     uint64_t purge_from;
 };
 
-#define ERASED_BY_RECOVERY "recovery" /* recorded instead of a user's name */
+#define ERASED_BY_RECOVERY "recovery"   /* recorded instead of a user's name */
+#define ERASED_BY_RULE "retention rule" /* the same, for erasure/former_rule.h */
 enum erased_how {
     ERASED_NOT = 0,
     ERASED_HERE, /* by the command `members erase` */
@@ -37,7 +38,8 @@ enum status erased_note_id(struct node *node, const uint8_t id[ID_SIZE], const c
                            uint64_t seq) MUST_CHECK;
 /* Record the e-mail address, external id and name found in a member's values. A value of size 0
  * is absent. The values may point into the store, because all are read before anything is
- * written. `who` is "" or ERASED_BY_RECOVERY. */
+ * written. `who` is "" or ERASED_BY_RECOVERY. With ERASED_BY_RULE nothing is recorded, because
+ * that person did not ask to be erased and may simply rejoin. */
 enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
                                const struct slice values[TIERS_ALL],
                                const char *who) MUST_CHECK;
@@ -45,6 +47,8 @@ enum status erased_note_traits(struct node *node, const uint8_t id[ID_SIZE],
  * here. */
 enum status erased_seq(struct node *node, struct store_txn *txn, const uint8_t id[ID_SIZE],
                        uint64_t *out_seq) MUST_CHECK;
+/* Check whether the id was recorded with ERASED_BY_RULE. */
+bool erased_is_by_rule(struct node *node, const uint8_t id[ID_SIZE]);
 /* Check whether an erased person had this name in another word order, with other accents, or
  * with "ue" for "ü".  A presumed erasure is also reported as ERASED_HERE. */
 enum status erased_find_respelled(struct node *node, struct slice name,

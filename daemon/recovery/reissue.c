@@ -81,8 +81,8 @@ static enum status reissue(struct node *node, const struct change *offered, unsi
     memcpy(values[1], hq.data, hq.size);
     change.value[TIER_FEDERATION] = slice_of(values[0], federation.size);
     change.value[TIER_HQ] = slice_of(values[1], hq.size);
-    if (node->tier_config->count != 0 && change.type == RECORD_MEMBER &&
-        !value_is_removal(change.value[TIER_FEDERATION]))
+    if ((node->tier_config->count != 0 || node->tier_config->minimal) &&
+        change.type == RECORD_MEMBER && !value_is_removal(change.value[TIER_FEDERATION]))
         return reissue_narrowed(node, &change, out_seq);
     return write_again(node, &change, out_seq);
 }

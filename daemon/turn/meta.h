@@ -18,6 +18,7 @@
 #define META_HORIZON_MARKS "horizon_marks" /* [[day, sequence number], ...], ascending */
 #define META_DATABASE "db."                /* + name: erasure/databases.c */
 
+#define META_FORMER_RULE "former_rule" /* erasure/former_rule.c */
 #define META_PRUNED_EDIT "pruned_edit" /* time of the newest edit whose history was deleted */
 #define META_RECEIVED "received."      /* + origin, sequence number: records/removal_times.c */
 
@@ -79,6 +80,7 @@
 #define META_TOKEN_USES "token_uses"
 
 #define META_TIERS "tiers"                   /* {field: tier}, as the chapter configured */
+#define META_TIERS_MINIMAL "tiers_minimal"   /* 1: the preset "minimal" applies */
 #define META_TIERS_FOLLOWED "tiers_followed" /* [field]: those whose tier a recovery set */
 /* 1 + the sequence number up to which records use the new tiers; 0: all do */
 #define META_TIERS_REACHED "tiers_reached"

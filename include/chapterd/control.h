@@ -120,7 +120,10 @@
     X("surplus.adopt", "re-apply changes that a recovery left out")                            \
     X("surplus.discard", "discard changes that a recovery left out")                           \
     X("surplus.list", "list changes that a recovery left out and that need a decision")        \
+    X("retention.show", "show the rule that erases former members, and who is due")            \
+    X("retention.set", "set the rule that erases former members, or switch it off")            \
     X("tiers.list", "show who may see each member field")                                      \
+    X("tiers.preset", "preview or choose a preset of tiers")                                   \
     X("tiers.set", "change who may see member fields")                                         \
     X("version", "show the versions of the daemon, its formats and its libraries")
 

@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/listing.h"
+#include "daemon/erasure/former_rule.h"
 #include "daemon/governance/offices.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/lapse.h"
@@ -128,6 +129,31 @@ static void about_grace(const struct node *node, struct listing *notices)
     add(notices, text, "renew the members who have paid");
 }
 
+static void about_retention(struct node *node, struct listing *notices)
+{
+    struct former_rule rule;
+    char text[TEXT_SIZE];
+    char remedy[64];
+
+    if (former_rule_get(node, &rule) != OK)
+        return;
+    if (former_rule_is_paused(node, &rule))
+        (void)snprintf(text, sizeof text,
+                       "the rule that erases former members is paused, because this node was "
+                       "recovered. Check that no renewal is missing, then set the rule again.");
+    else if (rule.unconfirmed != 0)
+        (void)snprintf(
+            text, sizeof text,
+            "%llu former %s entered with an old expiry date. The retention rule "
+            "erases by that date only after you have seen the list and confirmed it.",
+            (unsigned long long)rule.unconfirmed,
+            words_plural(rule.unconfirmed, "member was", "members were"));
+    else
+        return;
+    (void)snprintf(remedy, sizeof remedy, "chapterctl retention set %u", (unsigned)rule.years);
+    add(notices, text, remedy);
+}
+
 static void about_log(struct listing *notices)
 {
     const uint64_t count = log_queue_dropped();
@@ -166,6 +192,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     about_grace(node, &notices);
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);
+    about_retention(node, &notices);
     about_log(&notices);
     status = about_terms(node, &notices);
     listing_write(writer, "notices", &notices);

@@ -11,6 +11,7 @@
 #include "daemon/control/members/revoked_filter.h"
 #include "daemon/control/members/search_query.h"
 #include "daemon/control/request.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -281,7 +282,8 @@ static enum status walk(struct page *page, uint32_t only, const char *from,
     return OK;
 }
 
-static void write_page(struct mp_writer *writer, const struct page *page, const char *cursor)
+static void write_page(struct mp_writer *writer, const struct page *page, uint32_t only,
+                       const char *cursor)
 {
     const size_t map = mp_map_begin(writer);
     if (cursor[0] != '\0')
@@ -297,6 +299,8 @@ static void write_page(struct mp_writer *writer, const struct page *page, const 
         mp_write_key_uint(writer, "reached", page->reached);
     }
     revoked_filter_write(&page->revoked, writer);
+    if (page->filter.by_country && !ARGUMENT(page->request, cursor)->given)
+        tiers_preset_write_chapters(page->request->node, only, true, writer);
     mp_map_end(writer, map);
 }
 
@@ -334,7 +338,7 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
     status = walk(&page, only, from, next);
     if (status != OK)
         return rows.status != OK ? OK : request_store_error(request, status);
-    write_page(writer, &page, next);
+    write_page(writer, &page, only, next);
     return OK;
 }
 

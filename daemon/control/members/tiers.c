@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - Handle "tiers.list", "tiers.set" and "members.who_sees", which show and choose the
- * nodes that receive each member field. */
+/* tiers.c - Handle "tiers.*" and "members.who_sees", which show and choose the nodes that receive each member field. */
 #include "daemon/own/tiers.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
@@ -8,6 +7,7 @@
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/own/retier.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
@@ -19,8 +19,8 @@
 
 /* --- tiers -------------------------------------------------------------------------------- */
 
-static void write_field(struct mp_writer *writer, const struct node *node, const char *field,
-                        const struct field_rule *rule)
+static void write_field(struct mp_writer *writer, const struct tier_config *tier_config,
+                        const char *field, const struct field_rule *rule)
 {
     const struct slice name = slice_of_text(field);
     const bool fixed = tiers_is_fixed(name);
@@ -29,26 +29,24 @@ static void write_field(struct mp_writer *writer, const struct node *node, const
     mp_write_key_text(writer, "default", tier_name(rule != NULL ? rule->tier : TIER_CHAPTER));
     mp_write_key_text(writer, "field", field);
     mp_write_key_bool(writer, "fixed", fixed);
-    mp_write_key_bool(writer, "followed", tiers_is_followed(node->tier_config, name));
+    mp_write_key_bool(writer, "followed", tiers_is_followed(tier_config, name));
     mp_write_key_text(writer, "organizations",
-                      tier_name(tiers_of_field(node->tier_config, name, true)));
-    mp_write_key_text(writer, "tier",
-                      tier_name(tiers_of_field(node->tier_config, name, false)));
+                      tier_name(tiers_of_field(tier_config, name, true)));
+    mp_write_key_text(writer, "tier", tier_name(tiers_of_field(tier_config, name, false)));
     mp_map_end(writer, map);
 }
 
-static size_t list_fields(struct mp_writer *writer, const struct node *node)
+static size_t list_fields(struct mp_writer *writer, const struct tier_config *tier_config)
 {
-    const struct tier_config *tier_config = node->tier_config;
     size_t rule_count;
     const struct field_rule *rules = field_rules(&rule_count);
     size_t count = rule_count;
 
     for (size_t i = 0; i < rule_count; i++)
-        write_field(writer, node, rules[i].name, &rules[i]);
+        write_field(writer, tier_config, rules[i].name, &rules[i]);
     for (size_t i = 0; i < tier_config->count; i++)
         if (field_rule_of(slice_of_text(tier_config->choices[i].field)) == NULL) {
-            write_field(writer, node, tier_config->choices[i].field, NULL);
+            write_field(writer, tier_config, tier_config->choices[i].field, NULL);
             count++;
         }
     return count;
@@ -67,20 +65,21 @@ static void write_pending(struct mp_writer *writer, const struct tier_config *ti
     mp_map_end(writer, map);
 }
 
-static enum status answer_tiers(struct request *request, struct mp_writer *writer)
+static enum status answer_tiers(const struct tier_config *tier_config, struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer list = { 0 };
-    const struct tier_config *tier_config = request->node->tier_config;
     size_t count;
 
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
-    count = list_fields(&list, request->node);
+    count = list_fields(&list, tier_config);
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "changed", tier_config->changed);
     mp_write_text(writer, "fields");
     mp_write_array(writer, count);
     mp_write_part(writer, &list);
     write_pending(writer, tier_config);
+    mp_write_key_text(writer, "preset",
+                      tier_config->minimal ? TIERS_PRESET_MINIMAL : TIERS_PRESET_DEFAULT);
     mp_write_key_uint(writer, "refused", tier_config->refused);
     mp_map_end(writer, map);
     return list.status;
@@ -88,7 +87,7 @@ static enum status answer_tiers(struct request *request, struct mp_writer *write
 
 enum status control_tiers_list(struct request *request, struct mp_writer *writer)
 {
-    return answer_tiers(request, writer);
+    return answer_tiers(request->node->tier_config, writer);
 }
 
 /* "federation", "hq", "chapter", or nil for the default. */
@@ -137,6 +136,12 @@ static enum status choose_all(struct request *request, bool check_only)
                 request, REFUSED, "chapterctl tiers list",
                 "%s is always shared with every node, and this cannot be changed",
                 request_quote(field, quote));
+        if (check_only && given && tier == TIER_FEDERATION &&
+            request->node->tier_config->minimal)
+            return request_error(request, REFUSED, "chapterctl tiers preset default --dry-run",
+                                 "%s cannot be shared with other chapters while the preset "
+                                 "minimal applies. Nothing was changed.",
+                                 request_quote(field, quote));
         if (check_only)
             continue;
         status = tiers_choose(request->node, field, given, tier, &error);
@@ -160,7 +165,29 @@ enum status control_tiers_set(struct request *request, struct mp_writer *writer)
     if ((status = retier_begin(request->node)) != OK)
         return request_store_error(request, status);
     log_event(LOG_NOTICE, "event=tiers_set uid=%lld", (long long)request->uid);
-    return answer_tiers(request, writer);
+    return answer_tiers(request->node->tier_config, writer);
+}
+
+enum status control_tiers_preset(struct request *request, struct mp_writer *writer)
+{
+    const struct slice name = ARGUMENT(request, name)->text;
+    struct tier_config preview = *request->node->tier_config;
+    char quote[CONTROL_QUOTE_SIZE];
+    enum status status;
+
+    preview.minimal = slice_is_text(name, TIERS_PRESET_MINIMAL);
+    if (!preview.minimal && !slice_is_text(name, TIERS_PRESET_DEFAULT))
+        return request_error(request, USAGE, "use minimal or default", "\"%s\" is not a preset",
+                             request_quote(name, quote));
+    if (!ARGUMENT(request, confirm)->flag)
+        return answer_tiers(&preview, writer);
+    if ((status = server_may_write(request)) != OK)
+        return status;
+    if ((status = tiers_preset_set(request->node, preview.minimal)) != OK)
+        return request_store_error(request, status);
+    log_event(LOG_NOTICE, "event=tiers_preset preset=%s uid=%lld", request_quote(name, quote),
+              (long long)request->uid);
+    return answer_tiers(request->node->tier_config, writer);
 }
 
 /* --- who sees a member -------------------------------------------------------------------- */

@@ -1,0 +1,223 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* retention.c - Implement `retention show`, `retention set` and `retention off`, for the rule that
+ * erases former members. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/commands/confirm.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/progress.h"
+#include "client/output/report.h"
+#include "client/output/table.h"
+
+#define POLL_MS 50
+#define YEARS_DIGITS_MAX 9
+
+static const struct table_column columns[] = {
+    { "ID", "id", NULL, 0, 0 },
+    { "STATUS", "status", NULL, 0, 2 },
+    { "ENDED", "ended", "the date from which the years count", 0, 0 },
+    { "DUE", "due", "the first day on which the rule erases the member", 0, 1 },
+    { "STATE", "state", "due, later, unconfirmed or in_transfer", 0, 3 },
+    { "NAME", "name", NULL, COLUMN_SHRINKS, 0 }
+};
+
+/* Request the rule and its preview, with the members of all pages. */
+static enum exit_code get_preview(struct session *session, json_t *args, json_t **out_preview)
+{
+    enum exit_code code = session_request(session, "retention.show", args, out_preview);
+    json_t *cursor = json_object_get(*out_preview, "cursor");
+
+    while (code == EXIT_OK && cursor != NULL) {
+        json_auto_t *page = NULL;
+
+        (void)json_object_set(args, "cursor", cursor);
+        code = session_request(session, "retention.show", args, &page);
+        (void)json_array_extend(json_object_get(*out_preview, "members"),
+                                json_object_get(page, "members"));
+        if ((cursor = json_object_get(page, "cursor")) != NULL)
+            (void)json_object_set(*out_preview, "cursor", cursor);
+    }
+    (void)json_object_del(*out_preview, "cursor");
+    return code;
+}
+
+static void print_rule(const json_t *rule)
+{
+    if (json_count(rule, "years") == 0) {
+        print_line("The retention rule is off, so former members are kept.");
+        return;
+    }
+    print_line("The retention rule erases former members after %" JSON_INTEGER_FORMAT
+               " %s. It has erased %" JSON_INTEGER_FORMAT " %s since it was set.",
+               json_count(rule, "years"), json_plural(rule, "years", "year", "years"),
+               json_count(rule, "erased"), json_plural(rule, "erased", "member", "members"));
+    if (json_is_true(json_object_get(rule, "paused")))
+        print_line("It is paused, because this node was recovered. To resume it: chapterctl "
+                   "retention set %" JSON_INTEGER_FORMAT,
+                   json_count(rule, "years"));
+}
+
+static void print_totals(const json_t *totals)
+{
+    print_line("After %" JSON_INTEGER_FORMAT " %s, %" JSON_INTEGER_FORMAT
+               " former %s due to be erased today (%s).",
+               json_count(totals, "years"), json_plural(totals, "years", "year", "years"),
+               json_count(totals, "due"),
+               json_plural(totals, "due", "member is", "members are"),
+               json_text(totals, "date"));
+    if (json_count(totals, "unconfirmed") != 0)
+        print_line(
+            "%" JSON_INTEGER_FORMAT " more %s entered with an old expiry date. To confirm "
+            "that date and erase by it: chapterctl retention set %" JSON_INTEGER_FORMAT,
+            json_count(totals, "unconfirmed"),
+            json_plural(totals, "unconfirmed", "was", "were"), json_count(totals, "years"));
+    if (json_count(totals, "in_transfer") != 0)
+        print_line("%" JSON_INTEGER_FORMAT " more %s kept during a transfer.",
+                   json_count(totals, "in_transfer"),
+                   json_plural(totals, "in_transfer", "is", "are"));
+    if (json_count(totals, "later") == 0)
+        return;
+    print_line("%" JSON_INTEGER_FORMAT
+               " former %s due later. The next date is %s, for %" JSON_INTEGER_FORMAT " %s.",
+               json_count(totals, "later"),
+               json_plural(totals, "later", "member is", "members are"),
+               json_text(totals, "next_date"), json_count(totals, "next_count"),
+               json_plural(totals, "next_count", "member", "members"));
+    print_line(
+        "The years count from a member's expiry date or last change, whichever is later.");
+}
+
+static enum exit_code print_preview(const struct options *options, const json_t *preview)
+{
+    const json_t *members = json_object_get(preview, "members");
+    const json_t *totals = json_object_get(preview, "totals");
+    enum exit_code code = EXIT_OK;
+
+    if (options->form == OUTPUT_CSV || json_array_size(members) != 0) {
+        json_auto_t *sorted = json_sorted(members, "due", "name");
+
+        code =
+            table_print_objects(options, columns, sizeof columns / sizeof columns[0], sorted);
+    }
+    if (options->form != OUTPUT_CSV && totals != NULL)
+        print_totals(totals);
+    return code;
+}
+
+enum exit_code command_retention_show(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--years", "years", ARGUMENT_COUNT },
+                                                  { "--all", "all", ARGUMENT_FLAG } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *preview = NULL;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
+                         &arguments))
+        return EXIT_USAGE;
+    if ((code = get_preview(session, arguments.args, &preview)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON) {
+        print_json(stdout, preview);
+        return EXIT_OK;
+    }
+    code = print_preview(options, preview);
+    if (options->form != OUTPUT_CSV)
+        print_rule(preview);
+    if (json_object_get(preview, "totals") == NULL)
+        report_notice(options, "To preview a rule: %s retention show --years N",
+                      options->program);
+    return code;
+}
+
+/* Wait until the rule has been applied.  The daemon continues even if this program exits. */
+static enum exit_code follow(struct session *session, json_int_t due, json_t **rule)
+{
+    const struct timespec pause = { 0, POLL_MS * 1000000l };
+    json_auto_t *args = json_pack("{s:b}", "brief", true);
+    struct progress progress;
+    enum exit_code code = EXIT_OK;
+
+    progress_begin(&progress, session_options(session), "erasing", (uint64_t)due);
+    while (code == EXIT_OK && json_is_true(json_object_get(*rule, "running"))) {
+        progress_update(&progress, (uint64_t)json_count(*rule, "erased"));
+        (void)nanosleep(&pause, NULL);
+        json_decref(*rule);
+        *rule = NULL;
+        code = session_request(session, "retention.show", args, rule);
+    }
+    progress_end(&progress);
+    return code;
+}
+
+static enum exit_code set_rule(struct session *session, json_t *args, json_int_t due)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *rule = NULL;
+    enum exit_code code = session_request(session, "retention.set", args, &rule);
+
+    if (code != EXIT_OK || (code = follow(session, due, &rule)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, rule);
+    else
+        print_rule(rule);
+    if (json_count(rule, "years") != 0 && json_text(rule, "applied")[0] == '\0')
+        report_warning(options,
+                       "the rule is set, but the daemon could not finish erasing and will "
+                       "continue later. To see why: %s status",
+                       options->program);
+    return EXIT_OK;
+}
+
+enum exit_code command_retention_set(struct session *session, int argc, char **argv)
+{
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *preview = NULL;
+    json_auto_t *args = NULL;
+    const json_t *totals;
+    json_int_t years;
+    size_t digits;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
+        return EXIT_USAGE;
+    digits = strspn(arguments.words[0], "0123456789");
+    if (digits == 0 || digits > YEARS_DIGITS_MAX || arguments.words[0][digits] != '\0') {
+        report_error(options, "chapterctl retention set 3",
+                     "\"%s\" is not a whole number of years", arguments.words[0]);
+        return EXIT_USAGE;
+    }
+    years = strtol(arguments.words[0], NULL, 10);
+    (void)json_object_set_new(arguments.args, "years", json_integer(years));
+    if ((code = get_preview(session, arguments.args, &preview)) != EXIT_OK ||
+        (options->form != OUTPUT_JSON && (code = print_preview(options, preview)) != EXIT_OK))
+        return code;
+    if (!confirm_ask(
+            options,
+            "The rule erases the members who are due from every node at once, and later "
+            "ones on their date without asking. An erasure cannot be undone.",
+            "Switch the rule on?"))
+        return EXIT_FAILED;
+    totals = json_object_get(preview, "totals");
+    args = json_pack("{s:s,s:I}", "position", json_text(totals, "position"), "years", years);
+    return set_rule(session, args, json_count(totals, "due"));
+}
+
+enum exit_code command_retention_off(struct session *session, int argc, char **argv)
+{
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+
+    if (!arguments_parse(session_options(session), argc, argv, NULL, 0, 0, 0, &arguments))
+        return EXIT_USAGE;
+    (void)json_object_set_new(arguments.args, "years", json_integer(0));
+    return set_rule(session, arguments.args, 0);
+}

@@ -1,0 +1,154 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* withheld.c - Name the chapters that withhold fields, and implement `members count`, which
+ * counts a chapter's members by a field that `counts` cannot use. */
+#include "client/commands/withheld.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+#include "client/output/table.h"
+#include "proto/words.h"
+
+#define NAMED_MAX 8 /* chapters that are named rather than counted */
+#define LEAD_SIZE (NAMED_MAX * (CODE_SIZE + 2) + 96)
+
+/* --- notes -------------------------------------------------------------------------------- */
+
+/* Write "fr and lu withhold ...".  Returns false if no chapter does. */
+static bool write_lead(const json_t *reply, char out[LEAD_SIZE])
+{
+    const json_t *codes = json_object_get(reply, "withholding");
+    const size_t count = json_array_size(codes);
+    size_t used = 0;
+
+    for (size_t i = 0; i < count && count <= NAMED_MAX; i++) {
+        const char *code = json_string_value(json_array_get(codes, i));
+
+        used += (size_t)snprintf(out + used, LEAD_SIZE - used, "%s%.15s",
+                                 i == 0           ? ""
+                                 : i + 1 == count ? " and "
+                                                  : ", ",
+                                 code != NULL ? code : "");
+    }
+    if (count > NAMED_MAX)
+        used = (size_t)snprintf(out, LEAD_SIZE, "%zu chapters", count);
+    (void)snprintf(out + used, LEAD_SIZE - used, " %s countries and dates from other chapters.",
+                   words_plural(count, "withholds", "withhold"));
+    return count != 0;
+}
+
+void withheld_warn(const struct options *options, const json_t *reply, const char *consequence)
+{
+    char lead[LEAD_SIZE];
+
+    if (write_lead(reply, lead))
+        report_warning(options, "%s %s", lead, consequence);
+}
+
+void withheld_note(const struct options *options, const json_t *reply, const char *consequence)
+{
+    char lead[LEAD_SIZE];
+
+    if (options->form == OUTPUT_CSV)
+        withheld_warn(options, reply, consequence);
+    else if (options->form != OUTPUT_JSON && write_lead(reply, lead))
+        print_line("%s %s", lead, consequence);
+}
+
+/* --- members count ------------------------------------------------------------------------ */
+
+static void count_members(const json_t *members, bool by_month, json_t *groups)
+{
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        char key[sizeof "YYYY-MM"];
+
+        (void)snprintf(key, sizeof key, "%.7s",
+                       json_text(json_array_get(members, i), by_month ? "joined" : "country"));
+        (void)json_object_set_new(groups, key, json_integer(json_count(groups, key) + 1));
+    }
+}
+
+/* Add the members that `args` selects to `groups`, which maps each key to a number. */
+static enum exit_code count_pages(struct session *session, json_t *args, bool by_month,
+                                  json_t *groups)
+{
+    const struct options *options = session_options(session);
+
+    for (;;) {
+        json_auto_t *page = NULL;
+        const enum exit_code code = session_request(session, "members.list", args, &page);
+
+        if (code != EXIT_OK)
+            return code;
+        if (json_is_true(json_object_get(page, "incomplete")))
+            report_warning(
+                options,
+                "these figures are incomplete, because some changes have not reached "
+                "this node yet. To see the progress: %s status",
+                options->program);
+        count_members(json_object_get(page, "members"), by_month, groups);
+        if (json_text(page, "cursor")[0] == '\0')
+            return EXIT_OK;
+        (void)json_object_set(args, "cursor", json_object_get(page, "cursor"));
+    }
+}
+
+static enum exit_code print_groups(const struct options *options, json_t *groups)
+{
+    static const struct table_column columns[] = {
+        { "KEY", "key", NULL, 0, 0 }, { "MEMBERSHIPS", "memberships", NULL, COLUMN_RIGHT, 0 }
+    };
+    json_auto_t *rows = json_array();
+    json_auto_t *sorted = NULL;
+    const char *key;
+    json_t *count;
+
+    json_object_foreach(groups, key, count)
+    {
+        (void)json_array_append_new(rows,
+                                    json_pack("{s:s,s:O}", "key", key, "memberships", count));
+    }
+    sorted = json_sorted(rows, "key", "key");
+    if (json_count(groups, "") != 0)
+        report_warning(
+            options,
+            "%" JSON_INTEGER_FORMAT " %s an empty key, because the field is not filled "
+            "in or the chapter withholds it from this node",
+            json_count(groups, ""), json_plural(groups, "", "member has", "members have"));
+    if (options->form != OUTPUT_JSON)
+        return table_print_objects(options, columns, sizeof columns / sizeof columns[0],
+                                   sorted);
+    print_json(stdout, sorted);
+    return EXIT_OK;
+}
+
+enum exit_code command_members_count(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--by", "by", ARGUMENT_TEXT },
+                                                  { "--chapter", "chapter", ARGUMENT_CODE } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *groups = json_object();
+    bool by_month;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 0, 0,
+                         &arguments))
+        return EXIT_USAGE;
+    by_month = strcmp(json_text(arguments.args, "by"), "month") == 0;
+    if (json_object_get(arguments.args, "chapter") == NULL ||
+        (!by_month && strcmp(json_text(arguments.args, "by"), "country") != 0)) {
+        report_error(options, "chapterctl help members count",
+                     "members count needs --chapter, and --by country or --by month");
+        return EXIT_USAGE;
+    }
+    (void)json_object_del(arguments.args, "by");
+    (void)json_object_set_new(arguments.args, "status", json_string("active"));
+    code = count_pages(session, arguments.args, by_month, groups);
+    return code == EXIT_OK ? print_groups(options, groups) : code;
+}

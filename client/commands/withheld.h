@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* withheld.h - Say which chapters withhold their members' countries and dates.
+ *
+ * The daemon names the chapters with the preset "minimal" under the key "withholding".  Each
+ * command whose output lacks something for that reason passes its reply to this module. */
+#ifndef CHAPTERCTL_WITHHELD_H
+#define CHAPTERCTL_WITHHELD_H
+
+#include <jansson.h>
+
+#include "client/base/options.h"
+
+/* Name the chapters, if there are any, followed by the sentence `consequence`.  This is a line of
+ * the output, or a warning if the output is for programs. */
+void withheld_note(const struct options *options, const json_t *reply, const char *consequence);
+/* Do the same, but always as a warning. */
+void withheld_warn(const struct options *options, const json_t *reply, const char *consequence);
+
+#endif

@@ -1,0 +1,221 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* former_rule.c - Store the rule, and run the job that surveys and erases former members. */
+#include "daemon/erasure/former_rule.h"
+#include "daemon/erasure/erase.h"
+#include "daemon/erasure/former.h"
+#include "daemon/own/fields.h"
+#include "daemon/own/horizon.h"
+#include "daemon/records/day_start.h"
+#include "daemon/records/erased.h"
+#include "daemon/records/today.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/jobs.h"
+#include "daemon/turn/log.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <stdlib.h>
+
+#define ERASURES_PER_SLICE 256
+#define RULE_NUMBERS 6
+
+struct former_job {
+    struct job job;
+    enum { PHASE_QUEUED, PHASE_SURVEYING, PHASE_ERASING } phase;
+    struct former_survey survey;
+    size_t next; /* the next member of the survey to judge */
+    uint64_t unconfirmed;
+    uint64_t erased;
+    uint64_t erased_before; /* before the slice, in case its turn is dropped */
+};
+
+/* --- the rule ----------------------------------------------------------------------------- */
+
+/* Stored as [years, epoch, confirmed_seq, applied, erased, unconfirmed]. */
+enum status former_rule_get(struct node *node, struct former_rule *out_rule)
+{
+    struct store_txn *txn = turn_read(node);
+    struct mp_reader reader;
+    struct slice value;
+    enum status status;
+
+    *out_rule = (struct former_rule){ .years = 0 };
+    if (txn == NULL)
+        return node->turn->error;
+    if ((status = store_get_meta(txn, META_FORMER_RULE, &value)) != OK)
+        return status == NOT_FOUND ? OK : status;
+    mp_reader_init(&reader, value);
+    mp_read_array_exact(&reader, RULE_NUMBERS);
+    out_rule->years = mp_read_uint(&reader, FORMER_YEARS_MAX);
+    out_rule->epoch = mp_read_uint(&reader, UINT64_MAX);
+    out_rule->confirmed_seq = mp_read_uint(&reader, UINT64_MAX);
+    out_rule->applied = mp_read_uint(&reader, INT32_MAX);
+    out_rule->erased = mp_read_uint(&reader, UINT64_MAX);
+    out_rule->unconfirmed = mp_read_uint(&reader, UINT64_MAX);
+    return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
+}
+
+static enum status put_rule(struct node *node, const struct former_rule *rule)
+{
+    const uint64_t numbers[RULE_NUMBERS] = { rule->years,   rule->epoch,  rule->confirmed_seq,
+                                             rule->applied, rule->erased, rule->unconfirmed };
+    uint8_t bytes[1 + 9 * RULE_NUMBERS];
+    struct mp_writer writer;
+
+    if (turn_write(node) == NULL)
+        return node->turn->error;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    mp_write_array(&writer, RULE_NUMBERS);
+    for (size_t i = 0; i < RULE_NUMBERS; i++)
+        mp_write_uint(&writer, numbers[i]);
+    return turn_check(
+        node, store_put_meta(&node->turn->txn, META_FORMER_RULE, mp_writer_bytes(&writer)));
+}
+
+bool former_rule_is_paused(const struct node *node, const struct former_rule *rule)
+{
+    return rule->years != 0 && rule->epoch != feeds_own_mark(node)->epoch;
+}
+
+/* --- the job ------------------------------------------------------------------------------ */
+
+/* The member is read again, because the survey may be many turns old. */
+static enum status erase_if_due(struct node *node, struct former_job *job,
+                                struct former_rule *rule, struct former *former)
+{
+    const unsigned years = (unsigned)rule->years;
+    const int32_t today = job->survey.today;
+    const enum former_state state =
+        former_judge(node, former, years, rule->confirmed_seq, today).state;
+    struct write_result result;
+    enum status status;
+
+    job->unconfirmed += state == FORMER_UNCONFIRMED;
+    if (state != FORMER_DUE)
+        return OK;
+    if ((status = former_refresh(node, former)) != OK ||
+        former_judge(node, former, years, rule->confirmed_seq, today).state != FORMER_DUE)
+        return status == NOT_FOUND ? OK : status;
+    if ((status = erase_member(node, former->id, ERASED_BY_RULE, &result)) != OK)
+        return status;
+    job->erased += result.status == OK;
+    rule->erased += result.status == OK;
+    return OK;
+}
+
+static bool erase_some(struct node *node, struct former_job *job, struct former_rule *rule)
+{
+    bool ended;
+
+    for (size_t i = 0; i < ROWS_PER_SLICE && job->next < job->survey.count &&
+                       job->erased - job->erased_before < ERASURES_PER_SLICE;
+         i++)
+        if (turn_check(node, erase_if_due(node, job, rule, &job->survey.list[job->next++])) !=
+            OK)
+            return false;
+    ended = job->next == job->survey.count;
+    if (job->erased != 0)
+        horizon_batch(node, ended);
+    if (ended) {
+        rule->applied = (uint64_t)job->survey.today;
+        rule->unconfirmed = job->unconfirmed;
+    }
+    return put_rule(node, rule) == OK && ended;
+}
+
+/* A job that has to stop leaves `applied` alone, so daily.c starts it again. */
+static bool former_slice(struct node *node, struct job *base)
+{
+    struct former_job *job = (struct former_job *)base;
+    const int32_t today = today_trusted(node);
+    struct former_rule rule;
+    const char *error;
+    const char *remedy;
+    enum status status;
+
+    job->erased_before = job->erased;
+    if (turn_check(node, former_rule_get(node, &rule)) != OK)
+        return false;
+    if (rule.years == 0 || former_rule_is_paused(node, &rule) || today == 0 ||
+        signing_ready(node, &error, &remedy) != OK)
+        return true;
+    if (job->phase == PHASE_QUEUED || today != job->survey.today) {
+        former_survey_begin(node, &job->survey, today);
+        job->phase = PHASE_SURVEYING;
+        job->next = 0;
+        job->unconfirmed = 0;
+    }
+    if (job->phase == PHASE_SURVEYING) {
+        status = former_survey_step(node, &job->survey);
+        if (status != AGAIN && turn_check(node, status) == OK)
+            job->phase = PHASE_ERASING;
+        return false;
+    }
+    if (!day_start_holds(node))
+        return erase_some(node, job, &rule);
+    base->resume_ms = turn_now(node) + DAY_START_RETRY_MS;
+    return false;
+}
+
+static void former_undo(struct node *node, struct job *base)
+{
+    struct former_job *job = (struct former_job *)base;
+
+    (void)node;
+    job->phase = PHASE_QUEUED;
+    job->erased = job->erased_before;
+}
+
+static void former_end(struct node *node, struct job *base)
+{
+    const struct former_job *job = (struct former_job *)base;
+
+    (void)node;
+    if (job->erased != 0 || job->unconfirmed != 0)
+        log_event(LOG_NOTICE, "event=retention_applied erased=%llu unconfirmed=%llu",
+                  (unsigned long long)job->erased, (unsigned long long)job->unconfirmed);
+}
+
+static void former_release(struct job *base)
+{
+    former_survey_done(&((struct former_job *)base)->survey);
+    free(base);
+}
+
+static const struct job_kind job_former = {
+    .slice = former_slice, .undo = former_undo, .end = former_end, .release = former_release
+};
+
+enum status former_rule_set(struct node *node, unsigned years, uint64_t confirmed_seq)
+{
+    const struct former_rule rule = { .years = years,
+                                      .epoch = feeds_own_mark(node)->epoch,
+                                      .confirmed_seq = confirmed_seq };
+    const enum status status = put_rule(node, &rule);
+
+    if (status != OK || years == 0)
+        return status;
+    for (struct job *job = node->jobs->first; job != NULL; job = job->next)
+        if (job->kind == &job_former) { /* it has judged by the previous rule */
+            ((struct former_job *)job)->phase = PHASE_QUEUED;
+            job->ended = false;
+        }
+    (void)jobs_once(node, &job_former, sizeof(struct former_job));
+    return OK;
+}
+
+void former_rule_plan(struct node *node, int32_t today)
+{
+    struct former_rule rule;
+
+    if (former_rule_get(node, &rule) == OK && rule.years != 0 &&
+        !former_rule_is_paused(node, &rule) && rule.applied != (uint64_t)today)
+        (void)jobs_once(node, &job_former, sizeof(struct former_job));
+}
+
+bool former_rule_is_running(const struct node *node)
+{
+    return jobs_have(node, &job_former);
+}

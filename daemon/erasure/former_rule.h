@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* former_rule.h - Erase former members after the number of years that the chapter has chosen.
+ *
+ * `chapterctl retention set` switches the rule on.  A job then runs at once, and daily.c starts
+ * it again on each trusted date.  former.h decides who is due, and erase.h erases them.  The
+ * rule holds only in the epoch in which it was set, because a restored directory may have a rule
+ * that was switched off since, and may lack renewals. */
+#ifndef CHAPTERD_ERASURE_FORMER_RULE_H
+#define CHAPTERD_ERASURE_FORMER_RULE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "chapterd/status.h"
+
+struct node;
+
+struct former_rule {
+    uint64_t years; /* 0: the rule is off */
+    uint64_t epoch;
+    uint64_t confirmed_seq; /* the operator saw a preview of the records up to here */
+    uint64_t applied;       /* the date on which the job last finished; 0: it has not */
+    uint64_t erased;        /* members erased since the rule was set */
+    uint64_t unconfirmed;   /* members that the last job left for the operator to confirm */
+};
+
+enum status former_rule_get(struct node *node, struct former_rule *out_rule) MUST_CHECK;
+/* Check whether a recovery has stopped the rule until the operator sets it again. */
+bool former_rule_is_paused(const struct node *node, const struct former_rule *rule);
+/* Set the rule and start the job, or switch the rule off if `years` is 0. */
+enum status former_rule_set(struct node *node, unsigned years,
+                            uint64_t confirmed_seq) MUST_CHECK;
+/* Start the job, unless the rule is off or has been applied on this trusted date. */
+void former_rule_plan(struct node *node, int32_t today);
+bool former_rule_is_running(const struct node *node);
+
+#endif
