@@ -5,6 +5,7 @@
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/trend.h"
+#include "client/commands/withheld.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -176,6 +177,23 @@ static enum exit_code print_csv(const struct options *options, const json_t *cou
     return table_print_object(options, order, totals);
 }
 
+static void note_withheld(const struct options *options, const json_t *counts)
+{
+    const char *by = json_text(counts, "by");
+    const char *source = json_text(counts, "source");
+
+    if (strcmp(source, "joined") == 0)
+        withheld_note(options, counts, WITHHELD_IN_ESTIMATES);
+    else if (strcmp(source, "tallies") == 0)
+        withheld_note(options, counts, WITHHELD_IN_TALLIES);
+    else if (strcmp(by, "country") == 0 || strcmp(by, "month") == 0)
+        withheld_note(options, counts,
+                      "Those members are in the row without a key. HQ and the chapter itself "
+                      "can count them with chapterctl members count.");
+    else
+        withheld_note(options, counts, "The number of countries may therefore be too low.");
+}
+
 static enum exit_code print_counts(const struct options *options, const json_t *counts)
 {
     const json_t *rows = json_object_get(counts, "rows");
@@ -187,9 +205,12 @@ static enum exit_code print_counts(const struct options *options, const json_t *
                        "these figures are incomplete, because some changes have not reached "
                        "this node yet. To see the progress: %s status",
                        options->program);
-    if (options->form == OUTPUT_CSV)
+    if (options->form == OUTPUT_CSV) {
+        note_withheld(options, counts);
         return print_csv(options, counts);
+    }
     print_totals(counts);
+    note_withheld(options, counts);
     if (json_array_size(rows) > 0) {
         fputc('\n', stdout);
         code = strcmp(by, "region") == 0 ? print_regions(options, rows)

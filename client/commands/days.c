@@ -7,6 +7,7 @@
 #include "client/commands/confirm.h"
 #include "client/commands/day_notes.h"
 #include "client/commands/regions.h"
+#include "client/commands/withheld.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
@@ -247,6 +248,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
     enum exit_code code = EXIT_OK;
 
     if (options->form == OUTPUT_CSV) {
+        withheld_note(options, day, WITHHELD_IN_TALLIES);
         day_note_former_rates(options, day);
         day_note_expired(options, chapters);
         day_note_unknown(options, day);
@@ -258,6 +260,7 @@ static enum exit_code print_day(const struct options *options, const json_t *day
         fputc('\n', stdout);
         if ((code = print_figures(options, day, detail)) == EXIT_OK)
             code = print_groups(options, day);
+        withheld_note(options, day, WITHHELD_IN_TALLIES);
     } else {
         day_note_groups(options, day);
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* trend.c - Print membership growth by month and year, with a chart of block characters. */
 #include "client/commands/trend.h"
+#include "client/commands/withheld.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/table.h"
@@ -301,6 +302,16 @@ static void print_pace(const json_t *trend, const struct line *line)
     trend_print_estimate_gaps(trend);
 }
 
+static void note_withheld(const struct options *options, const json_t *trend,
+                          const struct line *line)
+{
+    if (strcmp(text_at(line, 0, "source"), "joined") == 0)
+        withheld_note(options, trend, WITHHELD_IN_ESTIMATES);
+    if (strcmp(json_text(trend, "by"), "country") == 0 &&
+        strcmp(text_at(line, line->last, "source"), "tallies") == 0)
+        withheld_note(options, trend, WITHHELD_IN_TALLIES);
+}
+
 enum exit_code trend_show(struct session *session, json_t *args)
 {
     const struct options *options = session_options(session);
@@ -317,6 +328,7 @@ enum exit_code trend_show(struct session *session, json_t *args)
     line.last = json_array_size(line.points) - 1;
     if (options->form == OUTPUT_CSV) {
         print_csv(&line, series);
+        note_withheld(options, trend, &line);
         return EXIT_OK;
     }
     if (line.last > 0)
@@ -326,5 +338,6 @@ enum exit_code trend_show(struct session *session, json_t *args)
     if (code == EXIT_OK)
         code = print_groups(options, trend, &line);
     print_pace(trend, &line);
+    note_withheld(options, trend, &line);
     return code;
 }

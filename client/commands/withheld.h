@@ -10,6 +10,11 @@
 
 #include "client/base/options.h"
 
+#define WITHHELD_IN_ESTIMATES                                                                  \
+    "Estimates count those members under no country, as if they had always been members."
+#define WITHHELD_IN_TALLIES                                                                    \
+    "Tallies signed since that choice count those members under no country."
+
 /* Name the chapters, if there are any, followed by the sentence `consequence`.  This is a line of
  * the output, or a warning if the output is for programs. */
 void withheld_note(const struct options *options, const json_t *reply, const char *consequence);

@@ -34,7 +34,8 @@ function drawLine(points) {
               el("div", { class: "apart" }, [first, last].map((end) => el("span", {}, date(end.date)))));
 }
 
-export function drawGrowth(place, { points, doubling_months: months, chapters_revoked: revoked }) {
+export function drawGrowth(place, { points, doubling_months: months, chapters_revoked: revoked,
+                                    withholding }) {
     const estimated = points.some((point) => point.source === "joined");
     const years = points.filter((point, at) => at === points.length - 1 ||
                                                point.date.slice(0, 4) !== points[at - 1]?.date.slice(0, 4));
@@ -51,6 +52,9 @@ export function drawGrowth(place, { points, doubling_months: months, chapters_re
                estimated && revoked > 0 && el("p", { class: "small" },
                    _("Those figures leave out revoked and dissolved chapters, except for members"
                      + " whom another chapter took in.")),
+               estimated && withholding !== undefined && el("p", { class: "small" }, fill(
+                   _("These chapters do not share those dates, so their members are shown from the"
+                     + " start: {chapters}."), { chapters: withholding.join(", ") })),
                points.at(-1).missing > 0 && el("p", { class: "small" },
                    _("Some chapters have not signed the latest count yet. They are shown with their"
                      + " previous figures.")),

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* map.js - members by country: a map, and the same figures as a list.  ../world.py made the shapes. */
-import { el, replace, svg, update } from "./dom.js";
+import { el, fill, replace, svg, update } from "./dom.js";
 import { _, country, number } from "./language.js";
 import { ask } from "./server.js";
 
@@ -38,6 +38,7 @@ export function makeMap(place) {
     const list = el("ol", { class: "ranks", tabindex: "0", "aria-label": _("Members by country") });
     const legend = el("span", { class: "legend", "aria-hidden": "true" });
     const pointed = el("span", { class: "pointed", "aria-hidden": "true" });
+    const withheld = el("div", {});
     let members = new Map();
     let map = null;
 
@@ -45,8 +46,8 @@ export function makeMap(place) {
         code && [country(code), " ", el("strong", {}, number(members.get(code) ?? 0))]);
 
     return async () => {
-        const [{ rows }, shapes] = await Promise.all([ask("counts", { by: "country" }),
-                                                      map ?? drawShapes()]);
+        const [{ rows, withholding }, shapes] = await Promise.all([
+            ask("counts", { by: "country" }), map ?? drawShapes()]);
         const steps = stepsTo(rows.find((row) => row.key)?.memberships || 1);
         const shade = (count) => `shade-${Math.ceil(
             SHADES * steps.filter((step) => step <= count).length / steps.length)}`;
@@ -57,12 +58,16 @@ export function makeMap(place) {
         }
         update(legend, steps.map((step) => el("span", { class: shade(step) }, `${number(step)}+`)));
         update(list, rows.map((row) => drawCountry(row, rows[0].memberships)));
+        update(withheld, withholding !== undefined && el("p", { class: "small" }, fill(
+            _("These chapters do not share their members' countries: {chapters}."),
+            { chapters: withholding.join(", ") })));
         if (map === null) {
             map = shapes;
             replace(place,
                     el("div", { onpointerover },
                        el("div", { class: "apart" }, el("h2", {}, _("Members by country")), pointed), map,
-                       el("div", { class: "apart small" }, legend, _("Map: Natural Earth"))),
+                       el("div", { class: "apart small" }, legend, _("Map: Natural Earth")),
+                       withheld),
                     list);
         }
     };

@@ -12,6 +12,7 @@
 #include "daemon/core/census.h"
 #include "daemon/core/freshness.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/records/census.h"
 #include "daemon/records/persons.h"
 #include "daemon/trust/counted.h"
@@ -526,7 +527,7 @@ static void write_rows(struct mp_writer *writer, const char *key, const struct r
         write_row(writer, &rows->list[i]);
 }
 
-static void write_counts(struct mp_writer *writer, const struct node *node,
+static void write_counts(struct mp_writer *writer, struct node *node,
                          const struct counts *counts)
 {
     const struct feed_count *own = &counts->by_feed[node->feeds->own];
@@ -568,6 +569,7 @@ static void write_counts(struct mp_writer *writer, const struct node *node,
     write_rows(writer, "revoked_rows", &counts->revoked);
     write_rows(writer, "rows", &counts->rows);
     mp_write_key_text(writer, "source", counts->source);
+    tiers_preset_write_chapters(node, NO_PEER, false, writer);
     mp_map_end(writer, map);
 }
 

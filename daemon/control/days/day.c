@@ -13,6 +13,7 @@
 #include "daemon/days/ledger.h"
 #include "daemon/days/roll_custody.h"
 #include "daemon/io/clock.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/trust/roster.h"
@@ -480,6 +481,7 @@ enum status day_show(struct request *request, struct mp_writer *writer)
     write_summary(writer, &held, &sum);
     subtotals_write(writer, &regions);
     write_why(node, &held.day, &sum, writer);
+    tiers_preset_write_chapters(node, NO_PEER, false, writer);
     mp_map_end(writer, map);
     return OK;
 }

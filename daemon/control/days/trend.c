@@ -9,6 +9,7 @@
 #include "daemon/control/request.h"
 #include "daemon/days/joined.h"
 #include "daemon/days/ledger.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/counted.h"
@@ -343,7 +344,7 @@ static void write_lines(struct mp_writer *writer, const struct trend *trend, siz
             write_series(writer, trend->node, trend, line);
 }
 
-static void write_trend(struct mp_writer *writer, const struct trend *trend)
+static void write_trend(struct mp_writer *writer, struct node *node, const struct trend *trend)
 {
     const size_t map = mp_map_begin(writer);
     write_text_or_nil(writer, "by", trend->by == TREND_ALL ? NULL : by_names[trend->by]);
@@ -358,6 +359,7 @@ static void write_trend(struct mp_writer *writer, const struct trend *trend)
         write_point(writer, trend, point);
     mp_write_text(writer, "series");
     write_lines(writer, trend, 0, trend->first_group);
+    tiers_preset_write_chapters(node, NO_PEER, false, writer);
     mp_map_end(writer, map);
 }
 
@@ -388,6 +390,6 @@ enum status control_trend(struct request *request, struct mp_writer *writer)
         status = add_day(node, &trend, point, newest);
     if (status != OK)
         return request_store_error(request, status);
-    write_trend(writer, &trend);
+    write_trend(writer, node, &trend);
     return OK;
 }
