@@ -28,6 +28,12 @@ def all_cut(node):
     wait_until(lambda: node.counters()["cuts"] >= 1, MENDED, node.code + " cuts its connections")
 
 
+def counted(node):
+    """Return the memberships in the total, and those of revoked chapters."""
+    counts = node.json("counts")
+    return counts["memberships"], counts["revoked"]
+
+
 def founded(f, *codes):
     """A federation of hq and these chapters, each with one member, in step."""
     nodes = [f.join(code, listen=code != "lu") for code in codes]
@@ -56,14 +62,14 @@ def test_revoked():
                        "no link of fr at " + node.code, 0.1)
             check(total(node) == 2, "chapters_total at %s" % node.code)
             check(seq(node, "fr") == stands, "fr's feed ends at " + node.code)
-            check(node.json("counts")["memberships"] == 3, "what is held stays")
+            check(counted(node) == (2, 1), "what is held stays, apart from the total")
         wait_until(lambda: all(p["state"] != "up" for p in fr.status()["peers"]), MENDED,
                    "fr is linked to nobody", 0.1)
         all_cut(f.hq)
         # all others go on over new links
         check(lu.add(name="Afterwards", country="LU")["ok"], "lu writes")
         f.agree(nodes=[f.hq, lu, qc])
-        check(f.hq.json("counts")["memberships"] == 4, "counts go on")
+        check(counted(f.hq) == (3, 1), "counts go on")
         for args in (("revoke", "fr"), ("suspend", "fr"), ("resume", "fr"), ("revoke", "hq"),
                      ("revoke", "xx")):
             code, _, text = f.hq.ctl("chapters", *args, check=False)
@@ -102,7 +108,7 @@ def test_who_was_away_goes_back():
             check(seq(node, "fr") == stands, "%s stands at %d" % (node.code, seq(node, "fr")))
             check(feed(node, "fr")["state"] == "revoked", node.code)
             check(not node.json("verify", "--deep")["differences"], node.code)
-            check(node.json("counts")["memberships"] == 3, "counted at " + node.code)
+            check(counted(node) == (2, 1), "counted at " + node.code)
 
 
 def test_suspended():
