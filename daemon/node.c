@@ -5,6 +5,7 @@
 #include "daemon/control/server.h"
 #include "daemon/daily.h"
 #include "daemon/days/days.h"
+#include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/erase.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/follow_up.h"
@@ -278,7 +279,8 @@ static void set_limits(struct node_config *config)
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
     X(follow_up) X(made_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
-    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch)
+    X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) \
+    X(dissolution)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;
@@ -430,6 +432,7 @@ static void forget_derived(struct node *node)
     node->pending_work->vector_known = false;
     node->pending_work->transfers_known = false;
     follow_up_restart(node);
+    dissolution_restart(node);
     node->pending_work->tick_due = true;
     own->beat.size = 0;
     memset(&own->replica.beat, 0, sizeof own->replica.beat);
@@ -548,6 +551,7 @@ static int64_t wait_ms(struct node *node, int64_t timeout_ms, bool more)
     due = earliest(due, keys_next_ms(node));
     due = earliest(due, address_next_ms(node));
     due = earliest(due, transfers_next_ms(node));
+    due = earliest(due, dissolution_next_ms(node));
     due = earliest(due, follow_up_next_ms(node));
     due = earliest(due, files_next_ms(node));
     due = earliest(due, purge_next_ms(node));
@@ -630,6 +634,7 @@ enum status node_turn(struct node *node, int64_t timeout_ms)
             keys_turn(node);
             address_turn(node);
             transfers_turn(node);
+            dissolution_turn(node);
             follow_up_turn(node);
             files_turn(node);
             last_backup_turn(node);

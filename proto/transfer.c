@@ -209,6 +209,26 @@ bool transfer_read(const struct change *record, const char *origin,
 
 /* --- the box ------------------------------------------------------------------------------ */
 
+void transfer_write_fields(struct mp_writer *writer, const struct transfer *transfer,
+                           struct slice fields)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, fields);
+    const size_t map = mp_map_begin(writer);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+
+        if (!transfer_leaves_out(transfer, name)) {
+            mp_write_str(writer, name);
+            mp_write_raw(writer, raw);
+        }
+    }
+    mp_map_end(writer, map);
+}
+
 /* Write the label that precedes the fields.  It prevents a third chapter from offering a copied
  * box as its own. */
 static void write_label(struct mp_writer *writer, const struct transfer *transfer,

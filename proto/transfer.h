@@ -68,6 +68,9 @@ void transfer_hash_name(const struct transfer *transfer, struct slice name,
                         uint8_t out_hash[TRANSFER_NAME_HASH_SIZE]);
 /* Check whether the field stays out of the box. */
 bool transfer_leaves_out(const struct transfer *transfer, struct slice name);
+/* Write the map of a member's fields, without those that stay out of the box. */
+void transfer_write_fields(struct mp_writer *writer, const struct transfer *transfer,
+                           struct slice fields);
 
 /* Encode the value of tier federation for the feed of origin, one of the two chapters. */
 void transfer_write(struct mp_writer *writer, const struct transfer *transfer,

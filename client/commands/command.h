@@ -141,6 +141,8 @@
       "be undone. The id is never used again. To add someone with the same e-mail\n"           \
       "address or external id later, use members add --again.\n"                               \
       "\n"                                                                                     \
+      "Run this at the member's chapter, or at HQ if that chapter is revoked.\n"               \
+      "\n"                                                                                     \
       "The exit code is 4 until every node has confirmed the erasure. Run the command\n"       \
       "again to see which nodes have confirmed, and what remains of the person.\n"             \
       "\n"                                                                                     \
@@ -689,6 +691,21 @@
       "Disconnects the chapter from all other nodes. This cannot be undone. Every\n"           \
       "node keeps the chapter's members as HQ has them now, and accepts no later\n"            \
       "changes. The chapter is no longer included in the number of chapters.\n")               \
+    X(CHAPTERS, command_chapters_dissolve, "chapters", "dissolve",                             \
+      "CHAPTER [--into CHAPTER] [--dry-run] [--wait S] [--again] [--purge]",                   \
+      "close a chapter, and pass on or delete its members (HQ)", 0,                            \
+      "Revokes the chapter and deletes its members from every node. With --into, the\n"        \
+      "members are first offered to another chapter. The chapter's own node need not\n"        \
+      "be running. This cannot be undone. Run the command again to see the progress.\n"        \
+      "\n"                                                                                     \
+      "  --into CHAPTER  offer the members to CHAPTER; hq makes them direct members\n"         \
+      "  --dry-run       only show what would happen\n"                                        \
+      "  --wait S        wait up to S seconds for the end, or else exit with code 4\n"         \
+      "  --again         offer the members who were refused again\n"                           \
+      "  --purge         delete the members whom no chapter has accepted\n"                    \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl chapters dissolve be --into lu\n")                                         \
     X(GOVERNANCE, command_offices_list, "offices", "list",                                     \
       "[--body B] [--chapter C] [--expiring YEAR] [--all]",                                    \
       "list trustees and officers and their terms", COMMAND_READS,                             \

@@ -75,6 +75,17 @@ bool confirm_revoke(struct session *session, const char *code)
     return goes_on;
 }
 
+bool confirm_dissolve(struct session *session, const char *subject)
+{
+    const struct options *options = session_options(session);
+
+    if (can_ask(options))
+        return ask(options, subject, "Dissolve this chapter?");
+    if (options->form != OUTPUT_JSON)
+        print_wrapped("", subject);
+    return true;
+}
+
 /* Append lead and a field's value, such as ", zoe@example.fr", if this node knows the field. */
 static size_t add_known(char subject[SUBJECT_SIZE], size_t used, const json_t *member,
                         const char *lead, const char *key)
@@ -102,6 +113,19 @@ static bool ask_to_erase(const struct options *options, const json_t *member)
     return ask(options, subject, "Erase this member?");
 }
 
+/* A node erases its own members.  HQ also erases those of a revoked chapter. */
+static bool may_erase(const json_t *status, const char *chapter)
+{
+    const char *own = json_text(json_object_get(status, "node"), "chapter");
+    const json_t *feeds = json_object_get(status, "feeds");
+
+    for (size_t i = 0; strcmp(own, "hq") == 0 && i < json_array_size(feeds); i++)
+        if (strcmp(json_text(json_array_get(feeds, i), "chapter"), chapter) == 0 &&
+            strcmp(json_text(json_array_get(feeds, i), "state"), "revoked") == 0)
+            return true;
+    return strcmp(own, chapter) == 0;
+}
+
 /* No question is asked about a member who was already removed or is being erased, because there
  * is no name left to show. */
 bool confirm_erase(struct session *session, const char *id)
@@ -116,8 +140,7 @@ bool confirm_erase(struct session *session, const char *id)
     if ((found = session_look_up(session, "members.get", "id", id)) == NULL)
         return true;
     status = session_look_up(session, "status", NULL, NULL);
-    if (strcmp(json_text(json_object_get(status, "node"), "chapter"),
-               json_text(json_object_get(found, "member"), "chapter")) == 0)
+    if (may_erase(status, json_text(json_object_get(found, "member"), "chapter")))
         goes_on = ask_to_erase(options, json_object_get(found, "member"));
     json_decref(status);
     json_decref(found);

@@ -15,6 +15,7 @@ struct session;
 /* Return whether to go ahead.  If the user declines, say that nothing was changed. */
 bool confirm_ask(const struct options *options, const char *subject, const char *question);
 bool confirm_revoke(struct session *session, const char *code);
+bool confirm_dissolve(struct session *session, const char *subject);
 bool confirm_erase(struct session *session, const char *id);
 bool confirm_withdraw(struct session *session, const char *date);
 bool confirm_close(struct session *session, const char *date);

@@ -2,30 +2,16 @@
 /* erase.c - Implement `members erase`, which succeeds only when every node has confirmed it. */
 #include <stdio.h>
 #include <string.h>
-#include <time.h>
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
 #include "client/commands/confirm.h"
+#include "client/commands/confirmations.h"
 #include "client/output/json.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 
-#define POLL_MS 250
 #define OWN_FILES_WAIT_MS 10000
-
-static void print_codes(const json_t *report, const char *key, const char *lead)
-{
-    const json_t *codes = json_object_get(report, key);
-    char text[1024] = "";
-    size_t used = 0;
-
-    for (size_t i = 0; i < json_array_size(codes) && used + 32 < sizeof text; i++)
-        used += (size_t)snprintf(text + used, sizeof text - used, "%s%s", i == 0 ? "" : " ",
-                                 json_string_value(json_array_get(codes, i)));
-    if (json_array_size(codes) != 0)
-        print_line("  %-14s %s%s", lead, text, used + 32 < sizeof text ? "" : " ...");
-}
 
 /* Print the remains that are in the nodes' files, or those that are not.  The "not yet" lines
  * already name the nodes and databases that have not confirmed. */
@@ -71,20 +57,13 @@ static void print_report(const struct options *options, const json_t *report, co
 {
     const bool done = json_is_true(json_object_get(report, "done"));
     const bool clean = json_is_true(json_object_get(report, "clean"));
-    const json_t *databases = json_object_get(report, "databases");
 
     print_line("%s %s",
                clean  ? "erased everywhere:"
                : done ? "erased, with exceptions:"
                       : "erased here:",
                id);
-    print_codes(report, "confirmed", "confirmed");
-    print_codes(report, "missing", "not yet");
-    for (size_t i = 0; i < json_array_size(databases); i++)
-        print_line("  %-14s database %s at %s (run chapterd-pg status there)", "not yet",
-                   json_text(json_array_get(databases, i), "name"),
-                   json_text(json_array_get(databases, i), "node"));
-    print_codes(report, "shut_out", "excluded");
+    confirmations_print(report);
     if (!done)
         print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
     print_remains(report, true, "Still in chapterd:");
@@ -96,13 +75,6 @@ static void print_report(const struct options *options, const json_t *report, co
         report_notice(options,
                       "The daemon runs an older version, which cannot say what remains. "
                       "Check offices, other chapters, backups and exported files.");
-}
-
-static void pause_ms(long ms)
-{
-    const struct timespec pause = { ms / 1000, ms % 1000 * 1000000 };
-
-    (void)nanosleep(&pause, NULL);
 }
 
 enum exit_code command_members_erase(struct session *session, int argc, char **argv)
@@ -123,7 +95,7 @@ enum exit_code command_members_erase(struct session *session, int argc, char **a
     wait_ms = json_count(arguments.args, "wait");
     (void)json_object_del(arguments.args, "wait");
     (void)json_object_set_new(arguments.args, "id", json_string(arguments.words[0]));
-    for (json_int_t waited_ms = 0;; waited_ms += POLL_MS) {
+    for (json_int_t waited_ms = 0;; waited_ms += CONFIRMATIONS_POLL_MS) {
         json_decref(report);
         report = NULL;
         code = session_request(session, "members.erase", arguments.args, &report);
@@ -132,7 +104,7 @@ enum exit_code command_members_erase(struct session *session, int argc, char **a
         done = json_is_true(json_object_get(report, "done"));
         if (done || !waits_on(report, waited_ms, wait_ms))
             break;
-        pause_ms(POLL_MS);
+        confirmations_pause();
     }
     if (options->form == OUTPUT_JSON)
         print_json(stdout, report);

@@ -128,6 +128,8 @@
       TAKES(chapter) | TAKES(ttl_s) | TAKES(approve), TAKES(chapter), ACTS)                    \
     X("chapters.resume", control_chapters_resume, TAKES(chapter), TAKES(chapter), WRITES)      \
     X("chapters.revoke", control_chapters_revoke, TAKES(chapter), TAKES(chapter), WRITES)      \
+    X("chapters.dissolve", control_chapters_dissolve,                                          \
+      TAKES(chapter) | TAKES(to) | TAKES(confirm) | TAKES(remaining), TAKES(chapter), WRITES)  \
     X("chapters.suspend", control_chapters_suspend, TAKES(chapter), TAKES(chapter), WRITES)    \
     X("backup", control_backup, TAKES(file), TAKES(file), ACTS)                                \
     X("compact", control_compact, 0, 0, ACTS)                                                  \

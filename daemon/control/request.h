@@ -85,6 +85,7 @@ enum argument_form {
     X(records_max, FORM_UINT)                                                                  \
     X(recovery, FORM_TEXT)                                                                     \
     X(region, FORM_TEXT)                                                                       \
+    X(remaining, FORM_TEXT)                                                                    \
     X(search, FORM_TEXT)                                                                       \
     X(secret, FORM_TEXT)                                                                       \
     X(since, FORM_TIME)                                                                        \

@@ -3,6 +3,7 @@
  * return. */
 #include "daemon/erasure/erase.h"
 #include "daemon/days/rolls.h"
+#include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
 #include "daemon/erasure/recovered.h"
@@ -348,6 +349,26 @@ static enum status remove_it(struct node *node, const uint8_t id[ID_SIZE], uint6
     return status;
 }
 
+/* R25.5: the erasure record makes HQ rewrite the revoked feeds that have the member. */
+static enum status note_revoked_feeds(struct node *node, const uint8_t id[ID_SIZE])
+{
+    enum status status = OK;
+
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && status == OK; feed++) {
+        struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+        struct change member;
+
+        if (!dissolution_holds(node, feed, id))
+            continue;
+        if (typed_records_get(node, feed, RECORD_MEMBER, id, &member))
+            memcpy(values, member.value, sizeof member.value);
+        if ((status = note_version(node, id, values, "")) == OK &&
+            (status = erased_note_feed(node, id, node->feeds->list[feed]->stored.origin)) == OK)
+            status = dissolution_forget(node, feed, id);
+    }
+    return status;
+}
+
 static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          uint64_t *out_seq)
 {
@@ -367,6 +388,7 @@ static enum status erase(struct node *node, const uint8_t id[ID_SIZE], const cha
         (status = store_put_private(&node->turn->txn, id, SLICE_NONE)) != OK ||
         (status = store_delete_offered(&node->turn->txn, id)) != OK ||
         (status = remove_it(node, id, out_seq)) != OK ||
+        (status = note_revoked_feeds(node, id)) != OK ||
         (status = transfers_forget(node, id)) != OK || (status = trail_forget(node, id)) != OK)
         return status;
     /* A full feed must not prevent the erasure.  The report says that the record is missing. */
@@ -408,7 +430,7 @@ static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
 }
 
 /* Check whether a member remains only in the history or in a departure, because their tombstone
- * has expired. */
+ * has expired.  At HQ, a revoked chapter's member counts too, unless a chapter has imported them. */
 static enum status was_member(struct node *node, const uint8_t id[ID_SIZE], bool *out_found)
 {
     const struct trail_stop here = trail_here(node, id);
@@ -419,7 +441,9 @@ static enum status was_member(struct node *node, const uint8_t id[ID_SIZE], bool
     *out_found = status == OK;
     if (status != NOT_FOUND)
         return status;
-    if (feeds_own(node)->stored.tier[TIER_FEDERATION].horizon == 0)
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && !*out_found; feed++)
+        *out_found = dissolution_holds(node, feed, id) && !write_held_by_current(node, id);
+    if (*out_found || feeds_own(node)->stored.tier[TIER_FEDERATION].horizon == 0)
         return OK;
     status = store_scan_history(&node->turn->txn, UINT64_MAX, find_entry, &wanted);
     *out_found = wanted.size == 0;
@@ -450,125 +474,14 @@ enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const cha
         return turn_check(node, status);
     if (!scratch->exists && !found)
         return write_belongs_elsewhere(node, id)
-                   ? refuse(
-                         out_result, REFUSED,
-                         "that member belongs to another chapter and can only be erased there")
+                   ? refuse(out_result, REFUSED,
+                            write_held_by_current(node, id)
+                                ? "that member belongs to another chapter and can only be "
+                                  "erased there"
+                                : "that member belongs to a revoked chapter and can only be "
+                                  "erased at HQ")
                    : refuse(out_result, NOT_FOUND, "this chapter has no member with that id");
     if (scratch->exists && scratch->type != RECORD_MEMBER)
         return refuse(out_result, REFUSED, "that id does not belong to a member");
     return turn_check(node, erase(node, id, who, &out_result->seq));
-}
-
-/* --- progress of an erasure --------------------------------------------------------------- */
-
-static void add_database(struct erase_report *report, const char *code,
-                         const char name[DATABASE_NAME_SIZE])
-{
-    struct erase_database *database = &report->databases[report->database_count++];
-
-    database->node = code;
-    memcpy(database->name, name, sizeof database->name);
-}
-
-static enum status find_databases(const struct node *node, struct store_txn *txn,
-                                  struct erase_report *report)
-{
-    const struct wire_awaited *at_hq = &node->compaction->awaited;
-    struct database database = { .name = "" };
-    enum status status = OK;
-
-    while (report->database_count < DATABASES_MAX &&
-           (status = databases_next(txn, &database)) == OK)
-        if (databases_horizon(&database, node->self->code) < report->seq)
-            add_database(report, node->self->code, database.name);
-    if (at_hq->name[0] != '\0' && at_hq->seq < report->seq)
-        add_database(report, "hq", at_hq->name);
-    return status == NOT_FOUND ? OK : status;
-}
-
-static bool awaits_database(const struct erase_report *report, const char *code)
-{
-    for (size_t i = 0; i < report->database_count; i++)
-        if (strcmp(report->databases[i].node, code) == 0)
-            return true;
-    return false;
-}
-
-/* The epoch of a node's confirmation is irrelevant, because sequence numbers never restart. */
-static enum status sort_node(struct node *node, struct store_txn *txn,
-                             const struct roster_entry *entry, struct erase_report *report)
-{
-    struct store_purged purged;
-    const enum status status = store_get_purged(txn, entry->code, node->self->code, &purged);
-
-    if (status != OK && status != NOT_FOUND)
-        return status;
-    const bool is_self = strcmp(entry->code, node->self->code) == 0;
-    const bool has_purged =
-        (status == OK && purged.seq >= report->seq) ||
-        (is_self && report->purged_here && standing_of(node) != STANDING_ENROLLED);
-
-    if (has_purged && !awaits_database(report, entry->code))
-        memcpy(report->confirmed[report->confirmed_count++], entry->code, CODE_SIZE);
-    else if (entry->state != CHAPTER_ENROLLED && !is_self)
-        memcpy(report->shut_out[report->shut_out_count++], entry->code, CODE_SIZE);
-    else
-        memcpy(report->waiting[report->waiting_count++], entry->code, CODE_SIZE);
-    return OK;
-}
-
-enum status erase_progress(struct node *node, uint64_t seq, struct erase_report *out_report)
-{
-    struct store_txn *txn = turn_read(node);
-    enum status status;
-
-    memset(out_report, 0, sizeof *out_report);
-    if (txn == NULL)
-        return node->turn->error;
-    out_report->seq = seq;
-    out_report->history_purged = node->erased->purge_from == 0;
-    out_report->purged_here =
-        out_report->history_purged && node->pending_work->compact_at_ms == 0;
-    out_report->forgotten = feeds_own_mark(node)->horizon >= seq;
-    out_report->hq_stated = horizon_hq_stated(node) >= seq;
-    status = find_databases(node, txn, out_report);
-    for (size_t i = 0; i < node->roster->count && status == OK; i++)
-        status = sort_node(node, txn, &node->roster->list[i]->entry, out_report);
-    return status;
-}
-
-enum status erase_report(struct node *node, const uint8_t id[ID_SIZE],
-                         struct erase_report *out_report)
-{
-    struct store_txn *txn = turn_read(node);
-    uint8_t record[ID_SIZE];
-    struct slice value;
-    uint64_t seq = 0;
-    enum status status;
-
-    if (txn == NULL)
-        return node->turn->error;
-    erased_record_id(RECORD_ERASURE, id, record);
-    if ((status = erased_seq(node, txn, id, &seq)) != OK ||
-        (status = erased_office_seq(txn, record, &seq)) != OK ||
-        (status = erase_progress(node, seq, out_report)) != OK)
-        return status;
-    status = erased_record(node, node->feeds->own, id, &value);
-    out_report->recorded = status == OK;
-    return status == NOT_FOUND ? OK : status;
-}
-
-const char *erase_waits_for(const struct erase_report *report)
-{
-    if (!report->forgotten && !report->hq_stated)
-        return "HQ has not confirmed the removal yet";
-    if (!report->forgotten)
-        return "the record of the removal is about to be deleted";
-    if (!report->history_purged)
-        return "this node is still deleting the member from its history";
-    if (report->database_count != 0)
-        return "a database has not confirmed the erasure yet";
-    if (report->waiting_count != 0)
-        return "some nodes have not confirmed the erasure yet";
-    return NULL;
 }

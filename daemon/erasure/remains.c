@@ -2,6 +2,7 @@
 /* remains.c - Find the offices, other chapters, nodes and copies that may still hold an erased
  * person. */
 #include "daemon/erasure/remains.h"
+#include "daemon/dissolution/whereabouts.h"
 #include "daemon/erasure/files.h"
 #include "daemon/members/authors.h"
 #include "daemon/members/imports.h"
@@ -60,6 +61,13 @@ static const char *command(const char *words, const uint8_t id[ID_SIZE], const c
     (void)snprintf(out, COMMAND_SIZE, "chapterctl %s %s   (run this at %s%s)", words, text,
                    chapter, more);
     return out;
+}
+
+static bool is_revoked(const struct node *node, const char *code)
+{
+    const struct roster_node *place = roster_find(node, code);
+
+    return place != NULL && place->entry.state == CHAPTER_REVOKED;
 }
 
 static enum status get_fact(struct node *node, const uint8_t record[ID_SIZE], const char *fact,
@@ -158,6 +166,9 @@ static enum status find_offices(const struct search *search)
         char date[DATE_TEXT_SIZE];
         struct office office;
 
+        /* HQ deletes a revoked chapter's offices that name an erased person (R25.5). */
+        if (node->self->is_hq && is_revoked(node, chapter))
+            continue;
         while (count < NAMED_MAX &&
                (status = next_office(&records, search->record, &office)) == OK) {
             count++;
@@ -341,6 +352,36 @@ static enum status find_later_chapter(const struct search *search)
     return status;
 }
 
+/* A chapter may have accepted HQ's offer of the member before it learned of the erasure. */
+static enum status find_receiver(const struct search *search)
+{
+    struct node *node = search->node;
+    struct receivers receivers;
+    struct trail_stop there;
+    char remedy[COMMAND_SIZE];
+    struct slice value;
+
+    if (trail_follow(node, RECORD_DEPARTURE, &search->here, &there) != NOT_FOUND)
+        return OK;
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        const struct trail_stop revoked =
+            whereabouts_stop(node->feeds->list[feed]->stored.origin, search->here.member);
+        enum status status;
+
+        if (search->report->revoked[feed] == 0)
+            continue;
+        whereabouts_list_receivers(node, &receivers);
+        status = whereabouts_search(node, &receivers, &revoked, true, &there);
+        if (status != OK && status != AGAIN && status != NOT_FOUND)
+            return status;
+        if (status != NOT_FOUND &&
+            erased_record(node, feeds_find(node, there.chapter), there.member, &value) != OK)
+            add(search, at_chapter("later_chapter", &there, "", remedy),
+                "%s has taken this person in, and may still have their data.", there.chapter);
+    }
+    return OK;
+}
+
 /* Check whether a former chapter has recorded the transfer, or has yet to finish it. */
 static bool knows_transfer(struct node *node, const struct trail_stop *former)
 {
@@ -382,7 +423,7 @@ static enum reach add_unerased(const struct search *search, const struct trail_s
     if (!is_enrolled(search->node, code)) {
         remain.remedy = "Ask that chapter to delete the person's data.";
         add(search, remain,
-            "The former chapter %s is suspended or revoked, so it cannot erase this person "
+            "The former chapter %s is suspended, so it cannot erase this person "
             "from its history.",
             code);
     } else if (trail_is_forgotten(search->node, former)) {
@@ -411,6 +452,31 @@ static enum reach add_unerased(const struct search *search, const struct trail_s
             "The former chapter %s has not erased this person yet. It does so %s.", code,
             later == REACH_RECORDED ? "when it is online" : "after the later chapters");
     }
+    return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
+}
+
+/* HQ acts for a revoked chapter (R25.5).  It does so by itself for a member whom it passed on. */
+static enum reach add_revoked(const struct search *search, const struct trail_stop *former,
+                              bool is_member)
+{
+    struct node *node = search->node;
+    const struct trail_stop at_hq = whereabouts_stop("hq", former->member);
+    char remedy[COMMAND_SIZE];
+    struct remain remain = at_chapter("former_chapter", &at_hq, "", remedy);
+    struct trail_stop later;
+    struct slice value;
+
+    remain.chapter = former->chapter;
+    remain.awaited = erased_record(node, feeds_find(node, "hq"), at_hq.member, &value) == OK ||
+                     trail_follow(node, RECORD_DEPARTURE, &at_hq, &later) == OK;
+    if (is_member)
+        add(search, remain, "The data of the revoked chapter %s still has this person.",
+            former->chapter);
+    add(search,
+        (struct remain){ .kind = "files",
+                         .chapter = former->chapter,
+                         .remedy = "Ask that chapter's former officers to delete the person." },
+        "The revoked chapter %s may have this person on its own computer.", former->chapter);
     return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
@@ -476,6 +542,10 @@ static enum status find_former_chapters(const struct search *search)
         has_earlier = count == TRAIL_STOPS_MAX;
         if (has_earlier || (status = trail_is_member(node, &stop, &is_member)) != OK)
             break;
+        if (is_revoked(node, stop.chapter)) {
+            later = add_revoked(search, &stop, is_member);
+            continue;
+        }
         if (is_member) {
             add(search, at_chapter("former_chapter", &stop, "", remedy),
                 "This person is also a member of the former chapter %s.", stop.chapter);
@@ -668,9 +738,9 @@ enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
                          const struct erase_report *report, remains_visit *visit, void *context)
 {
     static enum status (*const finders[])(const struct search *) = {
-        find_later_chapter, find_former_chapters, find_offices, find_income,
-        find_web_link,      find_author,          find_nodes,   find_databases,
-        find_rolls,         find_imports,         find_backups, find_untracked
+        find_later_chapter, find_receiver, find_former_chapters, find_offices,   find_income,
+        find_web_link,      find_author,   find_nodes,           find_databases, find_rolls,
+        find_imports,       find_backups,  find_untracked
     };
     struct search search = { .node = node,
                              .here = trail_here(node, id),

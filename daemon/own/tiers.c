@@ -51,7 +51,7 @@ enum tier tiers_of_field(const struct tier_config *tier_config, struct slice fie
 
 /* Only the value "no" is shared.  Any other value of the field `mail` is the chapter's own
  * business. */
-static bool says_no_mail(struct slice field, struct slice raw)
+bool tiers_says_no_mail(struct slice field, struct slice raw)
 {
     return slice_is_text(field, "mail") && raw.size == 3 && raw.data[0] == 0xa2 &&
            strncasecmp((const char *)raw.data + 1, "no", 2) == 0;
@@ -60,7 +60,7 @@ static bool says_no_mail(struct slice field, struct slice raw)
 enum tier tiers_of_value(const struct tier_config *tier_config, struct slice field,
                          struct slice raw, bool organization)
 {
-    bool with_address = says_no_mail(field, raw);
+    bool with_address = tiers_says_no_mail(field, raw);
 
     for (size_t i = 0; with_address && i < tier_config->count; i++)
         with_address = !slice_is_text(field, tier_config->choices[i].field);

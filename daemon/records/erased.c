@@ -99,6 +99,36 @@ static enum status note_fact(struct node *node, const uint8_t member[ID_SIZE], c
     return store_put_meta_uint(&node->turn->txn, erased_fact(record, fact, name), 1);
 }
 
+static const char *feed_fact(const uint8_t member[ID_SIZE], const char *code,
+                             char out[META_NAME_SIZE])
+{
+    char fact[sizeof FACT_FEED + CODE_SIZE];
+    uint8_t record[ID_SIZE];
+
+    erased_record_id(RECORD_ERASURE, member, record);
+    (void)snprintf(fact, sizeof fact, FACT_FEED "%.15s", code);
+    return erased_fact(record, fact, out);
+}
+
+enum status erased_note_feed(struct node *node, const uint8_t member[ID_SIZE], const char *code)
+{
+    char key[META_NAME_SIZE];
+
+    return store_put_meta_uint(&node->turn->txn, feed_fact(member, code, key), 1);
+}
+
+enum status erased_was_in_feed(struct node *node, const uint8_t member[ID_SIZE],
+                               const char *code, bool *out_was)
+{
+    char key[META_NAME_SIZE];
+    uint64_t value = 0;
+    const enum status status =
+        store_get_meta_uint(&node->turn->txn, feed_fact(member, code, key), &value);
+
+    *out_was = value != 0;
+    return status;
+}
+
 enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE], const char *date)
 {
     return note_fact(node, member, FACT_ROLL, date);

@@ -83,6 +83,7 @@ enum status erased_recall(struct node *node, const struct change *row) MUST_CHEC
 #define FACT_EPOCH "epoch"     /* the epoch in which this node last acted on the record */
 #define FACT_ARRIVED "arrived" /* 1: the history showed a transfer from another chapter */
 #define FACT_LEFT "left"       /* 1: the history ended with a transfer to another chapter */
+#define FACT_FEED "feed."      /* + code; 1: HQ erased the member from that revoked feed */
 #define FACT_ROLL "roll."      /* + date; 1: the member was on that roll */
 #define FACT_NAME "name."      /* + keyed hash; 1: the member had that name */
 
@@ -91,6 +92,11 @@ const char *erased_fact(const uint8_t record[ID_SIZE], const char *fact,
                         char out[META_NAME_SIZE]);
 enum status erased_note_roll(struct node *node, const uint8_t member[ID_SIZE],
                              const char *date) MUST_CHECK;
+/* Record, or check, that HQ erased the member from a revoked chapter's feed. */
+enum status erased_note_feed(struct node *node, const uint8_t member[ID_SIZE],
+                             const char *code) MUST_CHECK;
+enum status erased_was_in_feed(struct node *node, const uint8_t member[ID_SIZE],
+                               const char *code, bool *out_was) MUST_CHECK;
 /* Check whether the erased member ever had this name, ignoring word order and accents. */
 enum status erased_had_name(struct node *node, const uint8_t record[ID_SIZE], struct slice name,
                             bool *out_had) MUST_CHECK;

@@ -91,7 +91,9 @@ static void tell(const char *origin, struct removal_window *window, uint64_t now
 
 static bool is_watched(const struct node *node, uint32_t index)
 {
-    return node->self->is_hq || index == node->feeds->own;
+    const struct replica_feed *feed = &node->feeds->list[index]->replica;
+
+    return feed->own || (node->self->is_hq && !feed->revoked);
 }
 
 void removals_pause(struct node *node, bool paused)

@@ -20,6 +20,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
+#include "proto/custody.h"
 #include "proto/day.h"
 
 #include <string.h>
@@ -210,8 +211,15 @@ static enum status judge_surplus(struct node *node, const struct change *row,
     if (status != OK && status != NOT_FOUND)
         return status;
     out->held = status == OK;
+    const int rank = row->type == RECORD_CHAPTER && out->held
+                         ? custody_rank(row->value[TIER_FEDERATION]) -
+                               custody_rank(out->row.value[TIER_FEDERATION])
+                         : 0;
+
     if (row->type == RECORD_TALLY) /* never removed, and never replaced */
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
+    else if (rank != 0) /* R25.7 */
+        out->verdict = rank > 0 ? SURPLUS_REISSUE : SURPLUS_NONE;
     else if (!out->held && row->seq <= mine->horizon)
         judge_gone(row, state, out);
     else

@@ -159,6 +159,23 @@ static enum status add_known(struct node *node)
     return OK;
 }
 
+/* R25.6: a revoked chapter's own node keeps its feed, as if HQ had not taken custody. */
+static void undo_custody(const struct node *node, struct roster_entry *entry)
+{
+    const uint32_t own = feeds_find(node, entry->code);
+    struct head head;
+
+    if (own == NO_PEER || !feeds_head(node->feeds->list[own], &head))
+        head = (struct head){ .epoch = 1, .instance = 1 };
+    memcpy(entry->sign_key, node->self->identity.sign.public_key, KEY_SIZE);
+    entry->epoch = head.epoch;
+    entry->instance = head.instance;
+    entry->until_epoch = entry->former_epoch;
+    entry->until_seq = entry->former_seq;
+    entry->closed_seq = 0;
+    entry->custody = false;
+}
+
 static enum status read_entries(struct node *node, struct store_txn *txn, uint32_t generation)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -178,6 +195,8 @@ static enum status read_entries(struct node *node, struct store_txn *txn, uint32
                       (unsigned long long)change.seq);
             continue;
         }
+        if (entry.custody && strcmp(entry.code, node->self->code) == 0)
+            undo_custody(node, &entry);
         status = roster_push(node, &entry, true);
         if (status == TOO_LARGE) /* more chapters than the protocol allows */
             log_event(LOG_WARNING, "event=roster_entry_ignored chapter=%s chapters_max=%d",

@@ -140,6 +140,7 @@ void feeds_advanced(struct node *node, uint32_t index)
     node->pending_work->vector_known = false;
     node->pending_work->transfers_known = false;
     node->pending_work->erasures_known = false;
+    node->pending_work->custody_known = false;
     node->pending_work->hint[index] = true;
     if (node->pending_work->hints_at_ms == 0)
         node->pending_work->hints_at_ms = now + HINT_AFTER_HEAD_MS;

@@ -36,6 +36,7 @@ struct day_start;
 struct today;
 struct expiry;
 struct transfers;
+struct dissolution;
 struct follow_up;
 struct made_backup;
 struct last_backup;
@@ -108,6 +109,7 @@ struct node {
     struct recovery *recovery;
     struct offers *offers;
     struct transfers *transfers;
+    struct dissolution *dissolution;
     struct follow_up *follow_up;
     struct made_backup *made_backup;
     struct compaction *compaction;

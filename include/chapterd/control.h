@@ -99,6 +99,7 @@
     X("chapters.edit", "change a chapter's name, country or limits (HQ only)")                 \
     X("chapters.resume", "end a chapter's suspension (HQ only)")                               \
     X("chapters.revoke", "remove a chapter from the federation permanently (HQ only)")         \
+    X("chapters.dissolve", "close a chapter, and pass on or purge its members (HQ only)")      \
     X("chapters.suspend", "suspend a chapter (HQ only)")                                       \
     X("chapters.rekey", "create a token for a chapter to rejoin with new keys (HQ only)")      \
     X("backup", "write a backup to a new file")                                                \

@@ -11,6 +11,7 @@ set(quick_browser test_members)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
 set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)
+set(quick_dissolve test_a_closure_purges_every_node)
 set(quick_doctor test_rights_of_files test_a_port_that_is_closed test_from_outside)
 set(quick_dues test_withdrawing test_changing_rates test_expired_members_are_reported
     test_voters_and_quorum test_money)

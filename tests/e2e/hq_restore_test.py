@@ -91,4 +91,5 @@ def test_a_member_without_a_name_lapses():
               "a name was removed")
 
 
-main(test_a_forgotten_rekey, test_a_member_without_a_name_lapses)
+if __name__ == "__main__":
+    main(test_a_forgotten_rekey, test_a_member_without_a_name_lapses)

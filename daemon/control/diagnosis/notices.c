@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/under_way.h"
+#include "daemon/control/federation/dissolve_report.h"
 #include "daemon/control/listing.h"
 #include "daemon/erasure/former_rule.h"
 #include "daemon/governance/offices.h"
@@ -190,6 +191,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
                     counts.unanswered, &notices);
     about_lapses(node->lapse, &notices);
     about_grace(node, &notices);
+    dissolve_report_add_notices(node, &notices);
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);
     about_retention(node, &notices);

@@ -3,6 +3,7 @@
 #include "daemon/erasure/erase.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
+#include "daemon/control/members/confirmations.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
@@ -13,27 +14,6 @@
 #include "daemon/trust/standing.h"
 
 #include <stdlib.h>
-
-static void write_codes(struct mp_writer *writer, const char *key, char (*codes)[CODE_SIZE],
-                        size_t count)
-{
-    mp_write_text(writer, key);
-    mp_write_array(writer, count);
-    for (size_t i = 0; i < count; i++)
-        mp_write_text(writer, codes[i]);
-}
-
-static void write_databases(struct mp_writer *writer, const struct erase_report *report)
-{
-    mp_write_text(writer, "databases");
-    mp_write_array(writer, report->database_count);
-    for (size_t i = 0; i < report->database_count; i++) {
-        const size_t map = mp_map_begin(writer);
-        mp_write_key_text(writer, "name", report->databases[i].name);
-        mp_write_key_text(writer, "node", report->databases[i].node);
-        mp_map_end(writer, map);
-    }
-}
 
 struct remains {
     struct listing listing;
@@ -64,7 +44,7 @@ static void write_remain(void *context, const struct remain *remain)
 }
 
 static void write_report(const struct node *node, struct mp_writer *writer,
-                         const uint8_t id[ID_SIZE], struct erase_report *report,
+                         const uint8_t id[ID_SIZE], const struct erase_report *report,
                          struct remains *remains)
 {
     const char *waiting = cut_off_waits_for(node, report);
@@ -75,17 +55,17 @@ static void write_report(const struct node *node, struct mp_writer *writer,
         waiting = "a former chapter has not confirmed the erasure yet";
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "clean", waiting == NULL && !remains->in_nodes);
-    write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
+    confirmations_write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
     value_write_key_text(writer, "cut_off", slice_of_text(standing_name(standing_of(node))));
-    write_databases(writer, report);
+    confirmations_write_databases(writer, report);
     mp_write_key_bool(writer, "done", waiting == NULL);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);
-    write_codes(writer, "missing", report->waiting, report->waiting_count);
+    confirmations_write_codes(writer, "missing", report->waiting, report->waiting_count);
     mp_write_key_bool(writer, "purged_here", report->purged_here);
     listing_write(writer, "remains", &remains->listing);
     mp_write_key_uint(writer, "seq", report->seq);
-    write_codes(writer, "shut_out", report->shut_out, report->shut_out_count);
+    confirmations_write_codes(writer, "shut_out", report->shut_out, report->shut_out_count);
     value_write_key_text(writer, "waits_for",
                          waiting == NULL ? SLICE_NONE : slice_of_text(waiting));
     mp_map_end(writer, map);

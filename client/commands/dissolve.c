@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dissolve.c - Implement `chapters dissolve`, which previews, begins and follows a chapter's
+ * dissolution. */
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "client/commands/arguments.h"
+#include "client/commands/command.h"
+#include "client/commands/confirm.h"
+#include "client/commands/confirmations.h"
+#include "client/output/json.h"
+#include "client/output/print.h"
+#include "client/output/report.h"
+
+#define WORKING_WAIT_MS 60000 /* for HQ's own work, even without --wait */
+#define TEXT_SIZE 2048
+
+static bool is(const json_t *object, const char *key)
+{
+    return json_is_true(json_object_get(object, key));
+}
+
+/* --- the preview -------------------------------------------------------------------------- */
+
+static __attribute__((format(printf, 2, 3))) void add(char text[TEXT_SIZE], const char *format,
+                                                      ...)
+{
+    const size_t used = strlen(text);
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text + used, TEXT_SIZE - used, format, arguments);
+    va_end(arguments);
+}
+
+static void describe_handover(const json_t *preview, char text[TEXT_SIZE])
+{
+    const char *code = json_text(preview, "chapter");
+    const char *into = json_text(preview, "into");
+
+    if (strcmp(into, "hq") == 0)
+        add(text, " The members become direct members of HQ.");
+    else
+        add(text, " The members are offered to %s, which must accept them.", into);
+    add(text,
+        " They keep their join date, their paid-up time and the other fields that HQ holds. "
+        "Then every node deletes its records of them in %s.",
+        code);
+    if (json_count(preview, "nameless") != 0)
+        add(text, " HQ does not have the name of %" JSON_INTEGER_FORMAT " of them.",
+            json_count(preview, "nameless"));
+    if (is(preview, "current"))
+        add(text,
+            " Private fields, such as phone numbers, do not go along. To keep those, run "
+            "chapterctl members transfer --all --to %s at %s first.",
+            into, code);
+    else if (!is(preview, "revoked"))
+        add(text, " %s is not in contact with HQ. Changes that it has not sent are lost.",
+            code);
+}
+
+static void describe_purge(const json_t *preview, char text[TEXT_SIZE])
+{
+    add(text, " Every node permanently deletes the members. To keep them, use --into CHAPTER.");
+    if (json_count(preview, "unsubscribed") != 0)
+        add(text,
+            " %" JSON_INTEGER_FORMAT " of them %s unsubscribed from mail, which other chapters "
+            "that have them should record too (mail=no).",
+            json_count(preview, "unsubscribed"),
+            json_plural(preview, "unsubscribed", "has", "have"));
+}
+
+static void describe(const json_t *preview, char text[TEXT_SIZE])
+{
+    const char *code = json_text(preview, "chapter");
+    const json_int_t members = json_count(preview, "members");
+
+    text[0] = '\0';
+    if (json_text(preview, "dissolved")[0] != '\0')
+        add(text, "%s is dissolved, and has %" JSON_INTEGER_FORMAT " %s left.", code, members,
+            json_plural(preview, "members", "member", "members"));
+    else
+        add(text,
+            "%s is %s, with %" JSON_INTEGER_FORMAT " %s (%" JSON_INTEGER_FORMAT " active).",
+            code, json_text(preview, "name"), members,
+            json_plural(preview, "members", "member", "members"),
+            json_count(preview, "active"));
+    if (!is(preview, "revoked"))
+        add(text, " Dissolving excludes it from the federation.");
+    if (members != 0 && json_text(preview, "into")[0] != '\0')
+        describe_handover(preview, text);
+    else if (members != 0)
+        describe_purge(preview, text);
+    add(text,
+        " Its offices are deleted. The figures, dues and certificates of past count dates "
+        "stay. This cannot be undone.");
+}
+
+/* --- the report --------------------------------------------------------------------------- */
+
+static void print_figure(const json_t *report, const char *key, const char *label)
+{
+    if (json_count(report, key) != 0)
+        print_line("  %-14s %" JSON_INTEGER_FORMAT, label, json_count(report, key));
+}
+
+static void print_report(const struct options *options, const json_t *report)
+{
+    const char *code = json_text(report, "chapter");
+    const char *into = json_text(report, "into");
+    const bool has_members = json_count(report, "offered") + json_count(report, "refused") +
+                                 json_count(report, "held") !=
+                             0;
+
+    print_line("%s %s%s%s", is(report, "done") ? "dissolved" : "dissolving", code,
+               into[0] != '\0' ? " into " : "", into);
+    print_figure(report, "offered", "offered");
+    print_figure(report, "refused", "refused");
+    print_figure(report, "held", "in transfer");
+    if (!has_members)
+        confirmations_print(report);
+    if (is(report, "done")) {
+        print_line("Excluded chapters cannot confirm the purge. Ask %s to delete its data "
+                   "directory. Backups and exports may also still hold its members.",
+                   code);
+        return;
+    }
+    print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
+    if (json_text(report, "remedy")[0] != '\0')
+        print_line("  %-14s %s", "next", json_text(report, "remedy"));
+    report_notice(options, "to follow the dissolution, run: %s chapters dissolve %s --wait 60",
+                  options->program, code);
+}
+
+/* Poll, starting with the reply in *report.  Only the chapter is sent again, so that polling
+ * decides nothing. */
+static enum exit_code follow(struct session *session, json_int_t wait_ms, json_t **report)
+{
+    json_auto_t *args = json_pack("{s:s}", "chapter", json_text(*report, "chapter"));
+    enum exit_code code = EXIT_OK;
+
+    for (json_int_t waited_ms = 0;
+         code == EXIT_OK && !is(*report, "done") &&
+         (waited_ms < wait_ms || (is(*report, "working") && waited_ms < WORKING_WAIT_MS));
+         waited_ms += CONFIRMATIONS_POLL_MS) {
+        confirmations_pause();
+        json_decref(*report);
+        *report = NULL;
+        code = session_request(session, "chapters.dissolve", args, report);
+    }
+    return code;
+}
+
+/* --- the command -------------------------------------------------------------------------- */
+
+static bool take_flag(json_t *args, const char *key)
+{
+    return json_object_del(args, key) == 0;
+}
+
+/* Show what will happen.  Returns whether to go on, and otherwise sets *out_code. */
+static bool preview(struct session *session, json_t *args, bool dry_run,
+                    enum exit_code *out_code)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *reply = NULL;
+    char text[TEXT_SIZE];
+
+    if ((*out_code = session_request(session, "chapters.dissolve", args, &reply)) != EXIT_OK)
+        return false;
+    describe(reply, text);
+    if (!dry_run) {
+        *out_code = EXIT_FAILED;
+        return !is(reply, "preview") || confirm_dissolve(session, text);
+    }
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, reply);
+    else if (is(reply, "preview"))
+        print_wrapped("", text);
+    else
+        print_report(options, reply);
+    report_notice(options, "this was a dry run, so nothing was changed");
+    return false;
+}
+
+enum exit_code command_chapters_dissolve(struct session *session, int argc, char **argv)
+{
+    static const struct argument_rule rules[] = { { "--into", "to", ARGUMENT_CODE },
+                                                  { "--again", "again", ARGUMENT_FLAG },
+                                                  { "--purge", "purge", ARGUMENT_FLAG },
+                                                  { "--dry-run", "dry_run", ARGUMENT_FLAG },
+                                                  { "--wait", "wait", ARGUMENT_MILLISECONDS } };
+    const struct options *options = session_options(session);
+    CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
+    json_auto_t *report = NULL;
+    enum exit_code code;
+
+    if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
+                         &arguments) ||
+        !arguments_code(options, arguments.words[0]))
+        return EXIT_USAGE;
+    const json_int_t wait_ms = json_count(arguments.args, "wait");
+    const bool waits = take_flag(arguments.args, "wait");
+    const bool dry_run = take_flag(arguments.args, "dry_run");
+    const bool again = take_flag(arguments.args, "again");
+    const bool purges = take_flag(arguments.args, "purge");
+
+    if (again && purges) {
+        report_error(options, "chapterctl help chapters dissolve",
+                     "use either --again or --purge, but not both");
+        return EXIT_USAGE;
+    }
+    if (again || purges)
+        (void)json_object_set_new(arguments.args, "remaining",
+                                  json_string(again ? "offer" : "purge"));
+    (void)json_object_set_new(arguments.args, "chapter", json_string(arguments.words[0]));
+    if (!preview(session, arguments.args, dry_run, &code))
+        return code;
+    (void)json_object_set_new(arguments.args, "confirm", json_true());
+    if ((code = session_request(session, "chapters.dissolve", arguments.args, &report)) !=
+            EXIT_OK ||
+        (code = follow(session, wait_ms, &report)) != EXIT_OK)
+        return code;
+    if (options->form == OUTPUT_JSON)
+        print_json(stdout, report);
+    else
+        print_report(options, report);
+    return waits && !is(report, "done") ? EXIT_DIFFERENCES : EXIT_OK;
+}

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dissolve_report.c - Word the progress of a dissolution (R25.12). */
+#include "daemon/control/federation/dissolve_report.h"
+#include "daemon/control/listing.h"
+#include "daemon/control/members/confirmations.h"
+#include "daemon/control/values.h"
+#include "daemon/dissolution/dissolution.h"
+#include "daemon/hq/custody.h"
+#include "daemon/own/horizon.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "proto/words.h"
+
+#include <stdio.h>
+
+#define TEXT_SIZE 320
+#define SAY(buffer, ...) ((void)snprintf((buffer), TEXT_SIZE, __VA_ARGS__))
+
+/* What the dissolution waits for.  The text is empty if it waits for nothing. */
+struct wait {
+    char text[TEXT_SIZE];
+    char remedy[TEXT_SIZE];
+};
+
+static void explain_obstacle(const char *code, enum dissolution_obstacle obstacle,
+                             struct wait *wait)
+{
+    if (obstacle == OBSTACLE_BEHIND) {
+        SAY(wait->text, "HQ is fetching the last changes of %s from other nodes", code);
+    } else if (obstacle == OBSTACLE_FULL) {
+        SAY(wait->text, "HQ has reached its own size limit");
+        SAY(wait->remedy, "chapterctl chapters edit hq --records-max N --bytes-max SIZE");
+    } else if (obstacle == OBSTACLE_DAMAGED) {
+        SAY(wait->text, "HQ's copy of the data of %s is damaged", code);
+        SAY(wait->remedy, "chapterctl verify");
+    }
+}
+
+static void explain_members(const struct roster_entry *chapter,
+                            const struct dissolution_findings *found, struct wait *wait)
+{
+    const unsigned long long offered = found->members[HANDOVER_OFFERED];
+    const unsigned long long refused = found->members[HANDOVER_REFUSED];
+    const unsigned long long elsewhere = found->members[HANDOVER_HELD] + found->in_transit;
+
+    if (offered != 0) {
+        SAY(wait->text, "%s has yet to accept or refuse %llu %s", found->receiver, offered,
+            words_plural(offered, "member", "members"));
+        SAY(wait->remedy, "at %s: chapterctl members transfers accept all --from %s",
+            found->receiver, chapter->code);
+    } else if (refused != 0) {
+        SAY(wait->text, "%s has refused or cannot take %llu %s", chapter->into, refused,
+            words_plural(refused, "member", "members"));
+        SAY(wait->remedy,
+            "chapterctl chapters dissolve %s --into CHAPTER   (or --again to repeat the offer, "
+            "or --purge to delete them)",
+            chapter->code);
+    } else if (elsewhere != 0) {
+        SAY(wait->text, "%s has yet to finish the transfer of %llu %s that %s had begun",
+            found->awaited, elsewhere, words_plural(elsewhere, "member", "members"),
+            chapter->code);
+        SAY(wait->remedy, "make sure that %s is online", found->awaited);
+    }
+}
+
+static void explain(const struct roster_entry *chapter,
+                    const struct dissolution_findings *found, struct wait *wait)
+{
+    explain_obstacle(chapter->code, found->obstacle, wait);
+    if (wait->text[0] == '\0')
+        explain_members(chapter, found, wait);
+}
+
+static void explain_purge(const struct erase_report *report, struct wait *wait)
+{
+    if (report->database_count != 0) {
+        SAY(wait->text, "a database has not confirmed the purge yet");
+        SAY(wait->remedy, "chapterd-pg status");
+    } else if (report->waiting_count != 0) {
+        SAY(wait->text, "some nodes have not confirmed the purge yet");
+        SAY(wait->remedy, "make sure that those nodes are online");
+    }
+}
+
+/* HQ moves its own horizon past the offers when it rewrites the roster entry. */
+static uint64_t own_horizon_needed(struct node *node, const char *code)
+{
+    uint8_t id[ID_SIZE];
+    struct change entry;
+
+    roster_id_of(node->self->federation, code, id);
+    return typed_records_get(node, node->feeds->own, RECORD_CHAPTER, id, &entry) &&
+                   entry.seq < node->horizon->withdrawn
+               ? entry.seq
+               : node->horizon->withdrawn;
+}
+
+static void write_report(struct mp_writer *writer, const struct roster_entry *chapter,
+                         const struct dissolution_findings *found, bool working,
+                         const struct erase_report *report, const struct wait *wait)
+{
+    const size_t map = mp_map_begin(writer);
+    mp_write_key_text(writer, "chapter", chapter->code);
+    confirmations_write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
+    confirmations_write_databases(writer, report);
+    value_write_key_time(writer, "dissolved", chapter->dissolved);
+    mp_write_key_bool(writer, "done", wait->text[0] == '\0');
+    mp_write_key_uint(writer, "held", found->members[HANDOVER_HELD] + found->in_transit);
+    value_write_key_text(writer, "into", slice_of_text(chapter->into));
+    confirmations_write_codes(writer, "missing", report->waiting, report->waiting_count);
+    mp_write_key_uint(writer, "offered", found->members[HANDOVER_OFFERED]);
+    mp_write_key_bool(writer, "preview", false);
+    mp_write_key_uint(writer, "refused", found->members[HANDOVER_REFUSED]);
+    value_write_key_text(writer, "remedy", slice_of_text(wait->remedy));
+    confirmations_write_codes(writer, "shut_out", report->shut_out, report->shut_out_count);
+    value_write_key_text(writer, "waits_for", slice_of_text(wait->text));
+    mp_write_key_bool(writer, "working", working);
+    mp_map_end(writer, map);
+}
+
+enum status dissolve_report_write(struct node *node, uint32_t feed, struct mp_writer *writer)
+{
+    static const struct dissolution_findings nothing;
+    const struct roster_entry *chapter =
+        &roster_find(node, node->feeds->list[feed]->stored.origin)->entry;
+    const struct dissolution_findings *found = dissolution_findings(node, feed);
+    struct wait wait = { "", "" };
+    struct erase_report report;
+    const char *error;
+    const char *remedy;
+    bool working = false;
+    enum status status;
+
+    if (found != NULL)
+        explain(chapter, found, &wait);
+    if (found == NULL && signing_ready(node, &error, &remedy) == REFUSED) {
+        SAY(wait.text, "%s", error);
+        SAY(wait.remedy, "%s", remedy);
+    } else if (wait.text[0] == '\0' &&
+               (found == NULL || !chapter->custody || custody_is_interrupted(node, chapter))) {
+        SAY(wait.text, "HQ is going through the members");
+        working = true;
+    }
+    status = erase_progress_with(
+        node, own_horizon_needed(node, chapter->code), feed,
+        wait.text[0] != '\0' ? ERASE_NOT_YET : feeds_mark(node, feed, TIER_FEDERATION)->horizon,
+        &report);
+    if (status != OK)
+        return status;
+    if (wait.text[0] == '\0')
+        explain_purge(&report, &wait);
+    write_report(writer, chapter, found != NULL ? found : &nothing, working, &report, &wait);
+    return OK;
+}
+
+void dissolve_report_add_notices(struct node *node, struct listing *notices)
+{
+    for (size_t i = 0; node->self->is_hq && i < node->roster->count; i++) {
+        const struct roster_entry *chapter = &node->roster->list[i]->entry;
+        const struct dissolution_findings *found =
+            dissolution_findings(node, feeds_find(node, chapter->code));
+        struct wait wait = { "", "" };
+        char text[TEXT_SIZE + 64];
+
+        if (chapter->dissolved != 0 && found != NULL)
+            explain(chapter, found, &wait);
+        if (wait.text[0] == '\0')
+            continue;
+        (void)snprintf(text, sizeof text, "the dissolution of %s is not complete: %s",
+                       chapter->code, wait.text);
+        if (wait.remedy[0] == '\0')
+            SAY(wait.remedy, "chapterctl chapters dissolve %s", chapter->code);
+        struct mp_writer *writer = listing_add(notices);
+        const size_t map = mp_map_begin(writer);
+        mp_write_key_text(writer, "remedy", wait.remedy);
+        mp_write_key_text(writer, "text", text);
+        mp_map_end(writer, map);
+    }
+}

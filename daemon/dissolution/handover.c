@@ -1,0 +1,290 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* handover.c - Write HQ's offers of a dissolved chapter's members, and act on the answers. */
+#include "daemon/dissolution/handover.h"
+#include "daemon/hq/custody.h"
+#include "daemon/io/clock.h"
+#include "daemon/members/lapse.h"
+#include "daemon/own/fields.h"
+#include "daemon/own/history.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/own/write.h"
+#include "daemon/records/day_start.h"
+#include "daemon/records/rows.h"
+#include "daemon/transfers/transfers.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+#include "proto/custody.h"
+
+#include <string.h>
+
+enum status handover_find(struct node *node, const struct trail_stop *here,
+                          struct transfer *out_offer)
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    struct transfer any;
+    struct change record;
+    uint8_t id[ID_SIZE];
+    enum status status;
+
+    custody_offer(here->chapter, here->member, "", &any);
+    memset(any.id + CUSTODY_OFFER_PREFIX_SIZE, 0, ID_SIZE - CUSTODY_OFFER_PREFIX_SIZE);
+    while ((status = store_next_id(&node->turn->txn, generation, any.id, id)) == OK &&
+           memcmp(id, any.id, CUSTODY_OFFER_PREFIX_SIZE) == 0) {
+        status = typed_records_read(node, node->feeds->own, RECORD_TRANSFER, id, &record);
+        if (status == OK ? transfer_read(&record, "hq", out_offer) : status != NOT_FOUND)
+            return status;
+        memcpy(any.id, id, ID_SIZE);
+    }
+    return status == OK ? NOT_FOUND : status;
+}
+
+/* --- writing offers ----------------------------------------------------------------------- */
+
+/* Get the fields that go to the receiver.  Returns NOT_FOUND if the feed lacks the member, and
+ * REFUSED if the fields are too large. */
+static enum status get_fields(struct node *node, const struct transfer *offer,
+                              uint8_t buffer[TRANSFER_PLAIN_MAX], struct slice *out_fields)
+{
+    uint8_t all[TRANSFER_FIELDS_MAX];
+    struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+    struct mp_writer merged;
+    struct mp_writer sent;
+    struct change member;
+    const enum status status = typed_records_read(node, feeds_find(node, offer->dissolved),
+                                                  RECORD_MEMBER, offer->member, &member);
+
+    if (status != OK)
+        return status;
+    memcpy(values, member.value, sizeof member.value);
+    mp_writer_init(&merged, all, sizeof all);
+    if (history_fields(values, &merged) != OK)
+        return REFUSED;
+    mp_writer_init(&sent, buffer, TRANSFER_PLAIN_MAX);
+    transfer_write_fields(&sent, offer, mp_writer_bytes(&merged));
+    *out_fields = mp_writer_bytes(&sent);
+    return OK;
+}
+
+static enum status put(struct node *node, struct transfer offer, enum transfer_state state,
+                       enum transfer_why why)
+{
+    uint8_t bytes[RECORD_SIZE_MAX];
+    struct mp_writer writer;
+
+    if (offer.state != state)
+        offer.since = clock_wall_s();
+    offer.state = state;
+    offer.why = why;
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    transfer_write(&writer, &offer, "hq");
+    ASSERT(writer.status == OK);
+    return typed_records_put(node, RECORD_TRANSFER, offer.id, mp_writer_bytes(&writer),
+                             SLICE_NONE);
+}
+
+static enum status put_sealed(struct node *node, struct transfer offer,
+                              enum handover_state *out_state)
+{
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
+    uint8_t box[TRANSFER_SEALED_MAX];
+    struct slice fields;
+    const enum status status = get_fields(node, &offer, buffer, &fields);
+
+    if (status != OK && status != REFUSED && status != NOT_FOUND)
+        return status;
+    memcpy(offer.key, roster_find(node, offer.to)->entry.curve_key, KEY_SIZE);
+    *out_state = HANDOVER_OFFERED;
+    if (status == OK && transfer_seal(&offer, node->self->federation, fields, box) == OK)
+        return put(node, offer, TRANSFER_RELEASED, WHY_NONE);
+    *out_state = HANDOVER_REFUSED;
+    return put(node, offer, TRANSFER_REFUSED, WHY_UNFIT);
+}
+
+static enum status withdraw(struct node *node, const struct transfer *offer,
+                            enum handover_state *out_state)
+{
+    const enum status status = typed_records_remove(node, RECORD_TRANSFER, offer->id);
+
+    *out_state = HANDOVER_OVER;
+    return status == OK ? transfers_wipe_later(node) : status;
+}
+
+/* --- following answers -------------------------------------------------------------------- */
+
+/* Record the move if the member has a new chapter.  Returns like whereabouts_check(). */
+static enum status settle(struct node *node, const struct receivers *receivers,
+                          const struct trail_stop *here, const struct transfer *offer)
+{
+    struct trail_stop there;
+    bool is_over = false;
+    enum status status = whereabouts_is_erased(node, here->member, &is_over);
+
+    if (status != OK || is_over ||
+        (status = whereabouts_has_moved(node, here, &is_over)) != OK || is_over)
+        return status;
+    status = NOT_FOUND;
+    if (offer != NULL) {
+        there = whereabouts_after(offer);
+        status = whereabouts_check(node, &there);
+    }
+    if (status == NOT_FOUND)
+        status = whereabouts_search(node, receivers, here, offer == NULL, &there);
+    return status == OK ? whereabouts_note_move(node, here, &there) : status;
+}
+
+/* R25.10 */
+enum status handover_follow(struct node *node, const struct roster_entry *chapter,
+                            const struct receivers *receivers, const struct transfer *offer,
+                            bool again, enum handover_state *out_state)
+{
+    const struct trail_stop here = whereabouts_stop(chapter->code, offer->member);
+    const struct roster_node *receiver = roster_find(node, offer->to);
+    struct transfer answer;
+    enum status status = settle(node, receivers, &here, offer);
+
+    *out_state = HANDOVER_OFFERED;
+    if (status == OK || (status == NOT_FOUND && chapter->into[0] == '\0'))
+        return withdraw(node, offer, out_state);
+    if (status != NOT_FOUND || (status = whereabouts_answer(node, offer, &answer)) != OK)
+        return status == AGAIN ? OK : status;
+    if (offer->state != TRANSFER_RELEASED) {
+        *out_state = HANDOVER_REFUSED;
+        return again || strcmp(offer->to, chapter->into) != 0 ? withdraw(node, offer, out_state)
+                                                              : OK;
+    }
+    if (answer.state == TRANSFER_REFUSED || whereabouts_is_final(node, offer->to)) {
+        *out_state = HANDOVER_REFUSED;
+        status = put(node, *offer, TRANSFER_REFUSED, answer.why);
+        return status == OK ? transfers_wipe_later(node) : status;
+    }
+    return receiver != NULL && memcmp(receiver->entry.curve_key, offer->key, KEY_SIZE) != 0
+               ? put_sealed(node, *offer, out_state)
+               : OK;
+}
+
+enum status handover_follow_own(struct node *node, const struct transfer *transfer,
+                                bool *out_holds)
+{
+    const struct trail_stop here = whereabouts_stop(transfer->from, transfer->member);
+    const struct trail_stop there = whereabouts_after(transfer);
+    struct transfer answer;
+    bool is_member = false;
+    bool moved = false;
+    enum status status;
+
+    *out_holds = false;
+    if ((status = trail_is_member(node, &here, &is_member)) != OK || !is_member ||
+        (status = whereabouts_has_moved(node, &here, &moved)) != OK || moved)
+        return status;
+    if ((status = whereabouts_check(node, &there)) == OK)
+        return whereabouts_note_move(node, &here,
+                                     strcmp(there.chapter, "hq") == 0 ? NULL : &there);
+    *out_holds = status == AGAIN;
+    if (status != NOT_FOUND)
+        return status == AGAIN ? OK : status;
+    status = whereabouts_answer(node, transfer, &answer);
+    *out_holds = answer.state == TRANSFER_TAKEN && !whereabouts_is_final(node, transfer->to);
+    return status;
+}
+
+/* --- beginning ---------------------------------------------------------------------------- */
+
+static enum status take_in(struct node *node, const struct transfer *offer,
+                           enum handover_state *out_state)
+{
+    const struct trail_stop here = whereabouts_stop(offer->dissolved, offer->member);
+    struct write_op op = {
+        .type = RECORD_MEMBER, .transfers = true, .again = true, .has_id = true
+    };
+    uint8_t buffer[TRANSFER_PLAIN_MAX];
+    struct write_result result;
+    enum status status = get_fields(node, offer, buffer, &op.fields);
+
+    if (status != OK)
+        return status == REFUSED ? OK : status;
+    if (day_start_holds(node) || lapse_holds(node))
+        return AGAIN;
+    memcpy(op.id, offer->member, ID_SIZE);
+    if ((status = write_apply(node, &op, HISTORY_BY_TRANSFER, &result)) != OK)
+        return status;
+    if (result.status != OK)
+        return result.status == TOO_LARGE ? TOO_LARGE : OK;
+    *out_state = HANDOVER_OVER;
+    return whereabouts_note_move(node, &here, NULL);
+}
+
+enum status handover_begin(struct node *node, const struct roster_entry *chapter,
+                           const struct receivers *receivers, const uint8_t member[ID_SIZE],
+                           enum handover_state *out_state)
+{
+    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+    const struct roster_node *receiver = roster_find(node, chapter->into);
+    struct transfer offer;
+    struct transfer answer;
+    enum status status = settle(node, receivers, &here, NULL);
+
+    *out_state = status == OK ? HANDOVER_OVER : HANDOVER_OFFERED;
+    if (status != NOT_FOUND)
+        return status == AGAIN ? OK : status;
+    *out_state = HANDOVER_REFUSED;
+    if (receiver == NULL || receiver->entry.state == CHAPTER_REVOKED)
+        return OK;
+    custody_offer(chapter->code, member, chapter->into, &offer);
+    if (strcmp(chapter->into, "hq") == 0)
+        return take_in(node, &offer, out_state);
+    /* A refusal is final, so a repeated offer waits until the receiver has removed it. */
+    *out_state = HANDOVER_OFFERED;
+    if ((status = whereabouts_answer(node, &offer, &answer)) != OK ||
+        answer.state == TRANSFER_REFUSED)
+        return status;
+    return put_sealed(node, offer, out_state);
+}
+
+/* No other node holds tier hq of HQ's own members. */
+static enum status refill(struct node *node, const struct change *row)
+{
+    const struct slice values[TIERS_ALL] = { SLICE_NONE, row->value[TIER_HQ], SLICE_NONE };
+    struct write_op op = {
+        .type = RECORD_MEMBER, .transfers = true, .again = true, .exact = true, .has_id = true
+    };
+    uint8_t all[RECORD_SIZE_MAX];
+    uint8_t sent[RECORD_SIZE_MAX];
+    struct write_result result;
+    struct mp_writer merged;
+    struct mp_writer writer;
+    struct change member;
+
+    mp_writer_init(&merged, all, sizeof all);
+    if (value_is_removal(row->value[TIER_HQ]) || history_fields(values, &merged) != OK ||
+        !typed_records_get(node, node->feeds->own, RECORD_MEMBER, row->id, &member) ||
+        member.value[TIER_HQ].size > 1)
+        return OK;
+    mp_writer_init(&writer, sent, sizeof sent);
+    transfer_write_fields(&writer, &(struct transfer){ .seq = 0 }, mp_writer_bytes(&merged));
+    op.fields = mp_writer_bytes(&writer);
+    memcpy(op.id, row->id, ID_SIZE);
+    return write_apply(node, &op, HISTORY_BY_TRANSFER, &result);
+}
+
+enum status handover_refill(struct node *node, const struct roster_entry *chapter)
+{
+    const struct node_feed *feed = node->feeds->list[feeds_find(node, chapter->code)];
+    const uint32_t generation = feed->stored.tier[TIER_HQ].generation;
+    CLEANUP(rows_close) struct rows *rows = NULL;
+    struct change row;
+    enum status status = OK;
+
+    if (generation == 0 || feed->replica.tier[TIER_HQ].damaged ||
+        !custody_is_interrupted(node, chapter))
+        return OK;
+    if (day_start_holds(node))
+        return AGAIN;
+    if ((rows = rows_open(node, generation, TIERS_HQ, 0)) == NULL)
+        return NO_MEMORY;
+    while (status == OK && rows_next(rows, &row))
+        if (row.type == RECORD_MEMBER)
+            status = refill(node, &row);
+    return status;
+}

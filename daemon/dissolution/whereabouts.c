@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* whereabouts.c - Search the feeds for a revoked chapter's member, and record where they went. */
+#include "daemon/dissolution/whereabouts.h"
+#include "daemon/own/typed_records.h"
+#include "daemon/records/erased.h"
+#include "daemon/turn/feeds.h"
+#include "proto/custody.h"
+
+#include <string.h>
+
+struct trail_stop whereabouts_stop(const char *chapter, const uint8_t member[ID_SIZE])
+{
+    struct trail_stop stop = { .chapter = "" };
+
+    (void)slice_copy_text(slice_of_text(chapter), stop.chapter, CODE_SIZE);
+    memcpy(stop.member, member, ID_SIZE);
+    return stop;
+}
+
+struct trail_stop whereabouts_after(const struct transfer *transfer)
+{
+    uint8_t member[ID_SIZE];
+
+    transfer_new_member(transfer, member);
+    return whereabouts_stop(transfer->to, member);
+}
+
+enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
+                               struct transfer *out_answer)
+{
+    struct change record;
+    const enum status status = typed_records_read(node, feeds_find(node, transfer->to),
+                                                  RECORD_TRANSFER, transfer->id, &record);
+
+    if (status != OK || !transfer_read(&record, transfer->to, out_answer))
+        *out_answer = (struct transfer){ .state = TRANSFER_NONE };
+    return status == NOT_FOUND ? OK : status;
+}
+
+bool whereabouts_is_final(const struct node *node, const char *chapter)
+{
+    const uint32_t feed = feeds_find(node, chapter);
+
+    return feed != NO_PEER && node->feeds->list[feed]->replica.revoked &&
+           !replica_end_missed(&node->feeds->list[feed]->replica, TIER_FEDERATION);
+}
+
+/* The arrival stays when the new chapter removes or erases the member.  A full feed has only
+ * the member. */
+enum status whereabouts_check(struct node *node, const struct trail_stop *there)
+{
+    const uint32_t feed = feeds_find(node, there->chapter);
+    uint8_t id[ID_SIZE];
+    struct change record;
+    enum status status;
+
+    erased_record_id(RECORD_ARRIVAL, there->member, id);
+    if ((status = typed_records_read(node, feed, RECORD_ARRIVAL, id, &record)) == NOT_FOUND)
+        status = typed_records_read(node, feed, RECORD_MEMBER, there->member, &record);
+    if (status != OK)
+        return status;
+    /* If the new chapter lost its disk now, it could fetch tier hq back only from HQ. */
+    return (record.tiers & TIERS_HQ) || whereabouts_is_final(node, there->chapter) ? OK : AGAIN;
+}
+
+void whereabouts_list_receivers(struct node *node, struct receivers *out_receivers)
+{
+    out_receivers->count = 0;
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        struct typed_records arrivals = typed_records_of(node, feed, RECORD_ARRIVAL);
+        struct change arrival;
+
+        if (feed != node->feeds->own && typed_records_next(&arrivals, &arrival))
+            out_receivers->feeds[out_receivers->count++] = feed;
+    }
+}
+
+/* Check whether a chapter imported the member under the same id.  An import that was undone
+ * leaves only its arrival. */
+static enum status check_same_id(struct node *node, uint32_t feed,
+                                 const struct trail_stop *here, const struct trail_stop *there)
+{
+    struct trail_stop other;
+    struct slice erasure;
+    bool is_member = false;
+    enum status status = trail_follow(node, RECORD_ARRIVAL, there, &other);
+
+    if (status != OK)
+        return status;
+    /* A revoked chapter with this id may also be the one that the member came from. */
+    if (node->feeds->list[feed]->replica.revoked && strcmp(other.chapter, here->chapter) != 0)
+        return NOT_FOUND;
+    if ((status = trail_is_member(node, there, &is_member)) != OK || is_member)
+        return status == OK ? whereabouts_check(node, there) : status;
+    status = erased_record(node, feed, there->member, &erasure);
+    return status == NOT_FOUND ? trail_follow(node, RECORD_DEPARTURE, there, &other) : status;
+}
+
+enum status whereabouts_search(struct node *node, const struct receivers *receivers,
+                               const struct trail_stop *here, bool offers_too,
+                               struct trail_stop *out_there)
+{
+    enum status status = NOT_FOUND;
+
+    for (size_t i = 0; i < receivers->count && status == NOT_FOUND; i++) {
+        const char *code = node->feeds->list[receivers->feeds[i]]->stored.origin;
+        struct transfer offer;
+
+        if (strcmp(code, here->chapter) == 0)
+            continue;
+        *out_there = whereabouts_stop(code, here->member);
+        status = check_same_id(node, receivers->feeds[i], here, out_there);
+        if (status != NOT_FOUND || !offers_too)
+            continue;
+        custody_offer(here->chapter, here->member, code, &offer);
+        *out_there = whereabouts_after(&offer);
+        status = whereabouts_check(node, out_there);
+    }
+    return status;
+}
+
+enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
+                                  bool *out_moved)
+{
+    const struct trail_stop at_hq = trail_here(node, here->member);
+    struct trail_stop other;
+    enum status status = trail_follow(node, RECORD_ARRIVAL, &at_hq, &other);
+
+    *out_moved = status == OK;
+    /* The member kept their id in an earlier move, which may have led to this chapter. */
+    if (status == OK && strcmp(other.chapter, here->chapter) != 0 &&
+        (status = trail_follow(node, RECORD_DEPARTURE, &at_hq, &other)) == OK)
+        *out_moved = strcmp(other.chapter, here->chapter) != 0;
+    return status == NOT_FOUND ? OK : status;
+}
+
+/* The arrival comes last, because it lets the member be purged. */
+enum status whereabouts_note_move(struct node *node, const struct trail_stop *here,
+                                  const struct trail_stop *there)
+{
+    bool moved = false;
+    enum status status =
+        there == NULL ? OK : trail_put(node, RECORD_DEPARTURE, here->member, there);
+
+    if (status != OK || (status = trail_put(node, RECORD_ARRIVAL, here->member, here)) != OK ||
+        (status = whereabouts_has_moved(node, here, &moved)) != OK)
+        return status;
+    return moved ? OK : TOO_LARGE;
+}
+
+enum status whereabouts_is_erased(struct node *node, const uint8_t member[ID_SIZE],
+                                  bool *out_erased)
+{
+    enum erased_how erased = ERASED_NOT;
+    const enum status status = erased_find(node, ERASED_ID, slice_of(member, ID_SIZE), &erased);
+
+    *out_erased = erased == ERASED_HERE;
+    return status;
+}

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* whereabouts.h - Find out whether a revoked chapter's member has a new chapter.
+ *
+ * Only headquarters (HQ) calls these functions.  They read the signed records of all feeds, so
+ * their answers survive a crash or a restore (R25.11).  `here` is always the membership at the
+ * revoked chapter. */
+#ifndef CHAPTERD_DISSOLUTION_WHEREABOUTS_H
+#define CHAPTERD_DISSOLUTION_WHEREABOUTS_H
+
+#include "daemon/transfers/trail.h"
+#include "proto/transfer.h"
+
+/* The feeds that have received a member from any other chapter. */
+struct receivers {
+    uint32_t feeds[ORIGINS_MAX];
+    size_t count;
+};
+
+struct trail_stop whereabouts_stop(const char *chapter, const uint8_t member[ID_SIZE]);
+/* Return the membership that results from a transfer. */
+struct trail_stop whereabouts_after(const struct transfer *transfer);
+/* Read the new chapter's answer to a transfer.  Its state is TRANSFER_NONE if there is none. */
+enum status whereabouts_answer(struct node *node, const struct transfer *transfer,
+                               struct transfer *out_answer) MUST_CHECK;
+/* Check whether the chapter is revoked and HQ has all of its feed, so no answer can follow. */
+bool whereabouts_is_final(const struct node *node, const char *chapter);
+
+/* The next two functions return OK if a chapter has taken the member in, AGAIN if it has but HQ
+ * still lacks the member's fields there, and NOT_FOUND if none has. */
+
+enum status whereabouts_check(struct node *node, const struct trail_stop *there) MUST_CHECK;
+/* Look for the member under the same id and, if `offers_too`, under the ids of all offers. */
+enum status whereabouts_search(struct node *node, const struct receivers *receivers,
+                               const struct trail_stop *here, bool offers_too,
+                               struct trail_stop *out_there) MUST_CHECK;
+void whereabouts_list_receivers(struct node *node, struct receivers *out_receivers);
+
+/* Record in HQ's feed that the member has moved.  `there` is NULL for a member of HQ itself.
+ * Returns TOO_LARGE, without failing the turn, if HQ's feed is full. */
+enum status whereabouts_note_move(struct node *node, const struct trail_stop *here,
+                                  const struct trail_stop *there) MUST_CHECK;
+enum status whereabouts_has_moved(struct node *node, const struct trail_stop *here,
+                                  bool *out_moved) MUST_CHECK;
+/* Check whether HQ has erased the member. */
+enum status whereabouts_is_erased(struct node *node, const uint8_t member[ID_SIZE],
+                                  bool *out_erased) MUST_CHECK;
+
+#endif

@@ -1,0 +1,203 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* progress.c - Compare the stored purge confirmations with the horizons that an erasure needs. */
+#include "daemon/erasure/progress.h"
+#include "daemon/dissolution/dissolution.h"
+#include "daemon/erasure/purge.h"
+#include "daemon/own/horizon.h"
+#include "daemon/records/erased.h"
+#include "daemon/trust/roster.h"
+#include "daemon/trust/standing.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/pending_work.h"
+#include "daemon/turn/self.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+/* Return the horizon that must be confirmed of a feed, or 0 if none. */
+static uint64_t needed(const struct node *node, const struct erase_report *report,
+                       uint32_t feed)
+{
+    return feed == node->feeds->own ? report->seq : report->revoked[feed];
+}
+
+static bool database_lags(const struct node *node, const struct database *database,
+                          const struct erase_report *report)
+{
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++)
+        if (needed(node, report, feed) != 0 &&
+            databases_horizon(database, node->feeds->list[feed]->stored.origin) <
+                needed(node, report, feed))
+            return true;
+    return false;
+}
+
+/* The epoch of a confirmation is irrelevant, because sequence numbers never restart. */
+static enum status has_confirmed(const struct node *node, struct store_txn *txn,
+                                 const char *code, const struct erase_report *report,
+                                 bool *out_confirmed)
+{
+    *out_confirmed = true;
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count && *out_confirmed; feed++) {
+        struct store_purged purged = { .seq = 0 };
+        enum status status;
+
+        if (needed(node, report, feed) == 0)
+            continue;
+        status = store_get_purged(txn, code, node->feeds->list[feed]->stored.origin, &purged);
+        if (status != OK && status != NOT_FOUND)
+            return status;
+        *out_confirmed = status == OK && purged.seq >= needed(node, report, feed);
+    }
+    return OK;
+}
+
+static void add_database(struct erase_report *report, const char *code,
+                         const char name[DATABASE_NAME_SIZE])
+{
+    struct erase_database *database = &report->databases[report->database_count++];
+
+    database->node = code;
+    memcpy(database->name, name, sizeof database->name);
+}
+
+static enum status find_databases(const struct node *node, struct store_txn *txn,
+                                  struct erase_report *report)
+{
+    const struct wire_awaited *at_hq = &node->compaction->awaited;
+    struct database database = { .name = "" };
+    enum status status = OK;
+
+    while (report->database_count < DATABASES_MAX &&
+           (status = databases_next(txn, &database)) == OK)
+        if (database_lags(node, &database, report))
+            add_database(report, node->self->code, database.name);
+    if (at_hq->name[0] != '\0' && at_hq->seq < report->seq)
+        add_database(report, "hq", at_hq->name);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static bool awaits_database(const struct erase_report *report, const char *code)
+{
+    for (size_t i = 0; i < report->database_count; i++)
+        if (strcmp(report->databases[i].node, code) == 0)
+            return true;
+    return false;
+}
+
+static enum status sort_node(struct node *node, struct store_txn *txn,
+                             const struct roster_entry *entry, struct erase_report *report)
+{
+    bool confirmed = false;
+    const enum status status = has_confirmed(node, txn, entry->code, report, &confirmed);
+
+    if (status != OK)
+        return status;
+    const bool is_self = strcmp(entry->code, node->self->code) == 0;
+    const bool has_purged =
+        confirmed || (is_self && report->purged_here && standing_of(node) != STANDING_ENROLLED);
+
+    if (has_purged && !awaits_database(report, entry->code))
+        memcpy(report->confirmed[report->confirmed_count++], entry->code, CODE_SIZE);
+    else if (entry->state != CHAPTER_ENROLLED && !is_self)
+        memcpy(report->shut_out[report->shut_out_count++], entry->code, CODE_SIZE);
+    else
+        memcpy(report->waiting[report->waiting_count++], entry->code, CODE_SIZE);
+    return OK;
+}
+
+/* On entry, the report is empty except for `revoked`. */
+static enum status fill(struct node *node, uint64_t seq, struct erase_report *out_report)
+{
+    struct store_txn *txn = turn_read(node);
+    enum status status;
+
+    if (txn == NULL)
+        return node->turn->error;
+    out_report->seq = seq;
+    out_report->history_purged = node->erased->purge_from == 0;
+    out_report->purged_here =
+        out_report->history_purged && node->pending_work->compact_at_ms == 0;
+    out_report->forgotten = feeds_own_mark(node)->horizon >= seq;
+    out_report->hq_stated = horizon_hq_stated(node) >= seq;
+    status = find_databases(node, txn, out_report);
+    for (size_t i = 0; i < node->roster->count && status == OK; i++)
+        status = sort_node(node, txn, &node->roster->list[i]->entry, out_report);
+    return status;
+}
+
+enum status erase_progress(struct node *node, uint64_t seq, struct erase_report *out_report)
+{
+    return erase_progress_with(node, seq, node->feeds->own, 0, out_report);
+}
+
+enum status erase_progress_with(struct node *node, uint64_t seq, uint32_t feed,
+                                uint64_t horizon, struct erase_report *out_report)
+{
+    memset(out_report, 0, sizeof *out_report);
+    out_report->revoked[feed] = horizon;
+    return fill(node, seq, out_report);
+}
+
+/* Find the revoked feeds from which HQ has erased the member, or has yet to. */
+static enum status find_revoked(struct node *node, const uint8_t id[ID_SIZE],
+                                struct erase_report *report)
+{
+    for (uint32_t feed = 0; node->self->is_hq && feed < node->feeds->replica.feed_count;
+         feed++) {
+        const struct node_feed *held = node->feeds->list[feed];
+        bool was_there = false;
+        enum status status;
+
+        if (!held->replica.revoked)
+            continue;
+        if ((status = erased_was_in_feed(node, id, held->stored.origin, &was_there)) != OK)
+            return status;
+        if (dissolution_holds(node, feed, id))
+            report->revoked[feed] = ERASE_NOT_YET;
+        else if (was_there)
+            report->revoked[feed] = held->stored.tier[TIER_FEDERATION].horizon;
+    }
+    return OK;
+}
+
+enum status erase_report(struct node *node, const uint8_t id[ID_SIZE],
+                         struct erase_report *out_report)
+{
+    struct store_txn *txn = turn_read(node);
+    uint8_t record[ID_SIZE];
+    struct slice value;
+    uint64_t seq = 0;
+    enum status status;
+
+    if (txn == NULL)
+        return node->turn->error;
+    memset(out_report, 0, sizeof *out_report);
+    erased_record_id(RECORD_ERASURE, id, record);
+    if ((status = erased_seq(node, txn, id, &seq)) != OK ||
+        (status = erased_office_seq(txn, record, &seq)) != OK ||
+        (status = find_revoked(node, id, out_report)) != OK ||
+        (status = fill(node, seq, out_report)) != OK)
+        return status;
+    status = erased_record(node, node->feeds->own, id, &value);
+    out_report->recorded = status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
+const char *erase_waits_for(const struct erase_report *report)
+{
+    if (!report->forgotten && !report->hq_stated)
+        return "HQ has not confirmed the removal yet";
+    if (!report->forgotten)
+        return "the record of the removal is about to be deleted";
+    if (!report->history_purged)
+        return "this node is still deleting the member from its history";
+    for (size_t feed = 0; feed < ORIGINS_MAX; feed++)
+        if (report->revoked[feed] == ERASE_NOT_YET)
+            return "HQ has yet to remove the member from the revoked chapter's data";
+    if (report->database_count != 0)
+        return "a database has not confirmed the erasure yet";
+    if (report->waiting_count != 0)
+        return "some nodes have not confirmed the erasure yet";
+    return NULL;
+}
