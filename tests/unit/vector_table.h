@@ -39,6 +39,12 @@ FORM("roster-entry-group", "roster",
      "# The entry of roster-entry.hex as an interest group in the region Europe.",
      make_group_entry, check_group_entry, LABELS("roster entry"))
 
+FORM("roster-entry-dissolved", "roster",
+     "# The entry of roster-entry-revoked.hex after HQ dissolved fr into lu and rewrote its "
+     "feed.\n"
+     "# HQ's signing key is that of genesis.hex.",
+     make_dissolved_entry, check_dissolved_entry, LABELS("roster entry"))
+
 FORM(
     "member", "mp",
     "# A member's record as a change of both tiers: [type, id, seq, value of tier federation,\n"
@@ -262,6 +268,9 @@ FORM("move-offered", "seats",
 
 FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.",
      make_transfer_taken, check_transfer_taken, LABELS(CHANGE_BOTH_LABELS))
+
+FORM("move-dissolved", "seats", "# HQ offers a member of the dissolved chapter fr to lu.",
+     make_transfer_dissolved, check_transfer_dissolved, LABELS(CHANGE_BOTH_LABELS))
 
 FORM("rules", "seats", "# Each chapter is to have 25 members, a chair and a treasurer.",
      make_rules, check_rules, LABELS(CHANGE_BOTH_LABELS))

@@ -2,6 +2,7 @@
 /* vectors_test.c - proto/vectors: each example is what the writers and signers make of fixed
  * keys, and the readers find in it what it says.  CHAPTERD_UPDATE_VECTORS=1 writes the files
  * and the corpus of the fuzzers anew: look at the difference before it is committed. */
+#include "tests/unit/vector_custody.h"
 #include "tests/unit/vector_days.h"
 #include "tests/unit/vector_forms.h"
 #include "tests/unit/vector_seats.h"
