@@ -28,6 +28,13 @@ def by_region(regions, *keys):
     return [(row["region"], *(row[key] for key in keys)) for row in regions]
 
 
+def begin(f, date):
+    """HQ restarts, so that no chapter has to wait for its next heartbeat."""
+    f.hq.stop()
+    f.pass_to(date)
+    f.hq.start()
+
+
 def join_after_a_restart(f):
     """Both invitations are made before either region is in the roster."""
     first = f.invite("fr", "--region", "Europe")
@@ -131,7 +138,7 @@ def check_the_past_stays(f):
     before = record_of(hq)
     hq.ctl("chapters", "edit", "youth", "--type", "chapter")
     fr.stop()
-    f.pass_to(AUGUST)
+    begin(f, AUGUST)
     day = f.signed(AUGUST, missing=["fr"])
     equal((column(day, "memberships"), day["groups"][0]["chapter"]),
           ({"fr": 4, "hq": 1, "youth": 16}, "lu"))
@@ -167,7 +174,7 @@ def test_a_count_date():
         f.agree()
         youth.stop()
         f.nodes["be"].stop()
-        f.pass_to(JULY)
+        begin(f, JULY)
         close_without_the_revoked(f)
         for node in (hq, fr):
             check_the_figures(node)
