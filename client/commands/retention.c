@@ -89,8 +89,7 @@ static void print_totals(const json_t *totals)
                json_plural(totals, "later", "member is", "members are"),
                json_text(totals, "next_date"), json_count(totals, "next_count"),
                json_plural(totals, "next_count", "member", "members"));
-    print_line(
-        "The years count from a member's expiry date or last change, whichever is later.");
+    print_line("To see from which date the years count: chapterctl help retention set");
 }
 
 static enum exit_code print_preview(const struct options *options, const json_t *preview)

@@ -203,8 +203,8 @@ static enum exit_code print_changes(struct session *session, const json_t *chang
         print_line("Every chapter will see these fields of all your members. Fields that you "
                    "restricted with tiers set stay restricted.");
     if (json_count(rule, "years") != 0)
-        print_line("This changes every member's record. For the retention rule, the years of "
-                   "your former members start again today.");
+        print_line("For the retention rule, the years start again today for former members who "
+                   "have one of these fields, because their records change.");
     return EXIT_OK;
 }
 

@@ -12,6 +12,7 @@ from federation import MENDED, Node, check, main, wait_until
 
 PERSON = {"name": "Zoé Durand", "country": "BE", "joined": "2001-02-03", "expires": "2040-05-06"}
 CLUB = {"name": "Canary Club", "kind": "organization"}
+YEAR_S = 365 * 86400
 SHARED = {"id", "chapter", "seq", "kind", "status", "updated"}
 
 
@@ -123,7 +124,7 @@ def notices(node):
     return " ".join(notice["text"] for notice in node.ask("status")["notices"])
 
 
-def add_former_members(fr):
+def add_former_members(f, fr):
     ids = {name: fr.add(name=name, email=name + "@example.fr", **fields)["id"] for name, fields in {
         "old": {"status": "lapsed", "expires": "2020-12-31"},
         "soon": {"status": "lapsed", "expires": "2030-06-22"},
@@ -133,16 +134,18 @@ def add_former_members(fr):
         "paid": {"status": "left", "expires": "2033-02-28"},
         "stale": {"status": "suspended", "expires": "2020-12-31"},
         "pending": {"status": "pending", "expires": "2020-12-31"}}.items()}
-    fr.ctl("members", "edit", ids["stale"], "status=left")
     fr.ctl("members", "transfer", ids["moves"], "--to", "hq")
+    f.set_wrong("fr", -3 * YEAR_S)
+    fr.ctl("members", "edit", ids["stale"], "status=left")
+    f.set_wrong("fr", 0)
     return ids
 
 
 def test_retention():
     with Dated(begins="2031-06-20 12:00") as f:
         fr = f.join("fr")
-        ids = add_former_members(fr)
-        fr.ctl("tiers", "set", "expires=chapter")
+        fr.ask("tiers.set", fields={"expires": "chapter"})
+        ids = add_former_members(f, fr)
         check(fr.json("retention", "show")["years"] is None, "the rule is off by default")
         check(preview(fr, "--years", "1") == {
             "old": ("due", "2022-01-01"), "moves": ("in_transfer", "2022-01-01"),
@@ -163,10 +166,11 @@ def test_retention():
                      expires="2020-12-31")["ok"], "the person cannot simply be entered again")
         fr.ctl("members", "renew", ids["renews"])
 
-        f.set_wrong("fr", 5 * 365 * 86400)
+        f.set_wrong("fr", 5 * YEAR_S)
         check("in doubt" in fr.ctl("retention", "set", "1", check=False)[2], "the clock jumped")
-        f.set_wrong("fr", 0)
         f.pass_to("2031-06-23 00:10")
+        check(names(fr) == set(ids), "a wrong clock erases")
+        f.set_wrong("fr", 0)  # the daily work begins when the clock is right again
         wait_until(lambda: "1 former member was entered" in notices(fr), MENDED, "the daily job")
         check(names(fr) == set(ids) - {"soon"}, names(fr))
         check(preview(fr)["old"][0] == "unconfirmed", "a new entry waits for the operator")

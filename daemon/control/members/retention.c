@@ -6,6 +6,7 @@
  * the following pages come from the same survey. */
 #include "chapterd/control.h"
 #include "daemon/control/commands.h"
+#include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
@@ -26,6 +27,7 @@
 
 #define SURVEY_KEPT_MS 30000
 #define SURVEY_POLL_MS 20
+#define DATE_WAIT_MS 8000 /* for a peer to confirm the clock after a start */
 #define NUMBER_SIZE 24
 
 /* --- the survey --------------------------------------------------------------------------- */
@@ -126,7 +128,12 @@ static enum status need_date(struct request *request, int32_t *out_today)
 {
     if ((*out_today = today_trusted(request->node)) != 0)
         return OK;
-    return request_error(request, REFUSED, "chapterctl status",
+    if (today_is_pending(request->node) &&
+        turn_now(request->node) < request->arrived_ms + DATE_WAIT_MS) {
+        request->due_ms = turn_now(request->node) + SURVEY_POLL_MS;
+        return AGAIN;
+    }
+    return request_error(request, REFUSED, CLOCK_DOUBT_REMEDY,
                          "the date is in doubt, because %s. No former member is erased until "
                          "the date is certain.",
                          today_doubt_text(request->node));
