@@ -346,6 +346,7 @@ void node_close(struct node **node_pointer)
     backup_end(node);
     server_drop_all(node);
     search_index_drop_all(node);
+    dissolution_done(node);
     jobs_drop_all(node);
     serve_drop_all(node);
     transfers_done(node->transfers);

@@ -77,8 +77,8 @@ static enum status look_at_offer(struct node *node, const struct roster_entry *c
 
     if (!transfer_read(record, "hq", &offer) || strcmp(offer.dissolved, chapter->code) != 0)
         return OK;
-    walk->work += walk->receivers.count;
-    status = handover_follow(node, chapter, &walk->receivers, &offer, walk->again, &state);
+    walk->work += walk->handover.receivers.count;
+    status = handover_follow(node, chapter, &walk->handover, &offer, &state);
     walk->found.members[state] += state != HANDOVER_OVER;
     walk->saw_offers = true;
     if (state == HANDOVER_OFFERED)
@@ -106,9 +106,9 @@ static enum status hand_over(struct node *node, const struct roster_entry *chapt
 
     if (status != NOT_FOUND)
         return status;
-    walk->work += 2 * walk->receivers.count;
+    walk->work += 2 * walk->handover.receivers.count;
     if (!is_held(walk, member) &&
-        (status = handover_begin(node, chapter, &walk->receivers, member, &state)) != OK)
+        (status = handover_begin(node, chapter, &walk->handover, member, &state)) != OK)
         return status;
     walk->found.members[state]++;
     walk->found.rewrite_due |= state == HANDOVER_OVER;
@@ -197,6 +197,11 @@ static enum status step(struct node *node, const struct roster_entry *chapter)
 
 /* --- a walk ------------------------------------------------------------------------------- */
 
+void dissolution_done(struct node *node)
+{
+    addresses_done(&node->dissolution->walk.handover.addresses);
+}
+
 static void enter_stage(struct node *node, int stage)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
@@ -214,6 +219,7 @@ static void end_walk(struct node *node, enum dissolution_obstacle obstacle)
     struct dissolution_feed *feed = &dissolution->feeds[walk->feed];
 
     walk->stage = 0;
+    dissolution_done(node);
     feed->found = walk->found;
     feed->found.obstacle = obstacle;
     feed->known = true;
@@ -286,12 +292,13 @@ static void begin_walk(struct node *node, uint32_t feed)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
 
+    dissolution_done(node);
     memset(walk, 0, sizeof *walk);
     walk->feed = feed;
-    walk->again = node->dissolution->feeds[feed].again;
+    walk->handover.again = node->dissolution->feeds[feed].again;
     walk->started_at = position_of(node, feed);
     memcpy(walk->found.receiver, entry_of(node, feed)->into, CODE_SIZE);
-    whereabouts_list_receivers(node, &walk->receivers);
+    whereabouts_list_receivers(node, &walk->handover.receivers);
     enter_stage(node, 1);
 }
 

@@ -45,12 +45,11 @@ struct dissolution_walk {
     int stage; /* 0: no walk; otherwise 1 + the index of the stage */
     uint32_t feed;
     uint8_t after[ID_SIZE];
-    bool again;
     bool saw_offers;
     uint64_t started_at; /* like walked_at */
     uint64_t work;
     struct dissolution_findings found;
-    struct receivers receivers;
+    struct handover handover;
     uint8_t held[DISSOLUTION_HELD_MAX][ID_SIZE];
     size_t held_count; /* if above the maximum, all members are held */
 };
@@ -65,6 +64,7 @@ struct dissolution {
 
 void dissolution_turn(struct node *node);
 int64_t dissolution_next_ms(const struct node *node);
+void dissolution_done(struct node *node);
 /* Abandon the walk in progress, and walk all feeds again.  Call this after a decision,
  * and after a failed turn. */
 void dissolution_restart(struct node *node);

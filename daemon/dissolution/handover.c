@@ -19,6 +19,8 @@
 
 #include <string.h>
 
+#define ADDRESSES_PER_TURN 16384
+
 enum status handover_find(struct node *node, const struct trail_stop *here,
                           struct transfer *out_offer)
 {
@@ -136,13 +138,13 @@ static enum status settle(struct node *node, const struct receivers *receivers,
 
 /* R25.10 */
 enum status handover_follow(struct node *node, const struct roster_entry *chapter,
-                            const struct receivers *receivers, const struct transfer *offer,
-                            bool again, enum handover_state *out_state)
+                            const struct handover *handover, const struct transfer *offer,
+                            enum handover_state *out_state)
 {
     const struct trail_stop here = whereabouts_stop(chapter->code, offer->member);
     const struct roster_node *receiver = roster_find(node, offer->to);
     struct transfer answer;
-    enum status status = settle(node, receivers, &here, offer);
+    enum status status = settle(node, &handover->receivers, &here, offer);
 
     *out_state = HANDOVER_OFFERED;
     if (status == OK || (status == NOT_FOUND && chapter->into[0] == '\0'))
@@ -151,8 +153,9 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
         return status == AGAIN ? OK : status;
     if (offer->state != TRANSFER_RELEASED) {
         *out_state = HANDOVER_REFUSED;
-        return again || strcmp(offer->to, chapter->into) != 0 ? withdraw(node, offer, out_state)
-                                                              : OK;
+        return handover->again || strcmp(offer->to, chapter->into) != 0
+                   ? withdraw(node, offer, out_state)
+                   : OK;
     }
     if (answer.state == TRANSFER_REFUSED || whereabouts_is_final(node, offer->to)) {
         *out_state = HANDOVER_REFUSED;
@@ -191,21 +194,30 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
 
 /* --- beginning ---------------------------------------------------------------------------- */
 
-static enum status take_in(struct node *node, const struct transfer *offer,
-                           enum handover_state *out_state)
+static enum status take_in(struct node *node, struct handover *handover,
+                           const struct transfer *offer, enum handover_state *out_state)
 {
     const struct trail_stop here = whereabouts_stop(offer->dissolved, offer->member);
     struct write_op op = {
-        .type = RECORD_MEMBER, .transfers = true, .again = true, .has_id = true
+        .type = RECORD_MEMBER, .transfers = true, .again = handover->again, .has_id = true
     };
     uint8_t buffer[TRANSFER_PLAIN_MAX];
+    uint8_t same[ID_SIZE];
     struct write_result result;
     enum status status = get_fields(node, offer, buffer, &op.fields);
 
     if (status != OK)
         return status == REFUSED ? OK : status;
-    if (day_start_holds(node) || lapse_holds(node))
+    if (!handover->addresses.complete &&
+        (status = addresses_read(node, &handover->addresses, ADDRESSES_PER_TURN)) != OK)
+        return status;
+    if (!handover->addresses.complete || day_start_holds(node) || lapse_holds(node))
         return AGAIN;
+    /* The member is already here if a full feed kept HQ from recording the move. */
+    if (!handover->again &&
+        addresses_find(node, &handover->addresses, op.fields, offer->dissolved, same) &&
+        memcmp(same, offer->member, ID_SIZE) != 0)
+        return OK;
     memcpy(op.id, offer->member, ID_SIZE);
     if ((status = write_apply(node, &op, HISTORY_BY_TRANSFER, &result)) != OK)
         return status;
@@ -216,14 +228,14 @@ static enum status take_in(struct node *node, const struct transfer *offer,
 }
 
 enum status handover_begin(struct node *node, const struct roster_entry *chapter,
-                           const struct receivers *receivers, const uint8_t member[ID_SIZE],
+                           struct handover *handover, const uint8_t member[ID_SIZE],
                            enum handover_state *out_state)
 {
     const struct trail_stop here = whereabouts_stop(chapter->code, member);
     const struct roster_node *receiver = roster_find(node, chapter->into);
     struct transfer offer;
     struct transfer answer;
-    enum status status = settle(node, receivers, &here, NULL);
+    enum status status = settle(node, &handover->receivers, &here, NULL);
 
     *out_state = status == OK ? HANDOVER_OVER : HANDOVER_OFFERED;
     if (status != NOT_FOUND)
@@ -233,7 +245,7 @@ enum status handover_begin(struct node *node, const struct roster_entry *chapter
         return OK;
     custody_offer(chapter->code, member, chapter->into, &offer);
     if (strcmp(chapter->into, "hq") == 0)
-        return take_in(node, &offer, out_state);
+        return take_in(node, handover, &offer, out_state);
     /* A refusal is final, so a repeated offer waits until the receiver has removed it. */
     *out_state = HANDOVER_OFFERED;
     if ((status = whereabouts_answer(node, &offer, &answer)) != OK ||

@@ -9,6 +9,7 @@
 #define CHAPTERD_DISSOLUTION_HANDOVER_H
 
 #include "daemon/dissolution/whereabouts.h"
+#include "daemon/transfers/addresses.h"
 
 enum handover_state {
     HANDOVER_OVER,    /* the member has moved, is erased or is given up */
@@ -18,22 +19,29 @@ enum handover_state {
     HANDOVER_STATES
 };
 
+/* What one walk through a dissolved chapter's members has prepared. */
+struct handover {
+    struct receivers receivers;
+    struct addresses addresses; /* of HQ's own members, if HQ is the receiver */
+    bool again;                 /* the operator overrules refusals */
+};
+
 /* Find HQ's offer of the member to any chapter.  Returns NOT_FOUND if there is none. */
 enum status handover_find(struct node *node, const struct trail_stop *here,
                           struct transfer *out_offer) MUST_CHECK;
 /* Act on the receiver's answer to an offer.  HANDOVER_OVER means that the offer is gone.  With
  * `again`, a refused offer is removed, so that it is made again. */
 enum status handover_follow(struct node *node, const struct roster_entry *chapter,
-                            const struct receivers *receivers, const struct transfer *offer,
-                            bool again, enum handover_state *out_state) MUST_CHECK;
+                            const struct handover *handover, const struct transfer *offer,
+                            enum handover_state *out_state) MUST_CHECK;
 /* Act on a transfer that the dissolved chapter had begun.  *out_holds says that the member must
  * not be offered yet. */
 enum status handover_follow_own(struct node *node, const struct transfer *transfer,
                                 bool *out_holds) MUST_CHECK;
 /* Offer a member who has no offer, unless they have a new chapter already.  If the receiver is
- * HQ, take the member in.  Returns AGAIN if that must wait for a count date's count. */
+ * HQ, take the member in.  Like any receiver, HQ refuses a person whom it has or has erased, unless `again` is set.  Returns AGAIN if the call must be repeated in a later turn. */
 enum status handover_begin(struct node *node, const struct roster_entry *chapter,
-                           const struct receivers *receivers, const uint8_t member[ID_SIZE],
+                           struct handover *handover, const uint8_t member[ID_SIZE],
                            enum handover_state *out_state) MUST_CHECK;
 /* Give the members that HQ took in their fields back, if HQ lost them in a restore and the
  * restored copy of the chapter's feed has them.  Call this before that feed is rewritten. */

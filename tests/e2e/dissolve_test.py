@@ -195,17 +195,21 @@ def test_an_erasure_during_an_offer():
 def test_direct_members_survive_a_restore():
     with Federation() as f:
         hq, be, lu = f.hq, f.join("be"), f.join("lu")
-        fill(be, "Quennevat")
+        fill(be, "Quennevat", "Ysebaert")
+        fill(hq, "Ysebaert")
         settle(f)
         del f.nodes["be"]
         be.stop()
         backup = back_up(f)
-        hq.ctl("chapters", "dissolve", "be", "--into", "hq", "--wait", str(CLEARED))
+        report = hq.json("chapters", "dissolve", "be", "--into", "hq")
+        check(report["refused"] == 1 and set(listed(hq, "be")) == {"Ysebaert"}, "HQ has her already")
+        hq.ctl("chapters", "dissolve", "be", "--purge", "--wait", str(CLEARED))
         restore(f, backup)
         wait_until(lambda: hq.feeds() == lu.feeds(), MENDED, "HQ fetches the feeds back")
         recover(f)
         progress(f, "be", lambda r: r["done"], "the dissolution ends again")
-        check(set(listed(hq, "hq")) == {"Quennevat"} and not listed(hq, "be"), listed(hq, "hq"))
+        names = sorted(m.get("name", "") for m in hq.json("members", "list"))
+        check(names == ["Quennevat", "Ysebaert"] and not listed(hq, "be"), names)
 
 
 if __name__ == "__main__":

@@ -33,6 +33,21 @@ struct plan {
 
 /* --- checking ----------------------------------------------------------------------------- */
 
+static const struct link *link_to(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+
+    return peer == NO_PEER ? NULL : links_to_peer(node, peer);
+}
+
+/* Versions without count dates have no transfers either. */
+static bool cannot_answer(struct node *node, const char *code)
+{
+    const struct link *link = link_to(node, code);
+
+    return link != NULL && link->greeted && !node->links->contacts[link->peer].knows_days;
+}
+
 static enum status check_receiver(struct request *request, const struct plan *plan)
 {
     const struct roster_node *place = roster_find(request->node, plan->into);
@@ -47,6 +62,10 @@ static enum status check_receiver(struct request *request, const struct plan *pl
     if (place->entry.state != CHAPTER_ENROLLED)
         return request_error(request, REFUSED, "chapterctl chapters list",
                              "%s is suspended or revoked, so it cannot receive members",
+                             plan->into);
+    if (cannot_answer(request->node, plan->into))
+        return request_error(request, REFUSED, "ask that chapter to upgrade, then try again",
+                             "%s runs a version of chapterd that cannot accept transfers",
                              plan->into);
     if (place->entry.is_group != plan->chapter->is_group)
         return request_error(request, REFUSED, "chapterctl chapters list",
@@ -103,10 +122,10 @@ static enum status choose_receiver(struct request *request, struct plan *plan)
 static bool is_still_sending(struct node *node, const struct plan *plan)
 {
     const struct replica_feed *feed = &node->feeds->list[plan->feed]->replica;
-    const uint32_t peer = feeds_find_peer(node, plan->chapter->code);
 
-    return plan->chapter->state == CHAPTER_ENROLLED && peer != NO_PEER &&
-           links_to_peer(node, peer) != NULL && !node->feeds->list[plan->feed]->over_quota &&
+    return plan->chapter->state == CHAPTER_ENROLLED &&
+           link_to(node, plan->chapter->code) != NULL &&
+           !node->feeds->list[plan->feed]->over_quota &&
            (replica_lacks(feed, TIER_FEDERATION) || replica_lacks(feed, TIER_HQ));
 }
 
@@ -175,8 +194,9 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
     mp_write_key_uint(writer, "active", census_members(node, feed, MEMBER_ACTIVE));
     mp_write_key_text(writer, "chapter", plan->chapter->code);
     mp_write_key_bool(writer, "current",
-                      freshness_state(&feed->replica, &node->feeds->hq_beats, true,
-                                      turn_now(node)) == STATE_CURRENT);
+                      link_to(node, plan->chapter->code) != NULL &&
+                          freshness_state(&feed->replica, &node->feeds->hq_beats, true,
+                                          turn_now(node)) == STATE_CURRENT);
     value_write_key_time(writer, "dissolved", plan->chapter->dissolved);
     value_write_key_text(writer, "into", slice_of_text(plan->into));
     mp_write_key_uint(writer, "members", plan->members > moved ? plan->members - moved : 0);

@@ -51,6 +51,16 @@ static void explain_members(const struct roster_entry *chapter,
             words_plural(offered, "member", "members"));
         SAY(wait->remedy, "at %s: chapterctl members transfers accept all --from %s",
             found->receiver, chapter->code);
+    } else if (refused != 0 && strcmp(chapter->into, "hq") == 0) {
+        SAY(wait->text,
+            "HQ has not taken in %llu %s, such as one with the e-mail address of a direct "
+            "member "
+            "or of an erased person",
+            refused, words_plural(refused, "member", "members"));
+        SAY(wait->remedy,
+            "chapterctl members list --chapter %s   (then dissolve with --again to take them "
+            "anyway, or with --purge to delete them)",
+            chapter->code);
     } else if (refused != 0) {
         SAY(wait->text, "%s has refused or cannot take %llu %s", chapter->into, refused,
             words_plural(refused, "member", "members"));
