@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: MPL-2.0
-"""Test regions, interest groups and revoked chapters on count dates, in one federation."""
+"""Test regions, interest groups and dissolved chapters on count dates, in one federation."""
 
 import csv
 import io
@@ -78,7 +78,9 @@ def close_without_the_revoked(f):
             "a revoked chapter can no longer sign)")
     refused(hq, ["days", "close", JULY, "--without", "be,youth"], "interest group")
     has(hq.ctl("chapters", "edit", "lu", "--type", "group")[2], "still counts lu as a chapter")
-    hq.ctl("days", "close", JULY, "--without", "be")
+    equal(hq.json("days", "show", JULY)["why_missing"][0]["problem"], "shut-out")
+    closed = hq.json("days", "close", JULY, "--without", "be")
+    equal(closed["why_missing"][0]["problem"], "silent")  # whatever happens to be later
     f.nodes["youth"].start()
     for node in (hq, f.nodes["fr"], f.nodes["youth"]):
         wait_until(lambda: node.ask("days.show", date=JULY)["group_memberships"] == 16, HEARD,
@@ -112,7 +114,7 @@ def check_health_and_offices(hq):
     equal([(row["chapter"], row["region"], row["type"], row["state"]) for row in hq.json("health")],
           [("fr", "Europe", "chapter", "at-risk"), ("lu", ODD, "group", "at-risk"),
            ("youth", "Europe", "group", "at-risk")])
-    equal(hq.json("health", "youth")[0]["since"], JULY)
+    equal([hq.json("health", "youth")[0][key] for key in ("since", "undated")], [JULY, False])
     hq.ctl("health", "rules", "set", "members_min=5")
     equal(by_region(hq.json("health", "--by", "region"), "chapters", "at_risk", "good"),
           [(ODD, 1, 0, 1), ("Europe", 2, 1, 1)])
@@ -142,15 +144,28 @@ def check_the_past_stays(f):
     day = f.signed(AUGUST, missing=["fr"])
     equal((column(day, "memberships"), day["groups"][0]["chapter"]),
           ({"fr": 4, "hq": 1, "youth": 16}, "lu"))
+    wait_until(lambda: hq.ask("days.show", date=AUGUST)["group_memberships"] == 8, HEARD,
+               "the group's tally")
+    f.agree()
     f.nodes["lu"].stop()
-    for code in ("fr", "lu"):
-        hq.ctl("chapters", "revoke", code)
+    hq.ctl("chapters", "revoke", "fr")
     equal(record_of(hq), before)
+    for words in (["be"], ["fr", "--into", "hq"], ["lu"]):
+        hq.ctl("chapters", "dissolve", *words)
+    wait_until(lambda: not any(hq.json("members", "list", "--chapter", code)
+                               for code in ("be", "fr", "lu")), HEARD, "the purges")
+    refused(hq, ["days", "close", AUGUST], "--without fr   (permanently")
     equal(hq.json("days", "close", AUGUST, "--without", "fr")["memberships"], 21)
     late = f.join("ch")
     f.agree()
-    for node in (f.nodes["youth"], late):
+    for node in (hq, f.nodes["youth"], late):
         equal(record_of(node), before)
+        equal(node.json("days", "show", AUGUST)["group_memberships"], 8)
+    entry = late.json("chapters", "show", "fr")
+    equal((entry["state"], entry["dissolved"][:10], entry["into"]), ("revoked", AUGUST, "hq"))
+    has(lines_of(late, "chapters", "show", "fr"), "state dissolved")
+    has(lines_of(late, "chapters", "list")[1], "be Chapter be dissolved")
+    equal(rows_of(late, "chapters", "list")[0]["state"], "revoked")
 
 
 def test_a_count_date():
