@@ -34,7 +34,7 @@
     X("members.get", "id", false)                                                              \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id", false)                                                          \
-    X("members.transfer", "id to", true)                                                       \
+    X("members.transfer", "id to without", true)                                               \
     X("members.who_sees", "id", false)                                                         \
     X("offices.add", "fields", true)                                                           \
     X("offices.end", "id", true)                                                               \
@@ -43,7 +43,9 @@
     X("review.list", "cursor", false)                                                          \
     X("status", "chapter", false)                                                              \
     X("transfers.answer", "id answer", true)                                                   \
-    X("transfers.list", "", false)                                                             \
+    X("transfers.answer_all", "answer chapter cursor", true)                                   \
+    X("transfers.list", "limit", false)                                                        \
+    X("transfers.preview", "id", false)                                                        \
     X("trend", "", false)
 
 struct call {

@@ -73,7 +73,8 @@ static enum transfer_step after_offer(const struct transfer_view *view)
 {
     if (!view->is_at_old)
         return STEP_END;
-    if (view->new.state == TRANSFER_ARRIVED) /* a restore lost the record of the release */
+    /* A restore lost the record of the release. */
+    if (view->new.state == TRANSFER_ARRIVED || view->is_at_new)
         return STEP_RELEASE;
     if (view->new.state == TRANSFER_REFUSED || view->other_revoked)
         return STEP_NOTE_REFUSAL;

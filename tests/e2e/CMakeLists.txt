@@ -3,7 +3,7 @@
 # A file runs in full by default unless it is listed in slow_files or has a quick_NAME list.
 
 # These files run only with tests/run --full.
-set(slow_files churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
+set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
     same_answer silence size trouble unreachable upgrade)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.

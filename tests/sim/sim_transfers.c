@@ -6,6 +6,7 @@
 #include "daemon/core/transfer.h"
 #include "daemon/turn/feeds.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_batches.h"
 
 #define MOVERS_MAX 4
 #define ASK_AGAIN_MS 300
@@ -78,26 +79,33 @@ static void draw_one(struct sim_plan *plan, uint64_t *dice)
 void sim_transfers_draw(struct sim_plan *plan, uint64_t allowed)
 {
     uint64_t dice = sim_mix(plan->seed, 16);
+    uint64_t batch_dice = sim_mix(dice, 2);
 
     if (!(allowed >> FAULT_TRANSFER & 1) || (plan->faults & FAULTS_THAT_LOSE) ||
         plan->nodes > 6 || sim_dice(&dice) % 4 != 0)
         return;
     plan->faults |= 1ull << FAULT_TRANSFER | 1ull << FAULT_RESTART;
-    for (uint64_t i = 1 + sim_dice(&dice) % MOVERS_MAX; i > 0; i--)
-        draw_one(plan, &dice);
+    if (sim_dice(&batch_dice) % 3 == 0)
+        sim_batches_draw(plan, allowed, &batch_dice);
+    else
+        for (uint64_t i = 1 + sim_dice(&dice) % MOVERS_MAX; i > 0; i--)
+            draw_one(plan, &dice);
     plan->load_ms += AWAY_MS_MAX;
 }
 
 void sim_transfers_forget(void)
 {
     mover_count = 0;
+    sim_batches_forget();
 }
 
 void sim_transfers_begin(const struct sim_action *action)
 {
     struct mover *mover = &movers[mover_count];
 
-    if (mover_count == MOVERS_MAX || action->a == action->b)
+    if (action->value >= SIM_BATCH_FIRST)
+        sim_batches_begin(action);
+    if (action->value >= SIM_BATCH_FIRST || mover_count == MOVERS_MAX || action->a == action->b)
         return;
     *mover = (struct mover){ .node = { action->a, action->b },
                              .course = (enum course)action->value };
@@ -195,6 +203,7 @@ void sim_transfers_operate(void)
 {
     for (size_t i = 0; i < mover_count; i++)
         operate(&movers[i]);
+    sim_batches_operate();
 }
 
 /* --- what must hold ----------------------------------------------------------------------- */
@@ -252,7 +261,6 @@ static void look(struct mover *mover, enum side side)
 static void check(struct mover *mover, enum side side)
 {
     const struct mover before = *mover;
-    const int64_t silent_ms = world.now_ms - world.nodes[mover->node[NEW]].ran_ms;
     int count;
 
     look(mover, side);
@@ -266,9 +274,8 @@ static void check(struct mover *mover, enum side side)
         sim_fail("%s is lost", mover->name);
     /* What a start finds was done before it. */
     if (before.state[OLD] == TRANSFER_OFFERED && mover->state[OLD] == TRANSFER_RELEASED &&
-        before.starts == mover->starts && silent_ms > TRANSFER_HEARD_MS)
-        sim_fail("%s is let go to a chapter that has not run for %lld ms", mover->name,
-                 (long long)silent_ms);
+        before.starts == mover->starts)
+        sim_batches_check_release(mover->name, mover->node[OLD], mover->node[NEW]);
 }
 
 void sim_transfers_check(int index)
@@ -277,6 +284,7 @@ void sim_transfers_check(int index)
         for (enum side side = OLD; side < SIDES; side++)
             if (movers[i].node[side] == index)
                 check(&movers[i], side);
+    sim_batches_check(index);
 }
 
 int64_t sim_transfers_patience_ms(void)
@@ -292,5 +300,5 @@ bool sim_transfers_settled(void)
             (mover->course >= ACCEPTS && !mover->here[NEW]) ||
             (mover->course == REFUSES && !mover->here[OLD]))
             return false;
-    return true;
+    return sim_batches_settled();
 }

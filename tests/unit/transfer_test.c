@@ -75,6 +75,7 @@ static void test_the_largest_fits_a_record(void **state)
     memset(transfer.to, 'b', CODE_SIZE - 1);
     transfer_mark_id(&transfer);
     transfer.since = transfer.asked_ms = UINT64_MAX;
+    transfer.without = slice_of(plain, TRANSFER_WITHOUT_MAX * TRANSFER_NAME_HASH_SIZE);
     assert_int_equal(
         transfer_seal(&transfer, federation, slice_of(plain, TRANSFER_FIELDS_MAX + 1), box),
         TOO_LARGE);
@@ -105,6 +106,31 @@ static void test_each_says_only_its_own(void **state)
     assert_false(reads(transfer, "fr", "fr"));
     assert_string_equal(transfer_state_name(TRANSFER_RELEASED), "released");
     assert_string_equal(transfer_why_name(WHY_DECLINED), "declined");
+}
+
+static void test_for_and_without(void **state)
+{
+    struct transfer transfer = sealed_transfer();
+    uint8_t hashes[2][TRANSFER_NAME_HASH_SIZE];
+
+    (void)state;
+    assert_true(transfer_leaves_out(&transfer, slice_of_text("external_id")));
+    assert_false(transfer_leaves_out(&transfer, slice_of_text("notes")));
+    transfer_hash_name(&transfer, slice_of_text("shoe"), hashes[0]);
+    transfer_hash_name(&transfer, slice_of_text("notes"), hashes[1]);
+    transfer.without = slice_of(hashes, sizeof hashes);
+    assert_true(transfer_leaves_out(&transfer, slice_of_text("notes")));
+    assert_false(transfer_leaves_out(&transfer, slice_of_text("note")));
+    assert_true(reads(transfer, "fr", "fr"));
+    transfer.without.size--;
+    assert_false(reads(transfer, "fr", "fr"));
+
+    transfer = sealed_transfer();
+    memcpy(transfer.dissolved, "be", 3);
+    assert_false(reads(transfer, "fr", "fr"));
+    memcpy(transfer.from, "hq", 3);
+    transfer_mark_id(&transfer);
+    assert_true(reads(transfer, "hq", "hq"));
 }
 
 enum {
@@ -167,6 +193,7 @@ static void test_steps(void **state)
         OLD(OFFERED, TAKEN, AT_OLD | MIDNIGHT, WAIT),
         OLD(OFFERED, TAKEN, AT_OLD | REKEYED, SEAL_ANEW),
         OLD(OFFERED, ARRIVED, AT_OLD | AT_NEW | STALE, RELEASE),
+        OLD(OFFERED, NONE, AT_OLD | AT_NEW, RELEASE),
         OLD(OFFERED, REFUSED, AT_OLD, NOTE_REFUSAL),
         OLD(RELEASED, TAKEN, 0, WAIT),
         OLD(RELEASED, NONE, 0, WAIT),
@@ -203,8 +230,70 @@ static void test_steps(void **state)
         if (rows[i].next(&view) != rows[i].step)
             fail_msg("row %zu: step %d", i, (int)rows[i].next(&view));
         assert_int_equal(transfer_waits(&view),
-                         rows[i].new == TRANSFER_NONE &&rows[i].old != TRANSFER_REFUSED);
+                         rows[i].new == TRANSFER_NONE &&rows[i].old != TRANSFER_REFUSED &&
+                             !(rows[i].how & AT_NEW));
     }
+}
+
+/* Decide the step of accepted transfer number `id`, whose own question was asked at asked_ms. */
+static enum transfer_step step_of(struct transfer_contact *contact, uint8_t id,
+                                  uint64_t asked_ms, uint64_t now_ms, unsigned how)
+{
+    struct transfer_view view =
+        transfer_view_of(TRANSFER_OFFERED, TRANSFER_TAKEN, AT_OLD | how);
+    enum transfer_step step;
+
+    view.old.id[0] = id;
+    view.old.asked_ms = asked_ms;
+    view.now_ms = now_ms;
+    transfer_contact_read(contact, &view);
+    step = transfer_next_at_old(&view);
+    assert_int_equal(transfer_contact_note(contact, &view, step),
+                     step == STEP_RELEASE && asked_ms != 0);
+    return step;
+}
+
+static void test_one_answer_serves_many(void **state)
+{
+    struct transfer_contact contact = { .is_asking = false };
+
+    (void)state;
+    assert_int_equal(step_of(&contact, 1, 0, 1000, 0), STEP_ASK);
+    assert_int_equal(step_of(&contact, 1, 1000, 1001, UNANSWERED), STEP_WAIT);
+    assert_int_equal(step_of(&contact, 2, 0, 1002, 0), STEP_WAIT);
+    assert_int_equal(step_of(&contact, 1, 1000, 1100, 0), STEP_RELEASE);
+    for (int i = 1; i < TRANSFER_RELEASES_MAX; i++)
+        assert_int_equal(step_of(&contact, 2, 0, 1200, 0), STEP_RELEASE);
+    assert_int_equal(step_of(&contact, 2, 0, 2000, 0), STEP_ASK);
+    assert_int_equal(step_of(&contact, 2, 2000, 2100, 0), STEP_RELEASE);
+    assert_int_equal(step_of(&contact, 3, 0, 2001 + TRANSFER_HEARD_MS, 0), STEP_ASK);
+    assert_int_equal(step_of(&contact, 4, 0, 8000 + TRANSFER_ASK_AGAIN_MS, 0), STEP_ASK);
+}
+
+static void test_a_slow_link_gets_more_time(void **state)
+{
+    const uint64_t round_trip_ms = 3 * TRANSFER_HEARD_MS;
+    struct transfer_contact contact = { .is_asking = false };
+    uint64_t now_ms = 1000;
+
+    (void)state;
+    assert_int_equal(step_of(&contact, 1, 0, now_ms, 0), STEP_ASK);
+    for (int late = 0; late < 4; late++, now_ms += round_trip_ms)
+        assert_int_equal(step_of(&contact, 1, now_ms, now_ms + round_trip_ms, 0), STEP_ASK);
+    assert_int_equal(step_of(&contact, 1, now_ms, now_ms + round_trip_ms, 0), STEP_RELEASE);
+    assert_int_equal(transfer_patience_ms(100), TRANSFER_HEARD_MAX_MS);
+    assert_int_equal(step_of(&contact, 2, 0, 900000, 0), STEP_ASK);
+    assert_int_equal(step_of(&contact, 2, 900000, 900100, 0), STEP_RELEASE);
+    assert_int_equal(transfer_patience_ms(contact.late), TRANSFER_HEARD_MS);
+}
+
+static void test_hq_leaves_a_dissolution_alone(void **state)
+{
+    struct transfer_view view = transfer_view_of(TRANSFER_RELEASED, TRANSFER_REFUSED, 0);
+
+    (void)state;
+    memcpy(view.old.dissolved, "be", 3);
+    assert_int_equal(transfer_next_at_old(&view), STEP_WAIT);
 }
 
 int main(void)
@@ -214,6 +303,10 @@ int main(void)
         cmocka_unit_test(test_the_largest_fits_a_record),
         cmocka_unit_test(test_each_says_only_its_own),
         cmocka_unit_test(test_steps),
+        cmocka_unit_test(test_for_and_without),
+        cmocka_unit_test(test_one_answer_serves_many),
+        cmocka_unit_test(test_a_slow_link_gets_more_time),
+        cmocka_unit_test(test_hq_leaves_a_dissolution_alone),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);

@@ -172,12 +172,13 @@ static inline void fixed_random(void *const buffer, const size_t size)
 }
 
 static inline void make_transfer(struct vector *vector, enum transfer_state state,
-                                 const char *origin)
+                                 const char *origin, const char *without)
 {
     static randombytes_implementation fixed = { .buf = fixed_random };
     struct transfer transfer = {
         .from = "fr", .to = "lu", .state = state, .since = 1767225600, .answers = 6
     };
+    uint8_t hash[TRANSFER_NAME_HASH_SIZE];
     uint8_t box[TRANSFER_SEALED_MAX];
     uint8_t secret[KEY_SIZE];
     uint8_t member[ID_SIZE];
@@ -188,6 +189,10 @@ static inline void make_transfer(struct vector *vector, enum transfer_state stat
     transfer_mark_id(&transfer);
     memcpy(record.change.id, transfer.id, ID_SIZE);
     memcpy(transfer.member, sample_get()->changes[ZOE_CHANGED].id, ID_SIZE);
+    if (without != NULL) {
+        transfer_hash_name(&transfer, slice_of_text(without), hash);
+        transfer.without = slice_of(hash, sizeof hash);
+    }
     count_up(0xe0, secret, KEY_SIZE);
     crypto_scalarmult_base(transfer.key, secret);
     randombytes_set_implementation(&fixed); /* a box has a key of its own */
@@ -207,12 +212,27 @@ static inline void make_transfer(struct vector *vector, enum transfer_state stat
 
 static inline void make_transfer_offered(struct vector *vector)
 {
-    make_transfer(vector, TRANSFER_OFFERED, "fr");
+    make_transfer(vector, TRANSFER_OFFERED, "fr", NULL);
+}
+
+static inline void make_transfer_without(struct vector *vector)
+{
+    make_transfer(vector, TRANSFER_OFFERED, "fr", "notes");
+}
+
+static inline void check_transfer_without(const struct vector *vector)
+{
+    const struct change change = read_shelved(vector);
+    struct transfer transfer;
+
+    assert_true(transfer_read(&change, "fr", &transfer));
+    assert_true(transfer_leaves_out(&transfer, slice_of_text("notes")));
+    assert_false(transfer_leaves_out(&transfer, slice_of_text("phone")));
 }
 
 static inline void make_transfer_taken(struct vector *vector)
 {
-    make_transfer(vector, TRANSFER_TAKEN, "lu");
+    make_transfer(vector, TRANSFER_TAKEN, "lu", NULL);
 }
 
 static inline void check_transfer_offered(const struct vector *vector)

@@ -266,6 +266,9 @@ FORM("move-offered", "seats",
      "# fr offers a member to lu.  The federation is that of genesis.hex.",
      make_transfer_offered, check_transfer_offered, LABELS(CHANGE_BOTH_LABELS))
 
+FORM("move-without", "seats", "# As move-offered.hex, but the field \"notes\" is left out.",
+     make_transfer_without, check_transfer_without, LABELS(CHANGE_BOTH_LABELS))
+
 FORM("move-taken", "seats", "# lu accepts move-offered.hex, in its own feed.",
      make_transfer_taken, check_transfer_taken, LABELS(CHANGE_BOTH_LABELS))
 

@@ -2,11 +2,13 @@
 /* moves.js - members who move to another chapter: the offer, and its answer. */
 import { el, fill, update } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
-import { _ } from "./language.js";
-import { action, say } from "./message.js";
+import { _, n_, number } from "./language.js";
+import { action, say, trouble } from "./message.js";
 import { field, form } from "./pieces.js";
-import { ask, chapterNames } from "./server.js";
+import { ask, chapterNames, pages } from "./server.js";
 import { drawConsequences } from "./written.js";
+
+const MOVES_SHOWN = 50;
 
 function sentenceOf({ state, incoming, waits }) {
     if (waits) {
@@ -32,7 +34,7 @@ function drawMove(move, page, nameOf, redraw) {
 
     return el("li", { id: move.id },
               el("div", {},
-                 el("span", {}, fill(sentenceOf(move), { name, from: nameOf(move.from), to: nameOf(move.to) })),
+                 el("span", {}, fill(sentenceOf(move), { name, from: nameOf(move.for ?? move.from), to: nameOf(move.to) })),
                  ["email", "joined", "expires"].filter((key) => move.fields[key]).map(
                      (key) => el("span", { class: "detail" }, fieldName(key), " ",
                                  el("bdi", {}, fieldValue(key, move.fields[key]))))),
@@ -41,26 +43,73 @@ function drawMove(move, page, nameOf, redraw) {
                   answer(_("Withdraw"), "withdraw"));
 }
 
-export async function drawMoves(place, page) {
-    const moves = (await ask("transfers.list")).transfers.filter(sentenceOf);
-    const nameOf = moves.length > 0 && await chapterNames();
+async function acceptAll(chapter) {
+    let accepted = 0;
+    let skipped = 0;
 
-    update(place, moves.length > 0 && [
+    for await (const result of pages("transfers.answer_all", { answer: "accept", chapter })) {
+        accepted += result.answered;
+        skipped += result.skipped.length;
+    }
+    say(fill(n_("One transfer was accepted.", "{count} transfers were accepted.", accepted),
+             { count: number(accepted) }),
+        ...skipped === 0 ? [] : [el("p", { class: "note" }, fill(
+            n_("One transfer was skipped. Click its \"Accept\" button to see why.",
+               "{count} transfers were skipped. Click the \"Accept\" button of each to see why.", skipped),
+            { count: number(skipped) }))]);
+}
+
+/* One button for each chapter that has several offers waiting. */
+function drawAcceptAll(moves, nameOf, redraw) {
+    const senders = moves.filter((move) => move.waits).map((move) => move.for ?? move.from);
+
+    return [...new Set(senders.filter((code, at) => senders.indexOf(code) !== at))].map(
+        (code) => el("p", {}, action(fill(_("Accept all from {from}"), { from: nameOf(code) }), async () => {
+            await acceptAll(code);
+            await redraw();
+        }, "main")));
+}
+
+export async function drawMoves(place, page) {
+    const { transfers, more } = await ask("transfers.list", { limit: MOVES_SHOWN });
+    const moves = transfers.filter(sentenceOf);
+    const nameOf = moves.length > 0 && await chapterNames();
+    const redraw = () => drawMoves(place, page);
+
+    update(place, (moves.length > 0 || more) && [
         el("h2", {}, _("Transfers")),
-        el("ul", { class: "pasts moves" },
-           moves.map((move) => drawMove(move, page, nameOf, () => drawMoves(place, page))))]);
+        !page.readOnly && drawAcceptAll(moves, nameOf, redraw),
+        el("ul", { class: "pasts moves" }, moves.map((move) => drawMove(move, page, nameOf, redraw))),
+        more && el("p", { class: "note" }, _("There are more transfers. To list them all, run:"), " ",
+                   el("code", {}, "chapterctl members transfers"))]);
+}
+
+/* Name the fields that nobody outside this chapter has seen, and let each be left out. */
+async function drawPrivateFields(place, member) {
+    const { fields } = await ask("transfers.preview", { id: member.id });
+
+    update(place, fields.filter(({ tier, sent, needed }) => tier === "chapter" && sent && !needed).map(
+        ({ field: name }) => el("p", {}, el("label", {},
+            el("input", { type: "checkbox", name: `without:${name}` }), " ",
+            fill(_("Leave out the private field \"{field}\""), { field: fieldName(name) })))));
 }
 
 export function drawOffer(member, chapters) {
     const others = chapters.filter(({ chapter, state }) => chapter !== member.chapter && state === "enrolled")
         .map(({ chapter, name }) => [chapter, name || chapter]).sort((a, b) => a[1].localeCompare(b[1]));
+    const choices = el("div", {});
+    const ontoggle = (event) => event.target.open &&
+        drawPrivateFields(choices, member).catch((error) => update(choices, trouble(error)));
 
-    return others.length > 0 && el("details", {}, el("summary", {}, _("Transfer to another chapter")),
+    return others.length > 0 && el("details", { ontoggle }, el("summary", {}, _("Transfer to another chapter")),
         el("p", {}, _("The other chapter receives the member's details. The member stays in your"
           + " chapter until the other chapter accepts.")),
-        form(field("to", _("Chapter"), { required: true }, [["", ""], ...others]), _("Ask that chapter"),
-             async ({ to }) => {
-                 await ask("members.transfer", { id: member.id, to });
+        form([field("to", _("Chapter"), { required: true }, [["", ""], ...others]), choices],
+             _("Ask that chapter"),
+             async ({ to, ...checked }) => {
+                 const without = Object.keys(checked).map((key) => key.slice("without:".length));
+
+                 await ask("members.transfer", { id: member.id, to, without });
                  location.hash = "#/members";
              }));
 }

@@ -182,6 +182,7 @@ static void write_fields(struct mp_writer *writer, const struct preview *preview
         const size_t map = mp_map_begin(writer);
         value_write_key_text(writer, "field", field->name);
         mp_write_key_uint(writer, "members", field->members);
+        mp_write_key_bool(writer, "needed", !transfers_may_leave_out(field->name));
         mp_write_key_bool(writer, "sent", !transfer_leaves_out(&transfer, field->name));
         mp_write_key_text(writer, "tier", tier_name(field->tier));
         mp_map_end(writer, map);

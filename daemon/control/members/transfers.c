@@ -205,7 +205,6 @@ static void answer_one(struct request *request, struct answers *answers,
     struct write_result result = { .status = OK };
     enum status status;
 
-    answers->behind |= answers->answer != ANSWER_WITHDRAW && !view->other_current;
     if (answers->answer != ANSWER_WITHDRAW)
         status = decide(request, view, answers->answer == ANSWER_ACCEPT ? &answers->how : NULL,
                         &result);
@@ -226,6 +225,10 @@ static void answer_page(struct request *request, struct answers *answers,
                         struct transfer_walk *walk)
 {
     struct node *node = request->node;
+    const struct typed_records first = typed_records_of(node, NO_PEER, RECORD_TRANSFER);
+    /* A chapter that has got the first answers is busy with them, which is no sign of more offers. */
+    const uint32_t begun =
+        memcmp(walk->records.after, first.after, ID_SIZE) == 0 ? NO_PEER : walk->records.feed;
     struct transfer_view view;
 
     for (size_t visits = 0;
@@ -233,8 +236,12 @@ static void answer_page(struct request *request, struct answers *answers,
          answers->answered + answers->skipped.count < TRANSFERS_PER_REQUEST &&
          transfers_make_room(node) == OK && transfer_walk_next(walk, &view);
          visits++)
-        if (is_open_to(node, answers->answer, &view) && transfer_reply_selects(request, &view))
+        if (is_open_to(node, answers->answer, &view) &&
+            transfer_reply_selects(request, &view)) {
+            answers->behind |= answers->answer != ANSWER_WITHDRAW && !view.other_current &&
+                               walk->records.feed != begun;
             answer_one(request, answers, &view);
+        }
 }
 
 /* The first requests of an acceptance only read this chapter's addresses. */
