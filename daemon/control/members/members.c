@@ -422,7 +422,7 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "member");
     record_view_write_member(&view, writer);
-    if (feed->replica.revoked)
+    if (view.feed->replica.revoked)
         mp_write_key_bool(writer, "revoked", true);
     mp_map_end(writer, map);
     return OK;
