@@ -11,7 +11,8 @@
 #include "client/export/forms.h"
 #include "client/session/session.h"
 
-/* Export to path, or to standard output if path is NULL.  code is NULL for this node's own chapter.  Report any failure. */
+/* Export to path, or to standard output if path is NULL.  code is NULL for this node's own
+ * chapter.  Report any failure. */
 enum exit_code export_run(struct session *session, const struct form *form, const char *code,
                           const char *path);
 /* Export to a stream, which stays open.  This function installs no signal handlers, so it suits

@@ -10,7 +10,8 @@
 #include "client/import/match/own.h"
 
 /* Like own_members(), but visit each member only once.  A member that changes before its visit
- * is visited in its latest version.  Memory use does not depend on the number of members.  `own` must have been read before the call. */
+ * is visited in its latest version.  Memory use does not depend on the number of members.
+ * `own` must have been read before the call. */
 enum exit_code stable_scan_members(struct session *session, const struct own_chapter *own,
                                    const char *label, own_visit *visit,
                                    void *context) MUST_CHECK;

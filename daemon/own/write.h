@@ -24,7 +24,7 @@ struct write_op {
     bool trial;     /* only validate the put, without making it */
     bool screen;    /* only check whether the fields of a new member match an erased person */
     bool transfers; /* part of a transfer, so the id is prescribed */
-    bool adopts;    /* a revoked chapter may have the id (members/adoption.h) */
+    bool adopts;    /* a revoked chapter may have the id (transfers/adoption.h) */
     bool exact;     /* put back an earlier state, without the rule in membership.h */
     bool listed;    /* the put is a row of an imported list */
     bool whole_row; /* the fields include unchanged ones, so a repeated status means nothing */

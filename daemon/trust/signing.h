@@ -55,7 +55,8 @@ void signing_explain_former(const struct node *node, const char **out_error,
 /* Check whether this node may sign now. Return OK, AGAIN if it may sign soon, or REFUSED.
  * Unless the result is OK, set an error and a remedy for the user. */
 enum status signing_ready(struct node *node, const char **out_error, const char **out_remedy);
-/* Do the same for a change that a suspended or revoked chapter may be allowed to sign (R4.5). */
+/* Do the same for a change that a suspended or revoked chapter may be allowed to sign
+ * (R4.5). */
 enum signing_purpose { SIGNING_ANYTHING, SIGNING_UNSUBSCRIPTION, SIGNING_ERASURE };
 enum status signing_ready_for(struct node *node, enum signing_purpose purpose,
                               const char **out_error, const char **out_remedy);

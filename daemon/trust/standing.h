@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* standing.h - Tell whether HQ has shut this node's own chapter out.
  *
- * The other nodes close their links to a suspended or revoked chapter, so the chapter's roster may
- * be out of date.  A chapter that was offline sees only that HQ refuses its key.  A suspended
- * chapter never learns that it was revoked afterward. */
+ * The other nodes close their links to a suspended or revoked chapter, so the chapter's roster
+ * may be out of date.  A chapter that was offline sees only that HQ refuses its key.  A
+ * suspended chapter never learns that it was revoked afterward. */
 #ifndef CHAPTERD_TRUST_STANDING_H
 #define CHAPTERD_TRUST_STANDING_H
 

@@ -19,8 +19,8 @@ struct own_chapter {
     bool lacks_names;    /* HQ lacks some changes in tier hq of the chapter `code` */
     bool other;          /* `code` is not this node's chapter */
 };
-/* Describe this node's chapter if code is NULL.  Only HQ may name another chapter, because other
- * nodes lack the names of its members. */
+/* Describe this node's chapter if code is NULL.  Only HQ may name another chapter, because
+ * other nodes lack the names of its members. */
 enum exit_code own_chapter(struct session *session, const char *code,
                            struct own_chapter *out_own) MUST_CHECK;
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* suspended.h - Limit an import at a suspended chapter to the unsubscriptions in the file.
  *
- * The daemon of such a chapter refuses a request that holds any other change.  decide.c therefore
- * rejects the other changes, and sends each unsubscription by itself. */
+ * The daemon of such a chapter refuses a request that holds any other change.  decide.c
+ * therefore rejects the other changes, and sends each unsubscription by itself. */
 #ifndef CHAPTERCTL_IMPORT_SUSPENDED_H
 #define CHAPTERCTL_IMPORT_SUSPENDED_H
 

@@ -354,8 +354,8 @@ void members_row_as_change(const struct store_row *row, struct change *out_chang
     memcpy(out_change->value, row->value, sizeof out_change->value);
 }
 
-/* Rank the rows that have one id: a chapter that is not revoked comes first, then a member comes
- * before a tombstone. */
+/* Rank the rows that have one id: a chapter that is not revoked comes first, then a member
+ * comes before a tombstone. */
 static int rank_of(const struct node_feed *feed, const struct store_row *row)
 {
     return 1 + 2 * !feed->replica.revoked + !value_is_removal(row->value[TIER_FEDERATION]);

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* revoked_filter.h - Leave the members of revoked chapters out of a list, and report them.
  *
- * "members.list" and "members.find" show such members only if the request names their chapter, or
- * at that chapter's own node. */
+ * "members.list" and "members.find" show such members only if the request names their chapter,
+ * or at that chapter's own node. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_REVOKED_FILTER_H
 #define CHAPTERD_CONTROL_MEMBERS_REVOKED_FILTER_H
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* adoption.h - Decide whether this chapter may take in a member of a revoked chapter.
  *
- * An imported row keeps an id that only revoked chapters use ("Ids across feeds" in PROTOCOL.md).
- * The handler of "members.apply" asks this module about each put with an id, so that an old export
- * does not bring back a person who was erased, or who has a new chapter. */
-#ifndef CHAPTERD_MEMBERS_ADOPTION_H
-#define CHAPTERD_MEMBERS_ADOPTION_H
+ * An imported row keeps an id that only revoked chapters use ("Ids across feeds" in
+ * PROTOCOL.md). The handler of "members.apply" asks this module about each put with an id, so
+ * that an old export does not bring back a person who was erased, or who has a new chapter. */
+#ifndef CHAPTERD_TRANSFERS_ADOPTION_H
+#define CHAPTERD_TRANSFERS_ADOPTION_H
 
 #include "proto/record.h"
 

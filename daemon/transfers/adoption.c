@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* adoption.c - Look an id up in the members, erasures, departures and transfers of all feeds. */
-#include "daemon/members/adoption.h"
+/* adoption.c - Look up an id among all feeds' members, erasures, departures and transfers. */
+#include "daemon/transfers/adoption.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
