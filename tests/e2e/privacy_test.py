@@ -76,16 +76,18 @@ def test_preset():
     with Dated() as f:
         lu = join_in_two_steps(f, "lu")
         fr = f.join("fr")
+        fr.ask("tiers.set", fields={"joined": "chapter", "city": "federation"})
         wait_until(lambda: f.hq.ask("counts").get("withholding") == ["lu"], MENDED, "published")
         # The preset survives a lost disk, although no member shows it.
         lu.stop()
         shutil.rmtree(lu.dir)
+        os.remove(lu.log)
         f.daemon("join", f.hq.json("chapters", "rekey", "lu")["token"], "--dir", lu.dir)
         wait_epoch(lu.start(), 2)
         first = lu.add(**PERSON)["id"]
         check(uuid.UUID(first).version == 4, "the id has a time: " + first)
 
-        fr.ask("tiers.set", fields={"joined": "chapter", "city": "federation"})
+        wait_until(lambda: f.files_contain("lu", "event=compacted"), MENDED, "the first purge")
         person, club = fr.add(city="Lyon", **PERSON)["id"], fr.add(**CLUB)["id"]
         f.agree()
         check(set(member(fr, first)) == SHARED, member(fr, first))
