@@ -63,8 +63,7 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
 {
     const struct options *options = session_options(session);
     json_auto_t *total = json_object();
-    const enum exit_code code =
-        transfer_batch_run(session, "transfers.answer_all", args, total);
+    enum exit_code code = transfer_batch_run(session, "transfers.answer_all", args, total);
     const json_t *skipped = json_object_get(total, "skipped");
     const json_int_t count = json_count(total, "answered");
     const json_t *warning;
@@ -89,12 +88,14 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
     if (json_is_true(json_object_get(total, "behind")))
         report_warning(options, "this node is not in sync with the old chapter, so more offers "
                                 "may be on their way. Run the command again later.");
-    if (json_array_size(skipped) > 1 && strcmp(done, "accepted") == 0)
+    code = transfer_batch_report_skipped(options, skipped);
+    if (code != EXIT_OK && strcmp(done, "accepted") == 0)
         report_notice(options,
-                      "Refuse the transfers of people who are members here already. Then "
-                      "accept the rest with %s members transfers accept all --again.",
-                      options->program);
-    return transfer_batch_report_skipped(options, skipped);
+                      "Skipped transfers keep waiting. Run %s members transfers refuse ID for "
+                      "each person who is a member here already. To accept the others, run %s "
+                      "members transfers accept all --again.",
+                      options->program, options->program);
+    return code;
 }
 
 static enum exit_code answer(struct session *session, json_t *args, const char *which,

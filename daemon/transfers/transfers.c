@@ -125,30 +125,6 @@ void transfers_leave_out(struct transfer *transfer, const struct transfer_offer 
     transfer->without = slice_of(hashes, offer->without_count * sizeof hashes[0]);
 }
 
-/* Write the fields that go into the box.  `writer` may be NULL.  Returns their number. */
-static size_t write_sent(struct mp_writer *writer, const struct transfer *transfer,
-                         struct slice fields)
-{
-    struct slice last = SLICE_NONE;
-    struct mp_reader reader;
-    size_t count = 0;
-
-    mp_reader_init_validated(&reader, fields);
-    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
-        const struct slice name = mp_read_key(&reader, &last);
-        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
-
-        if (transfer_leaves_out(transfer, name))
-            continue;
-        count++;
-        if (writer != NULL) {
-            mp_write_str(writer, name);
-            mp_write_raw(writer, raw);
-        }
-    }
-    return count;
-}
-
 /* Write the transfer record, with the member's current fields sealed for the current key. */
 static enum status put_sealed(struct node *node, const struct transfer_view *view,
                               enum transfer_state state, struct write_result *result)
@@ -172,8 +148,7 @@ static enum status put_sealed(struct node *node, const struct transfer_view *vie
     mp_writer_init(&writer, sent, sizeof sent);
     if (BUG(WITHOUT_FORGOTTEN) && transfer.state != TRANSFER_NONE)
         transfer.without = SLICE_NONE;
-    mp_write_map(&writer, write_sent(NULL, &transfer, fields));
-    (void)write_sent(&writer, &transfer, fields);
+    transfer_write_fields(&writer, &transfer, fields);
     if (BUG(LEFT_OUT_NOT_KEPT))
         fields = mp_writer_bytes(&writer);
     if (transfer_seal(&transfer, node->self->federation, mp_writer_bytes(&writer), box) != OK)

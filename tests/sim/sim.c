@@ -177,14 +177,21 @@ static int minimise(const struct options *options)
 /* Where the mistakes show that few runs meet.  If the nodes have changed so that one does not
  * show there any more, it is searched for like all others. */
 static const uint64_t likely_seeds[BUG_COUNT] = {
-    [BUG_BATCH_KEPT] = 394,          [BUG_CENSUS_KEPT] = 199,
-    [BUG_FREEZE_FORGOTTEN] = 340,    [BUG_FROZEN_TAKEN] = 51,
-    [BUG_FROZEN_SERVED] = 340,       [BUG_UNREAD_ROSTER_SIGNS] = 42,
-    [BUG_REFUSED_BATCH_OPEN] = 1119, [BUG_TIERS_NOT_PUT_ANEW] = 152,
-    [BUG_FORMER_KEY_GOOD] = 140,     [BUG_VOID_HEAD_LEFT] = 1557,
-    [BUG_KEY_IN_FORCE_EARLY] = 266,  [BUG_MOVER_LET_GO_UNHEARD] = 246,
-    [BUG_MOVER_FORGOTTEN] = 198,     [BUG_EARLY_FIGURES_KEPT] = 128,
-    [BUG_LATER_TALLY_COUNTS] = 274,  [BUG_COMPARED_BEYOND_HORIZON] = 478,
+    [BUG_BATCH_KEPT] = 394,
+    [BUG_CENSUS_KEPT] = 199,
+    [BUG_FREEZE_FORGOTTEN] = 340,
+    [BUG_FROZEN_TAKEN] = 51,
+    [BUG_FROZEN_SERVED] = 340,
+    [BUG_UNREAD_ROSTER_SIGNS] = 42,
+    [BUG_REFUSED_BATCH_OPEN] = 1119,
+    [BUG_TIERS_NOT_PUT_ANEW] = 152,
+    [BUG_FORMER_KEY_GOOD] = 140,
+    [BUG_VOID_HEAD_LEFT] = 1557,
+    [BUG_KEY_IN_FORCE_EARLY] = 266,
+    [BUG_MOVER_FORGOTTEN] = 198,
+    [BUG_EARLY_FIGURES_KEPT] = 128,
+    [BUG_LATER_TALLY_COUNTS] = 274,
+    [BUG_COMPARED_BEYOND_HORIZON] = 478,
 };
 
 /* Saved plans for the mistakes that too few seeds meet. */
@@ -197,6 +204,10 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_SUMMARY_FROM_ANYONE] = SIM_CASES "/summaries-replayed-by-a-relay.plan",
     [BUG_SUMMARY_DATED_ON_ARRIVAL] = SIM_CASES "/summaries-that-arrive-late.plan",
     [BUG_SUMMARY_NOT_BOUND] = SIM_CASES "/summary-of-a-longer-vector.plan",
+    [BUG_MOVER_LET_GO_UNHEARD] = SIM_CASES "/batch-after-an-old-answer.plan",
+    [BUG_OLD_ANSWER_RELEASES] = SIM_CASES "/batch-after-an-old-answer.plan",
+    [BUG_WITHOUT_FORGOTTEN] = SIM_CASES "/batch-after-an-old-answer.plan",
+    [BUG_LEFT_OUT_NOT_KEPT] = SIM_CASES "/batch-taken-back.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",

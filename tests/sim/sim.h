@@ -18,6 +18,7 @@
  *   sim_load.c       Write members, and remember which writes were acknowledged.
  *   sim_operators.c  Erase members, change tiers and keys, and suspend or revoke chapters.
  *   sim_transfers.c  Transfer members between chapters.
+ *   sim_batches.c    Transfer several members with one command, with outages and restores.
  *   sim_dissolutions.c  Dissolve chapters, erase their members at HQ, and answer the offers.
  *   sim_dissolutions_plan.c  Add dissolutions to a plan, with outages and restores.
  *   sim_residents.c  Check that no dissolution loses, doubles or keeps a member.

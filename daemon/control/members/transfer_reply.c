@@ -89,7 +89,8 @@ enum status transfer_reply_explain(struct request *request, enum status status,
         uuid_format(result->id, id);
         return request_error(
             request, REFUSED,
-            TRANSFERS_LISTER " accept ID --again   (if this is a different person)",
+            TRANSFERS_LISTER
+            " accept ID --again   (if this is a different person; otherwise, refuse ID)",
             "a member of this chapter already has that e-mail address: %s", id);
     }
     if (status == TOO_LARGE || (status == REFUSED && result->status == TOO_LARGE))
