@@ -5,6 +5,7 @@ import io
 import json
 import os
 import signal
+from concurrent.futures import ThreadPoolExecutor
 
 from dated import Dated
 from federation import MENDED, Federation, check, main, wait_until
@@ -96,13 +97,7 @@ def erases_and_unsubscribes(f, fr):
     check("fr counted late" in f.hq.ctl("days", "show", "2031-07-01")[1], "the tally says so")
 
 
-def test_suspended():
-    with Dated() as f:
-        erases_and_unsubscribes(f, f.join("fr"))
-        f.check_logs()
-
-
-def test_unaware_and_killed():
+def unaware_and_killed():
     with Federation() as f:
         fr = f.join("fr")
         erna = add(fr, "Erna")
@@ -199,5 +194,44 @@ def test_revoked():
         f.check_logs()
 
 
+def dissolved():
+    with Federation() as f:
+        be, ch, lu = f.join("be"), f.join("ch"), f.join("lu")
+        add(be, "Otto")
+        gone, cleo, erna = add(be, "Gone"), add(ch, "Cleo"), add(ch, "Erna")
+        exports = {n.code: write(f, n.code + ".csv", n.ctl("export")[1]) for n in (be, ch)}
+        f.agree()
+        f.hq_has_all()
+        f.hq.ask("chapters.revoke", chapter="be")
+        f.hq.ask("members.erase", id=gone)
+        f.hq.ctl("chapters", "dissolve", "be", "--into", "lu")
+        wait_until(lambda: lu.json("members", "transfers"), MENDED, "lu has the offer")
+        check(f.hq.ctl("import", exports["be"], "--apply", check=False)[0] == 4, "HQ takes nobody")
+        text = rejected(exports["be"])
+        check("erased member" in text and "being transferred to chapter lu" in text, text)
+        lu.ctl("members", "transfers", "accept", "all")
+        wait_until(lambda: not f.hq.ask("members.list", chapter="be")["members"], MENDED, "moved")
+        f.agree(nodes=[f.hq, ch])
+        check(ch.ctl("import", exports["be"], "--apply", check=False)[0] == 4, "ch takes nobody")
+        text = rejected(exports["be"])
+        check("was erased" in text and "already transferred to chapter lu" in text, text)
+
+        f.hq.ctl("chapters", "dissolve", "ch")
+        wait_until(lambda: not lu.ask("members.list", chapter="ch")["members"], MENDED, "purged")
+        lu.ctl("import", exports["ch"], "--apply")
+        check(member(lu, cleo)["chapter"] == "lu", "the member keeps the id")
+        ch.ask("members.erase", id=erna)
+
+
+def test_suspended_and_dissolved():
+    """These cases mostly wait for the daemons' timers, so they run side by side."""
+    with Dated() as f, ThreadPoolExecutor(2) as pool:
+        others = [pool.submit(unaware_and_killed), pool.submit(dissolved)]
+        erases_and_unsubscribes(f, f.join("fr"))
+        f.check_logs()
+        for case in others:
+            case.result()
+
+
 if __name__ == "__main__":
-    main(test_suspended, test_unaware_and_killed, test_revoked)
+    main(test_revoked, test_suspended_and_dissolved)
