@@ -48,7 +48,9 @@ static void describe_handover(const json_t *preview, char text[TEXT_SIZE])
         "Then every node deletes its records of them in %s.",
         code);
     if (json_count(preview, "nameless") != 0)
-        add(text, " HQ does not have the name of %" JSON_INTEGER_FORMAT " of them.",
+        add(text,
+            " HQ does not have the name of %" JSON_INTEGER_FORMAT
+            " of them, and passes on \"(name unknown)\".",
             json_count(preview, "nameless"));
     if (is(preview, "current"))
         add(text,

@@ -60,6 +60,8 @@ static enum status get_fields(struct node *node, const struct transfer *offer,
     if (status != OK)
         return status;
     memcpy(values, member.value, sizeof member.value);
+    if (history_text(values, "name").size == 0) /* no chapter takes a member without a name */
+        values[TIER_CHAPTER] = slice_of_text("\x81\xa4name\xae(name unknown)");
     mp_writer_init(&merged, all, sizeof all);
     if (history_fields(values, &merged) != OK)
         return REFUSED;

@@ -261,18 +261,16 @@ static void read_dissolution(int chapter, struct slice result)
 {
     struct dissolution *dissolution = &operators.dissolutions[chapter];
     const unsigned confirmed = confirmed_in(result);
-    uint64_t members = 0;
     uint64_t refused = 0;
 
-    if (!mp_map_get_uint(result, "members", &members) ||
-        !mp_map_get_uint(result, "refused", &refused))
-        sim_fail("the report of a dissolution lacks its numbers");
+    if (!mp_map_get_uint(result, "refused", &refused))
+        sim_fail("the report of a dissolution lacks the number of refusals");
     world.hits[FAULT_DISSOLVE] += says(result, "done") && !dissolution->done;
     dissolution->done = says(result, "done");
     if (dissolution->done && residents.views[0].members[chapter] != 0)
         sim_fail("the dissolution of %s is reported as done, and its feed has members",
                  world.nodes[chapter].code);
-    for (int i = 0; i < world.plan.nodes && members == 0; i++)
+    for (int i = 0; i < world.plan.nodes; i++)
         if ((confirmed >> i & 1) && (residents.disbanded >> chapter & 1))
             sim_check_chapter_purged(i, chapter);
     if (refused != 0 && !dissolution->commands)

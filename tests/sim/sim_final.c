@@ -390,6 +390,7 @@ void sim_check_final(bool at_rest)
         explain_difference();
         sim_explain_rules();
         sim_fail("no agreement after the faults stopped (%s)", unsettled());
+        world.failure_kind = unsettled(); /* a smaller plan must leave the same unfinished */
         return;
     }
     for (int i = 0; i < world.plan.nodes && !sim_failed(); i++) {

@@ -4,11 +4,11 @@
 
 #include <string.h>
 
+#include "daemon/own/tiers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 
 #define JOINED "2011-05-17"
-#define FIELD_JOINED 2
 #define SETTLE_MS 30000
 
 struct sim_residents residents;
@@ -100,13 +100,15 @@ static bool has_text(struct slice map, const char *key, const char *wanted)
     return mp_map_get_text(map, key, &text) && slice_is_text(text, wanted);
 }
 
-/* A chapter may choose a tier for the field that HQ does not hold. */
-static bool may_be_private(const struct sim_resident *resident, int field)
+/* A chapter, or its recovery, may move a field into a tier that fewer nodes hold. */
+static void note_restrictions(int index)
 {
-    for (int i = 0; i < world.plan.nodes; i++)
-        if ((resident->homes >> i & 1) && world.choices[i][field].made)
-            return true;
-    return false;
+    const struct tier_config *config = world.nodes[index].node->tier_config;
+
+    if (tiers_of_value(config, slice_of_text("email"), SLICE_NONE, false) != TIER_HQ)
+        residents.hide_email |= 1u << index;
+    if (tiers_of_value(config, slice_of_text("joined"), SLICE_NONE, false) != TIER_FEDERATION)
+        residents.hide_joined |= 1u << index;
 }
 
 static bool is_named(struct store_txn *txn, const struct node_feed *held,
@@ -120,7 +122,17 @@ static bool is_named(struct store_txn *txn, const struct node_feed *held,
            (has_text(row->value[TIER_FEDERATION], "name", resident->name) ||
             has_text(wider.value[TIER_HQ], "name", resident->name)) &&
            (has_text(wider.value[TIER_HQ], "email", resident->email) ||
-            may_be_private(resident, FIELD_EMAIL));
+            ((resident->homes | 1u << sim_node_of(held->stored.origin)) &
+             residents.hide_email));
+}
+
+/* If the origin hides the expiry date, other nodes go by the id that its store has shown. */
+static bool is_row_of(struct store_txn *txn, const struct node_feed *held,
+                      const struct change *row, const struct sim_resident *resident)
+{
+    return has_text(row->value[TIER_FEDERATION], "expires", resident->expires) ||
+           memcmp(resident->ids[sim_node_of(held->stored.origin)], row->id, ID_SIZE) == 0 ||
+           (held->replica.own && is_named(txn, held, row, resident));
 }
 
 static void read_member(int index, struct store_txn *txn, const struct node_feed *held,
@@ -134,7 +146,7 @@ static void read_member(int index, struct store_txn *txn, const struct node_feed
     for (size_t k = 0; k < residents.count; k++) {
         struct sim_resident *resident = &residents.list[k];
 
-        if (!has_text(value, "expires", resident->expires))
+        if (!is_row_of(txn, held, row, resident))
             continue;
         if (view->feeds_with[k] >> origin & 1)
             sim_fail("%s is twice in the feed of %s", resident->name, held->stored.origin);
@@ -145,7 +157,7 @@ static void read_member(int index, struct store_txn *txn, const struct node_feed
         view->feeds_with[k] |= 1u << origin;
         view->named[k] |= (unsigned)is_named(txn, held, row, resident) << origin;
         if (!has_text(value, "status", "active") ||
-            !(has_text(value, "joined", JOINED) || may_be_private(resident, FIELD_JOINED)))
+            !(has_text(value, "joined", JOINED) || (resident->homes & residents.hide_joined)))
             sim_fail("%s has lost the status or the join date at %s", resident->name,
                      held->stored.origin);
     }
@@ -183,7 +195,7 @@ static void read_view(int index)
         if (place == NULL)
             continue;
         view->revoked |= (unsigned)(place->entry.state == CHAPTER_REVOKED) << origin;
-        view->dissolved |= (unsigned)place->entry.dissolved << origin;
+        view->dissolved |= (unsigned)(place->entry.dissolved != 0) << origin;
         view->custody |= (unsigned)place->entry.custody << origin;
         memcpy(view->into[origin], place->entry.into, CODE_SIZE);
     }
@@ -249,6 +261,7 @@ void sim_residents_check(int index)
         return;
     for (size_t i = 0; index == 0 && i < node->feeds->replica.feed_count; i++)
         note_rewrite(node, node->feeds->list[i]);
+    note_restrictions(index);
     read_view(index);
     for (size_t k = 0; k < residents.count; k++)
         check_counted_once(k);
@@ -266,7 +279,9 @@ void sim_check_resident_purged(int index, const struct sim_resident *resident, i
 {
     if (has_several(resident->homes))
         return;
-    if (sim_files_have(index, slice_of(resident->ids[feed], ID_SIZE)))
+    /* A suspended chapter confirms its own purge, but must keep the tombstone for the others. */
+    if ((index != feed || resident->erasure.done) &&
+        sim_files_have(index, slice_of(resident->ids[feed], ID_SIZE)))
         sim_fail("a file of %s has the id of %s, who was purged from %s",
                  world.nodes[index].code, resident->name, world.nodes[feed].code);
     if (files_have_text(index, resident->name) || files_have_text(index, resident->email))

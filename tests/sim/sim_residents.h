@@ -46,7 +46,8 @@ struct sim_residents {
     struct sim_resident list[SIM_RESIDENTS_MAX];
     size_t count;
     struct sim_view views[SIM_DISSOLUTION_NODES_MAX]; /* after each node's last turn */
-    unsigned disbanded; /* HQ was asked to dissolve them without a receiver */
+    unsigned hide_email, hide_joined; /* the nodes that have ever restricted these fields */
+    unsigned disbanded;               /* HQ was asked to dissolve them without a receiver */
     unsigned receivers[SIM_DISSOLUTION_NODES_MAX]; /* all that HQ was asked to use for each */
 };
 extern struct sim_residents residents;
