@@ -2,9 +2,10 @@
 /* daily.h - Run the node's daily maintenance.
  *
  * Once a day, this module marks members as lapsed if their membership has expired.  It also
- * erases the former members who are due, removes old invitations, history entries, import records and import reviews, and lets the
- * markers of long-removed records (tombstones) expire.  node_turn() calls it in every iteration
- * of the event loop to check whether the work is due. */
+ * erases the former members who are due, removes old invitations, history entries, import
+ * records and import reviews, and lets the markers of long-removed records (tombstones) expire.
+ * node_turn() calls it in every iteration of the event loop to check whether the work is
+ * due. */
 #ifndef CHAPTERD_DAILY_H
 #define CHAPTERD_DAILY_H
 

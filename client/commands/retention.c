@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retention.c - Implement `retention show`, `retention set` and `retention off`, for the rule that
- * erases former members. */
+/* retention.c - Implement `retention show`, `retention set` and `retention off`, for the rule
+ * that erases former members. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

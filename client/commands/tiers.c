@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - Implement `tiers list`, `tiers set`, `tiers preset` and `who-sees`, which control who sees each
- * field. */
+/* tiers.c - Implement `tiers list`, `tiers set`, `tiers preset` and `who-sees`, which control
+ * who sees each field. */
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>

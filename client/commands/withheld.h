@@ -15,8 +15,8 @@
 #define WITHHELD_IN_TALLIES                                                                    \
     "Tallies signed since that choice count those members under no country."
 
-/* Name the chapters, if there are any, followed by the sentence `consequence`.  This is a line of
- * the output, or a warning if the output is for programs. */
+/* Name the chapters, if there are any, followed by the sentence `consequence`.  This is a line
+ * of the output, or a warning if the output is for programs. */
 void withheld_note(const struct options *options, const json_t *reply, const char *consequence);
 /* Do the same, but always as a warning. */
 void withheld_warn(const struct options *options, const json_t *reply, const char *consequence);

@@ -3,8 +3,8 @@
  *
  * `chapterctl retention set` switches the rule on.  A job then runs at once, and daily.c starts
  * it again on each trusted date.  former.h decides who is due, and erase.h erases them.  The
- * rule holds only in the epoch in which it was set, because a restored directory may have a rule
- * that was switched off since, and may lack renewals. */
+ * rule holds only in the epoch in which it was set, because a restored directory may have a
+ * rule that was switched off since, and may lack renewals. */
 #ifndef CHAPTERD_ERASURE_FORMER_RULE_H
 #define CHAPTERD_ERASURE_FORMER_RULE_H
 

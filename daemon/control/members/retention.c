@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* retention.c - Handle "retention.show" and "retention.set", which preview and set the rule that
- * erases former members.
+/* retention.c - Handle "retention.show" and "retention.set", which preview and set the rule
+ * that erases former members.
  *
  * A preview waits for a job that surveys the members.  The job then stays for a while, so that
  * the following pages come from the same survey. */

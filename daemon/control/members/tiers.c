@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* tiers.c - Handle "tiers.*" and "members.who_sees", which show and choose the nodes that receive each member field. */
+/* tiers.c - Handle "tiers.*" and "members.who_sees", which show and choose the nodes that
+ * receive each member field. */
 #include "daemon/own/tiers.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/members/members.h"
