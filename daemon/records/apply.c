@@ -441,15 +441,17 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
                           const struct head *head, struct slice envelope)
 {
     struct node_feed *feed = node->feeds->list[index];
+    bool moves_horizon = false;
     enum status status;
 
     FOR_TIERS (tier, tiers) {
         status = signed_head_set(&feed->stored.tier[tier].head, envelope);
         ASSERT(status == OK); /* head_read() accepted it, so it fits */
-        if (head->horizon > feed->stored.tier[tier].horizon)
-            pending_work_compact(node);
+        moves_horizon |= head->horizon > feed->stored.tier[tier].horizon;
         feed->stored.tier[tier].horizon = head->horizon;
     }
+    if (moves_horizon)
+        pending_work_compact(node);
     feed_advance(&feed->replica.feed, tiers, head);
     if (feed->replica.feed.freeze == FREEZE_NONE)
         feed->stored.hold = FEED_OK;

@@ -7,6 +7,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/transfer.h"
 
 #define QUIET_MS (5 * 60000) /* the rest of a batch may never be answered */
@@ -74,7 +75,7 @@ void boxes_end_pass(struct node *node, struct boxes *boxes)
         boxes->first_ms = now;
     if (!boxes->any_left)
         boxes->due_ms = now;
-    else if (boxes->removed_seq != boxes->owed_seq)
+    else if (boxes->removed_seq != boxes->owed_seq || BUG(PURGE_AWAITS_ANSWERS))
         boxes->due_ms = now + QUIET_MS;
     if (boxes->due_ms > boxes->first_ms + LATEST_MS)
         boxes->due_ms = boxes->first_ms + LATEST_MS;

@@ -169,12 +169,18 @@ bool transfer_walk_next(struct transfer_walk *walk, struct transfer_view *out_vi
     struct node *node = walk->records.node;
 
     for (uint32_t feed; (feed = walk->records.feed) != NO_PEER;) {
-        while (transfer_view_next(&walk->records, out_view))
-            if (feed != node->feeds->own || !transfer_view_is_incoming(node, out_view))
+        const char *origin = node->feeds->list[feed]->replica.feed.origin;
+        struct transfer transfer;
+        struct change record;
+
+        while (typed_records_next(&walk->records, &record))
+            if (transfer_read(&record, origin, &transfer) &&
+                strcmp(transfer.from, origin) == 0 &&
+                (feed == node->feeds->own || strcmp(transfer.to, node->self->code) == 0)) {
+                transfer_view_take(node, &transfer, out_view);
                 return true;
-        walk->records = typed_records_of(
-            node, next_feed(node, node->feeds->list[feed]->replica.feed.origin),
-            RECORD_TRANSFER);
+            }
+        walk->records = typed_records_of(node, next_feed(node, origin), RECORD_TRANSFER);
     }
     return false;
 }

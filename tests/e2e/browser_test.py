@@ -250,7 +250,7 @@ def test_seats_health_and_moves():
             f.hq.ctl("offices", "add", "seat=trustee %d" % years, "holder=" + holder,
                      "appointed_by=IETF", "ends=%d-06-30" % (year + years))
         f.hq.ctl("health", "rules", "set", "offices=treasurer")
-        moving = fr.add(name="Nora Petit", email="nora@example.org")["id"]
+        moving = fr.add(name="Nora Petit", email="nora@example.org", notes="shy")["id"]
         f.agree()
         fr.ctl("members", "transfer", moving, "--to", "lu")
         with browser_of(lu) as browser:
@@ -261,9 +261,13 @@ def test_seats_health_and_moves():
             browser.sees(".state h1", "1 member")
             browser.press("Nora Petit", ".people a")
             browser.press("Transfer to another chapter")
+            browser.press('Leave out the private field "Notes"', "label")
             browser.choose("#field-to", "fr")
             browser.press("Ask that chapter")
             browser.sees(".moves", "Chapter fr has not yet answered the request to transfer Nora Petit")
+            f.agree()
+            offer, = [x for x in fr.json("members", "transfers") if x["waits"]]
+            check(offer["name"] == "Nora Petit" and "notes" not in offer["fields"], offer)
             browser.press("Seats")
             browser.sees(".next", NAME + " (successor appointed by IETF)")
             check(not browser.all(".next", "Later"), "who leaves later is named")

@@ -207,6 +207,7 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_MOVER_LET_GO_UNHEARD] = SIM_CASES "/batch-after-an-old-answer.plan",
     [BUG_OLD_ANSWER_RELEASES] = SIM_CASES "/batch-after-an-old-answer.plan",
     [BUG_WITHOUT_FORGOTTEN] = SIM_CASES "/batch-after-an-old-answer.plan",
+    [BUG_PURGE_AWAITS_ANSWERS] = SIM_CASES "/batch-beside-unanswered-offers.plan",
     [BUG_LEFT_OUT_NOT_KEPT] = SIM_CASES "/batch-taken-back.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",

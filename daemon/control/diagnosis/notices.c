@@ -12,6 +12,7 @@
 #include "daemon/members/lapse.h"
 #include "daemon/transfers/transfer_view.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/self.h"
 #include "proto/log_queue.h"
 #include "proto/words.h"
 
@@ -251,10 +252,17 @@ size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
     struct typed_records records = typed_records_of(node, node->feeds->own, RECORD_TRANSFER);
     struct miscounted twice = { .count = 0 };
     struct miscounted nowhere = { .count = 0 };
+    struct transfer transfer;
     struct transfer_view view;
+    struct change record;
     size_t count;
 
-    while (transfer_view_next(&records, &view)) {
+    while (typed_records_next(&records, &record)) {
+        /* Thousands of offers may be waiting, and their members are counted once. */
+        if (!transfer_read(&record, node->self->code, &transfer) ||
+            transfer.state == TRANSFER_OFFERED)
+            continue;
+        transfer_view_take(node, &transfer, &view);
         struct miscounted *kind = transfer_is_twice(&view) ? &twice : &nowhere;
 
         if ((kind == &twice || is_nowhere(&view)) && kind->count++ == 0)
