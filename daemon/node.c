@@ -58,6 +58,7 @@
 #include "daemon/sync/summary.h"
 #include "daemon/sync/vector.h"
 #include "daemon/sync/watch.h"
+#include "daemon/transfers/schedule.h"
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/closure.h"
 #include "daemon/trust/hq_keys.h"

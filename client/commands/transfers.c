@@ -86,8 +86,9 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
     json_array_foreach(json_object_get(total, "warnings"), i, warning)
         report_warning(options, "%s", json_text(warning, "text"));
     if (json_is_true(json_object_get(total, "behind")))
-        report_warning(options, "this node is not in sync with the old chapter, so more offers "
-                                "may be on their way. Run the command again later.");
+        report_warning(options,
+                       "this node is still receiving changes from the old chapter, so more "
+                       "offers may be on their way. Run the command again later.");
     code = transfer_batch_report_skipped(options, skipped);
     if (code != EXIT_OK && strcmp(done, "accepted") == 0)
         report_notice(options,

@@ -47,6 +47,7 @@ struct transfer_view {
     bool is_at_old, is_at_new; /* which chapters have the member, in any status */
     bool key_fits;      /* the member's data is encrypted to the new chapter's current key */
     bool other_current; /* the other chapter's feed is up to date here */
+    bool other_behind;  /* this node knows of changes of that feed that it lacks */
     bool other_revoked; /* the other chapter is revoked, and its whole feed is here */
     uint64_t other_seq; /* the last sequence number held of that feed */
     bool damaged;       /* a row could not be read, so a record that seems absent may exist */

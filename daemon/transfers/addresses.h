@@ -7,18 +7,9 @@
 #ifndef CHAPTERD_TRANSFERS_ADDRESSES_H
 #define CHAPTERD_TRANSFERS_ADDRESSES_H
 
-#include "daemon/transfers/id_table.h"
+#include "daemon/transfers/state.h"
 
 struct node;
-
-/* A zeroed struct is ready for addresses_read(). */
-struct addresses {
-    struct id_table table; /* hash of an address -> member's id */
-    uint64_t seq;          /* the last row that was read */
-    bool complete;
-    /* Accepted members who have not arrived yet.  Each needs room in this node's feed. */
-    uint64_t awaited;
-};
 
 void addresses_done(struct addresses *addresses);
 /* Read up to `rows` more rows of this node's feed, and set `complete` after the last one. */

@@ -5,7 +5,7 @@
 #include "daemon/own/history.h"
 #include "daemon/records/calendar.h"
 #include "daemon/sync/beats.h"
-#include "daemon/transfers/transfers.h"
+#include "daemon/transfers/state.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -57,6 +57,7 @@ static void look_at_other(struct node *node, const char *code, struct transfer_v
     feed = &node->feeds->list[index]->replica;
     state = freshness_state(feed, &node->feeds->hq_beats, node->self->is_hq, turn_now(node));
     view->other_current = state == STATE_CURRENT;
+    view->other_behind = state == STATE_BEHIND;
     view->other_revoked = state == STATE_REVOKED && feed->revoked;
     view->other_seq = feed->feed.tier[TIER_FEDERATION].seq;
 }

@@ -8,19 +8,9 @@
 #define CHAPTERD_TRANSFERS_TRANSFERS_H
 
 #include "daemon/transfers/addresses.h"
-#include "daemon/transfers/by_member.h"
-#include "daemon/transfers/schedule.h"
 
 struct node;
 struct write_result;
-
-struct transfers {
-    struct schedule schedule;
-    struct by_member by_member;
-    struct addresses addresses; /* while a batch is being accepted */
-    int64_t logged_ms;          /* when the present count of log lines began */
-    unsigned logged;
-};
 
 /* An offer to one chapter, of any number of members. */
 struct transfer_offer {

@@ -24,7 +24,8 @@ def fill(node, people):
 
 def waits_for(node, count):
     text = "%d incoming transfers are waiting for your answer" % count
-    wait_until(lambda: text in [x["text"] for x in node.ask("status")["notices"]], MENDED, text, 0.1)
+    wait_until(lambda: text in [x["text"] for x in node.ask("status")["notices"]], MENDED,
+               text, 0.1)
 
 
 def all_end(node):

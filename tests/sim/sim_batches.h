@@ -16,7 +16,7 @@ void sim_batches_begin(const struct sim_action *action);
 void sim_batches_operate(void);
 void sim_batches_check(int index);
 bool sim_batches_settled(void);
-/* Fail if the new chapter has been down for longer than the old chapter may rely on its answer. */
+/* Fail if the new chapter has been down for longer than its answer is good. */
 void sim_batches_check_release(const char *name, int old, int new);
 
 #endif

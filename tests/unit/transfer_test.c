@@ -235,7 +235,7 @@ static void test_steps(void **state)
     }
 }
 
-/* Decide the step of accepted transfer number `id`, whose own question was asked at asked_ms. */
+/* Decide the step of accepted transfer number `id`, which itself asked at asked_ms. */
 static enum transfer_step step_of(struct transfer_contact *contact, uint8_t id,
                                   uint64_t asked_ms, uint64_t now_ms, unsigned how)
 {

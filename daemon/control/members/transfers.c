@@ -167,7 +167,7 @@ struct answers {
     enum answer answer;
     struct transfer_acceptance how;
     uint64_t answered;
-    bool behind; /* an old chapter's feed is not up to date here, so it may have more offers */
+    bool behind; /* an old chapter's feed is behind here, so it may have more offers */
     struct listing skipped;
     struct consequence_counts consequences;
 };
@@ -238,7 +238,7 @@ static void answer_page(struct request *request, struct answers *answers,
          visits++)
         if (is_open_to(node, answers->answer, &view) &&
             transfer_reply_selects(request, &view)) {
-            answers->behind |= answers->answer != ANSWER_WITHDRAW && !view.other_current &&
+            answers->behind |= answers->answer != ANSWER_WITHDRAW && view.other_behind &&
                                walk->records.feed != begun;
             answer_one(request, answers, &view);
         }
