@@ -214,12 +214,12 @@ static void look_backup(struct check *check, const json_t *backup)
         find(check, STATE_OK, "a backup is due", "");
 }
 
-static size_t count_current(const json_t *feeds)
+static size_t count_in_state(const json_t *feeds, const char *state)
 {
     size_t count = 0;
 
     for (size_t i = 0; i < json_array_size(feeds); i++)
-        count += strcmp(json_text(json_array_get(feeds, i), "state"), "current") == 0;
+        count += strcmp(json_text(json_array_get(feeds, i), "state"), state) == 0;
     return count;
 }
 
@@ -228,7 +228,8 @@ static void look(struct check *check, const json_t *status)
     const json_t *node = json_object_get(status, "node");
     const json_t *feeds = json_object_get(status, "feeds");
     const json_t *counters = json_object_get(status, "counters");
-    const size_t current = count_current(feeds);
+    const size_t current = count_in_state(feeds, "current");
+    const size_t open = json_array_size(feeds) - count_in_state(feeds, "revoked");
     char text[128];
 
     look_behind(check, feeds);
@@ -241,8 +242,7 @@ static void look(struct check *check, const json_t *status)
     measure(check, "store", json_count(counters, "store_used_bytes"), "B");
     (void)snprintf(text, sizeof text, "%s is %s, %zu of %zu %s %s current",
                    json_text(node, "chapter"), json_text_or(node, "state_detail", "state"),
-                   current, json_array_size(feeds),
-                   words_plural(json_array_size(feeds), "feed", "feeds"),
+                   current, open, words_plural(open, "feed", "feeds"),
                    words_plural(current, "is", "are"));
     find(check, STATE_OK, text, "");
     look_backup(check, json_object_get(node, "backup"));

@@ -52,7 +52,17 @@ static void describe_handover(const json_t *preview, char text[TEXT_SIZE])
             " HQ does not have the name of %" JSON_INTEGER_FORMAT
             " of them, and passes on \"(name unknown)\".",
             json_count(preview, "nameless"));
-    if (is(preview, "current"))
+    if (json_object_get(preview, "withholding") != NULL)
+        add(text,
+            " %s hides countries and dates from other chapters. They become visible unless %s "
+            "has run chapterctl tiers preset minimal.",
+            code, into);
+    if (is(preview, "suspended"))
+        add(text,
+            " %s is suspended, so HQ lacks the erasures and unsubscriptions that it has "
+            "recorded since. To get them, run chapterctl chapters resume %s first.",
+            code, code);
+    else if (is(preview, "current"))
         add(text,
             " Private fields, such as phone numbers, do not go along. To keep those, run "
             "chapterctl members transfer --all --to %s at %s first.",
@@ -131,8 +141,10 @@ static void print_report(const struct options *options, const json_t *report)
     print_line("  %-14s %s", "pending", json_text(report, "waits_for"));
     if (json_text(report, "remedy")[0] != '\0')
         print_line("  %-14s %s", "next", json_text(report, "remedy"));
-    report_notice(options, "to follow the dissolution, run: %s chapters dissolve %s --wait 60",
-                  options->program, code);
+    /* Without --into, the command would purge the members at an HQ that lost the decision. */
+    report_notice(options,
+                  "to follow the dissolution, run: %s chapters dissolve %s%s%s --wait 60",
+                  options->program, code, into[0] != '\0' ? " --into " : "", into);
 }
 
 /* Poll, starting with the reply in *report.  Only the chapter is sent again, so that polling

@@ -220,9 +220,14 @@ static enum exit_code print_explanation(const struct options *options, const jso
     const bool well = strcmp(cause, "none") == 0;
     enum exit_code code;
 
-    print_line("%s, %s: %s%s%s%s", json_text(result, "chapter"), json_text(result, "name"),
-               state, well ? "" : " (", well ? "" : cause, well ? "" : ")");
-    print_head(result);
+    if (json_is_true(json_object_get(result, "dissolved"))) {
+        print_line("%s, %s: dissolved", json_text(result, "chapter"),
+                   json_text(result, "name"));
+    } else {
+        print_line("%s, %s: %s%s%s%s", json_text(result, "chapter"), json_text(result, "name"),
+                   state, well ? "" : " (", well ? "" : cause, well ? "" : ")");
+        print_head(result);
+    }
     fputc('\n', stdout);
     print_wrapped("why:  ", json_text(result, "text"));
     if (remedy != NULL && remedy[0] != '\0')

@@ -107,6 +107,15 @@ static enum exit_code export_feed(struct session *session, struct output *output
     return code;
 }
 
+/* A feed that HQ has rewritten is passed on, because it purges people from the other node. */
+static bool is_passed_on(const json_t *feed)
+{
+    if (json_is_true(json_object_get(feed, "custody")))
+        return strcmp(json_text(feed, "state"), "revoked") == 0;
+    return json_count(feed, "seq") != 0 &&
+           !json_is_string(json_object_get(feed, "hold_reason"));
+}
+
 static enum exit_code export_all(struct session *session, struct output *output,
                                  const json_t *status, size_t *out_feeds)
 {
@@ -130,8 +139,7 @@ static enum exit_code export_all(struct session *session, struct output *output,
             const json_t *feed = json_array_get(feeds, i);
             const char *chapter = json_text(feed, "chapter");
 
-            if ((strcmp(chapter, "hq") != 0) != others || json_count(feed, "seq") == 0 ||
-                json_is_string(json_object_get(feed, "hold_reason")))
+            if ((strcmp(chapter, "hq") != 0) != others || !is_passed_on(feed))
                 continue;
             code = export_feed(session, output, chapter, false);
             ++*out_feeds;

@@ -102,9 +102,27 @@ static void print_fields(json_t *fields)
 
 /* --- the record --------------------------------------------------------------------------- */
 
+/* Return the dissolved chapter at which the person had this id, or NULL. */
+static const char *dissolved_chapter(const json_t *report)
+{
+    const json_t *memberships = json_object_get(report, "memberships");
+
+    for (size_t i = 0; i < json_array_size(memberships); i++) {
+        const json_t *membership = json_array_get(memberships, i);
+
+        if (is_set(membership, "dissolved") && says(membership, "id", json_text(report, "id")))
+            return json_text(membership, "chapter");
+    }
+    return NULL;
+}
+
 static void print_removal(const json_t *report, const char *chapter)
 {
-    if (says(report, "state", "transferred"))
+    if (says(report, "state", "transferred") && dissolved_chapter(report) != NULL)
+        print_line("This person was a member of %s, which is dissolved. They have moved to "
+                   "another chapter, which holds its own record.",
+                   dissolved_chapter(report));
+    else if (says(report, "state", "transferred"))
         print_line("This person was transferred from %s to another chapter, which holds its "
                    "own record under another id.",
                    chapter);
@@ -249,9 +267,11 @@ static void print_transfer(const json_t *transfer)
 
 static void print_membership(const json_t *membership)
 {
-    print_line("  %s at %s, with the id %s. That chapter has a separate report for that id.",
+    print_line("  %s at %s, with the id %s. That chapter %s.",
                says(membership, "when", "earlier") ? "Earlier" : "Later",
-               json_text(membership, "chapter"), json_text(membership, "id"));
+               json_text(membership, "chapter"), json_text(membership, "id"),
+               is_set(membership, "dissolved") ? "is dissolved"
+                                               : "has a separate report for that id");
 }
 
 static void print_office(const json_t *office)

@@ -29,7 +29,7 @@ static const struct table_column feed_columns[] = {
     { "NAME", "name", "the chapter's full name", COLUMN_SHRINKS, 8 },
     { "STATE", "state",
       "current, behind (changes are missing), stale (no recent news), forked (conflicting "
-      "histories) or revoked",
+      "histories), revoked or dissolved",
       0, 0 },
     { "MEMBERS", "members",
       "members in this node's copy, of any status; if some are not active, the number that "
@@ -87,7 +87,7 @@ static enum cell_color color_of(const char *state)
                    { "forked", CELL_BAD },    { "diverged", CELL_BAD },
                    { "revoked", CELL_BAD },   { "quarantined", CELL_BAD },
                    { "suspended", CELL_BAD }, { "refused", CELL_BAD },
-                   { "denied", CELL_BAD } };
+                   { "denied", CELL_BAD },    { "dissolved", CELL_PLAIN } };
 
     for (size_t i = 0; i < COUNT_OF(colors); i++)
         if (strcmp(colors[i].state, state) == 0)
@@ -173,7 +173,8 @@ static void add_peer(struct table *table, const json_t *peer)
 
 /* The states, worst first.  An unknown state comes from a newer daemon and sorts before them
  * all. */
-static const char *const feed_states[] = { "forked", "revoked", "behind", "stale", "current" };
+static const char *const feed_states[] = { "forked", "revoked",   "behind",
+                                           "stale",  "dissolved", "current" };
 static const char *const peer_states[] = { "denied", "down", "connecting", "up" };
 
 typedef void add_row(struct table *table, const json_t *row);
@@ -203,10 +204,31 @@ static size_t rank_of(const struct listing *listing, const json_t *row)
     return 0;
 }
 
+/* Scripts know only the state "revoked", so only people see "dissolved".  The sequence number
+ * of such a feed is HQ's, and counts no changes. */
+static void name_dissolved(const json_t *feeds)
+{
+    for (size_t i = 0; i < json_array_size(feeds); i++) {
+        json_t *feed = json_array_get(feeds, i);
+
+        if (json_text(feed, "dissolved")[0] == '\0')
+            continue;
+        if (strcmp(json_text(feed, "state"), "revoked") != 0) {
+            (void)json_object_set_new(feed, "hold_reason", json_string("dissolved"));
+            continue;
+        }
+        (void)json_object_set_new(feed, "state", json_string("dissolved"));
+        (void)json_object_del(feed, "hold_reason");
+        (void)json_object_del(feed, "head_time");
+        (void)json_object_del(feed, "seq");
+    }
+}
+
 /* Return whether a row is healthy.  On a small screen, healthy rows are only counted. */
 static bool is_calm(const struct listing *listing, const json_t *row)
 {
-    return rank_of(listing, row) == listing->state_count &&
+    return (rank_of(listing, row) == listing->state_count ||
+            strcmp(json_text(row, "state"), "dissolved") == 0) &&
            json_count(row, "behind_changes") == 0 && json_text(row, "hold_reason")[0] == '\0';
 }
 
@@ -424,6 +446,7 @@ static enum exit_code print_status(const struct options *options, const json_t *
 
     if (options->form == OUTPUT_CSV)
         return table_print_objects(options, feed_columns, COUNT_OF(feed_columns), feeds);
+    name_dissolved(feeds);
     print_node(options, json_object_get(status, "node"));
     print_alarms(options, json_object_get(status, "alarms"), brief);
     print_notices(options, json_object_get(status, "notices"));

@@ -80,7 +80,7 @@ static enum status look_at_offer(struct node *node, const struct roster_entry *c
     walk->work += walk->handover.receivers.count;
     status = handover_follow(node, chapter, &walk->handover, &offer, &state);
     walk->found.members[state] += state != HANDOVER_OVER;
-    walk->saw_offers = true;
+    walk->found.unfit |= state == HANDOVER_REFUSED && offer.why == WHY_UNFIT;
     if (state == HANDOVER_OFFERED)
         memcpy(walk->found.receiver, offer.to, CODE_SIZE);
     return status;
@@ -253,8 +253,8 @@ static bool should_rewrite(struct node *node, const struct roster_entry *chapter
 static enum status finish_walk(struct node *node, const struct roster_entry *chapter)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
-    const bool had_offers = (walk->saw_offers || chapter->into[0] != '\0') &&
-                            walk->found.members[HANDOVER_OVER] != 0;
+    /* An earlier walk may have removed the offers, even if there is no receiver any more. */
+    const bool had_offers = chapter->dissolved != 0 && walk->found.members[HANDOVER_OVER] != 0;
     enum status status;
 
     if (!should_rewrite(node, chapter)) {

@@ -26,6 +26,7 @@ struct dissolution_findings {
     char receiver[CODE_SIZE]; /* a chapter that has offers to answer */
     uint64_t in_transit;      /* released by the chapter itself, and not yet taken in */
     char awaited[CODE_SIZE];  /* a chapter that such a transfer, or a held one, waits for */
+    bool unfit;               /* a refused member did not fit, as into a full feed */
     bool rewrite_due;
     bool rewrite_urgent; /* for another reason than members who have moved */
     enum dissolution_obstacle obstacle;
@@ -45,7 +46,6 @@ struct dissolution_walk {
     int stage; /* 0: no walk; otherwise 1 + the index of the stage */
     uint32_t feed;
     uint8_t after[ID_SIZE];
-    bool saw_offers;
     uint64_t started_at; /* like walked_at */
     uint64_t work;
     struct dissolution_findings found;

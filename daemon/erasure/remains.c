@@ -315,6 +315,50 @@ static void add_unknown_chapter(const struct search *search, const char *kind, c
         "%s No transfer is on record, so this node cannot name that chapter.", text);
 }
 
+static void add_own_computer(const struct search *search, const char *code)
+{
+    const bool dissolved = roster_is_dissolved(search->node, code);
+
+    /* find_nodes() lists a chapter that is only revoked. */
+    add(search,
+        (struct remain){ .kind = "files",
+                         .chapter = code,
+                         .in_nodes = dissolved,
+                         .remedy = "Ask that chapter's former officers to delete the person." },
+        "The %s chapter %s may have this person on its own computer.",
+        dissolved ? "dissolved" : "revoked", code);
+}
+
+/* Go to the next membership.  HQ records where a dissolved chapter's members went (R25.11). */
+static enum status follow_later(struct node *node, struct trail_stop *stop)
+{
+    const struct trail_stop at_hq = whereabouts_stop("hq", stop->member);
+    struct trail_stop former;
+    enum status status = trail_follow(node, RECORD_DEPARTURE, stop, stop);
+
+    if (status != NOT_FOUND || !roster_is_dissolved(node, stop->chapter))
+        return status;
+    if ((status = trail_follow(node, RECORD_ARRIVAL, &at_hq, &former)) == OK)
+        *stop = at_hq;
+    return status;
+}
+
+/* Only HQ can erase the person from a revoked chapter's data. */
+static void add_later(const struct search *search, const struct trail_stop *later, bool holds)
+{
+    const struct trail_stop at_hq = whereabouts_stop("hq", later->member);
+    const bool revoked = is_revoked(search->node, later->chapter);
+    char remedy[COMMAND_SIZE];
+
+    if (!holds && roster_is_dissolved(search->node, later->chapter))
+        add_own_computer(search, later->chapter);
+    else
+        add(search, at_chapter("later_chapter", revoked ? &at_hq : later, "", remedy),
+            holds ? "This person was transferred to %s, and is still a member there."
+                  : "This person was transferred to %s, which may still have their data.",
+            later->chapter);
+}
+
 /* Name the last chapter that has not erased the person.  An erasure there covers all earlier
  * chapters. */
 static enum status find_later_chapter(const struct search *search)
@@ -322,14 +366,12 @@ static enum status find_later_chapter(const struct search *search)
     struct node *node = search->node;
     struct trail_stop stop = search->here;
     struct trail_stop last = { .chapter = "" };
-    char remedy[COMMAND_SIZE];
     struct slice value;
     bool holds = false;
     size_t count = 0;
     enum status status = OK;
 
-    while (count < TRAIL_STOPS_MAX &&
-           (status = trail_follow(node, RECORD_DEPARTURE, &stop, &stop)) == OK) {
+    while (count < TRAIL_STOPS_MAX && (status = follow_later(node, &stop)) == OK) {
         count++;
         if (erased_record(node, feeds_find(node, stop.chapter), stop.member, &value) != OK)
             last = stop;
@@ -345,10 +387,7 @@ static enum status find_later_chapter(const struct search *search)
     if (last.chapter[0] == '\0')
         return OK;
     if ((status = trail_is_member(node, &last, &holds)) == OK)
-        add(search, at_chapter("later_chapter", &last, "", remedy),
-            holds ? "This person was transferred to %s, and is still a member there."
-                  : "This person was transferred to %s, which may still have their data.",
-            last.chapter);
+        add_later(search, &last, holds);
     return status;
 }
 
@@ -472,11 +511,7 @@ static enum reach add_revoked(const struct search *search, const struct trail_st
     if (is_member)
         add(search, remain, "The data of the revoked chapter %s still has this person.",
             former->chapter);
-    add(search,
-        (struct remain){ .kind = "files",
-                         .chapter = former->chapter,
-                         .remedy = "Ask that chapter's former officers to delete the person." },
-        "The revoked chapter %s may have this person on its own computer.", former->chapter);
+    add_own_computer(search, former->chapter);
     return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
@@ -570,6 +605,37 @@ static enum status find_former_chapters(const struct search *search)
 
 /* --- nodes and databases ------------------------------------------------------------------ */
 
+/* A dissolved chapter never confirms.  Unless the person was its member, its computer counts
+ * as a backup elsewhere.  Otherwise every erasure would have exceptions forever. */
+static void add_excluded(const struct search *search)
+{
+    const struct erase_report *report = search->report;
+    bool any_dissolved = false;
+
+    for (size_t i = 0; i < report->shut_out_count; i++) {
+        const char *code = report->shut_out[i];
+        const uint32_t feed = feeds_find(search->node, code);
+        const bool dissolved = roster_is_dissolved(search->node, code);
+
+        if (dissolved && (feed == NO_PEER || report->revoked[feed] == 0))
+            any_dissolved = true;
+        else
+            add(search,
+                (struct remain){ .kind = "excluded",
+                                 .chapter = code,
+                                 .in_nodes = true,
+                                 .remedy = "Ask that chapter to delete the person's data." },
+                "%s is %s, and may still have this member's data.", code,
+                dissolved ? "dissolved" : "suspended or revoked");
+    }
+    if (any_dissolved)
+        add(search,
+            (struct remain){ .kind = "dissolved",
+                             .remedy = "Ask HQ whether they have deleted their data." },
+            "The computers of dissolved chapters may have an old copy of the details that all "
+            "chapters could see.");
+}
+
 static enum status find_nodes(const struct search *search)
 {
     const struct erase_report *report = search->report;
@@ -583,14 +649,7 @@ static enum status find_nodes(const struct search *search)
                              .awaited = true,
                              .remedy = "Make sure that this node and HQ are online." },
             "%s has not confirmed the erasure yet.", report->waiting[i]);
-    for (size_t i = 0; i < report->shut_out_count; i++)
-        add(search,
-            (struct remain){ .kind = "excluded",
-                             .chapter = report->shut_out[i],
-                             .in_nodes = true,
-                             .remedy = "Ask that chapter to delete the person's data." },
-            "%s is suspended or revoked, and may still have this member's data.",
-            report->shut_out[i]);
+    add_excluded(search);
     if (!report->recorded)
         add(search,
             at_chapter("unrecorded", &search->here,

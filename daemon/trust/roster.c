@@ -397,6 +397,13 @@ bool roster_is_older(const struct node *node, const struct head *head)
            feed_compare(head->roster_epoch, head->roster_seq, roster->epoch, roster->seq) > 0;
 }
 
+bool roster_is_dissolved(const struct node *node, const char *code)
+{
+    const struct roster_node *place = roster_find(node, code);
+
+    return place != NULL && place->entry.dissolved != 0;
+}
+
 const char *roster_name_of(const struct node *node, const char *code)
 {
     const struct roster_node *place = roster_find(node, code);

@@ -36,6 +36,7 @@ enum status roster_load(struct node *node) MUST_CHECK;
 const struct roster_node *roster_find(const struct node *node, const char *code);
 const struct roster_node *roster_find_key(const struct node *node,
                                           const uint8_t curve_key[KEY_SIZE]);
+bool roster_is_dissolved(const struct node *node, const char *code);
 /* Return the chapter's display name, or its code if it has no name. */
 const char *roster_name_of(const struct node *node, const char *code);
 void roster_term_of(const struct node *node, const char *code, struct feed_term *out_term);

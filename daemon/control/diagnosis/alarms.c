@@ -327,7 +327,12 @@ static void about_standing(struct node *node, struct alarms *alarms)
                      "contact HQ. You can still view and erase members here, and record "
                      "unsubscriptions. They reach HQ when the suspension ends.",
                      "%s", standing_text(standing));
-    if (standing == STANDING_REVOKED)
+    if (roster_is_dissolved(node, node->self->code))
+        alarm_add_as(alarms, ALARM_CRITICAL,
+                     "ask HQ when to delete this node's data directory. Until then, you can "
+                     "view, export and erase members here.",
+                     "HQ has dissolved this chapter");
+    else if (standing == STANDING_REVOKED)
         alarm_add_as(alarms, ALARM_CRITICAL,
                      "contact HQ. You can still view, export and erase members here.", "%s",
                      standing_text(standing));

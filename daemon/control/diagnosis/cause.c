@@ -39,18 +39,28 @@ static const char *at_hq(const struct subject *subject)
     return subject->node->self->is_hq ? "" : "at hq: ";
 }
 
+static bool by_revocation(const struct subject *subject, struct finding *out)
+{
+    const struct roster_entry *entry = subject->place == NULL ? NULL : &subject->place->entry;
+
+    if (entry == NULL || entry->state != CHAPTER_REVOKED)
+        return false;
+    finding_remedy(out, "%schapterctl chapters show %s", at_hq(subject), subject->code);
+    (void)finding_is(out, CAUSE_REVOKED, "HQ has %s %s, so its changes are no longer accepted",
+                     entry->dissolved != 0 ? "dissolved" : "revoked", subject->code);
+    if (entry->custody && subject->state == STATE_BEHIND) {
+        finding_remedy(out, "chapterctl explain hq   (or import a file from feeds export)");
+        finding_adds(out,
+                     ". HQ has changed its data since, and this node has yet to fetch that.");
+    }
+    return true;
+}
+
 static bool by_roster(const struct subject *subject, struct finding *out)
 {
-    if (subject->place == NULL || subject->place->entry.state == CHAPTER_ENROLLED)
-        return false;
-    if (subject->place->entry.state == CHAPTER_REVOKED)
-        finding_remedy(out, "%schapterctl chapters show %s", at_hq(subject), subject->code);
-    else
-        finding_remedy(out, "%schapterctl chapters resume %s", at_hq(subject), subject->code);
-    if (subject->place->entry.state == CHAPTER_REVOKED)
-        return finding_is(out, CAUSE_REVOKED,
-                          "HQ has revoked %s, so its changes are no longer accepted",
-                          subject->code);
+    if (subject->place == NULL || subject->place->entry.state != CHAPTER_SUSPENDED)
+        return by_revocation(subject, out);
+    finding_remedy(out, "%schapterctl chapters resume %s", at_hq(subject), subject->code);
     return finding_is(
         out, CAUSE_SUSPENDED,
         "HQ has suspended %s, so its changes are not accepted until HQ ends the suspension",

@@ -350,7 +350,9 @@ bool cause_own_shut_out(const struct node *node, struct finding *out)
         out, place->entry.state == CHAPTER_REVOKED ? CAUSE_REVOKED : CAUSE_SUSPENDED,
         "HQ has %s this chapter. You can still view its members here, but other nodes do not "
         "accept its changes.",
-        place->entry.state == CHAPTER_REVOKED ? "revoked" : "suspended");
+        place->entry.dissolved != 0             ? "dissolved"
+        : place->entry.state == CHAPTER_REVOKED ? "revoked"
+                                                : "suspended");
 }
 
 static bool by_own_place(const struct subject *subject, struct finding *out)

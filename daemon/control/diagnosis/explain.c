@@ -124,6 +124,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
     mp_write_key_text(writer, "cause", finding_general_word(finding.cause));
     mp_write_key_text(writer, "cause_detail", finding_cause_word(finding.cause));
     mp_write_key_text(writer, "chapter", code);
+    mp_write_key_bool(writer, "dissolved", roster_is_dissolved(node, code));
     write_fresh(writer, node, feed);
     mp_write_text(writer, "head");
     write_head(writer, node, feed);

@@ -5,6 +5,7 @@
 #include "daemon/core/freshness.h"
 #include "daemon/io/clock.h"
 #include "daemon/sync/vector.h"
+#include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -26,6 +27,9 @@ static void write_behind_changes(struct mp_writer *writer, const struct node *no
 {
     const struct feed_mark *mine = &feed->replica.feed.tier[TIER_FEDERATION];
     const struct replica_claim *target = &feed->replica.tier[TIER_FEDERATION].target;
+    const struct roster_node *place = roster_find(node, feed->replica.feed.origin);
+    /* The sequence numbers of a feed in custody jump (R25.4), so they do not count changes. */
+    const bool jumps = place != NULL && place->entry.custody;
 
     if (feed->replica.own)
         mp_write_uint(writer, node->signing->recovering && node->signing->proven_seq > mine->seq
@@ -33,7 +37,7 @@ static void write_behind_changes(struct mp_writer *writer, const struct node *no
                                   : 0);
     else if (feed_compare(target->epoch, target->seq, mine->epoch, mine->seq) <= 0)
         mp_write_uint(writer, 0);
-    else if (target->epoch == mine->epoch || mine->seq == 0)
+    else if (target->epoch == mine->epoch || (mine->seq == 0 && !jumps))
         mp_write_uint(writer, target->seq - mine->seq);
     else
         mp_write_nil(writer);

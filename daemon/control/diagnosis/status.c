@@ -176,6 +176,7 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     const struct node_feed *feed = node->feeds->list[index];
     const struct under_way fetch = under_way_of_feed(node, index);
     const struct feed_mark *mine = feed->replica.feed.tier;
+    const struct roster_node *place = roster_find(node, feed->replica.feed.origin);
     struct head head = { .seq = 0 };
     const bool known = feeds_head(feed, &head);
     const uint64_t records = known ? head.count[TIER_FEDERATION] : 0;
@@ -185,7 +186,9 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     mp_write_key_bool(writer, "arriving", headway_is_arriving(node, index));
     in_sync_write_behind(writer, node, feed);
     mp_write_key_text(writer, "chapter", feed->replica.feed.origin);
+    mp_write_key_bool(writer, "custody", place != NULL && place->entry.custody);
     write_hash_or_empty(writer, "digest", known, head.digest[TIER_FEDERATION]);
+    value_write_key_time(writer, "dissolved", place != NULL ? place->entry.dissolved : 0);
     mp_write_key_uint(writer, "epoch", mine[TIER_FEDERATION].epoch);
     mp_write_key_uint(writer, "epoch_records", records);
     mp_write_key_uint(writer, "fetched_bytes", feed->fetched_bytes);
@@ -317,7 +320,8 @@ static enum status write_peers(struct mp_writer *writer, const struct request *r
     if (views == NULL)
         return NO_MEMORY;
     for (uint32_t i = 0; i < node->feeds->replica.peer_count; i++)
-        if (is_wanted(request, node->feeds->peers[i]->code))
+        if (is_wanted(request, node->feeds->peers[i]->code) &&
+            !roster_is_dissolved(node, node->feeds->peers[i]->code))
             view_peer(node, i, &views[count++]);
     qsort(views, count, sizeof *views, compare_views);
     mp_write_array(writer, count);

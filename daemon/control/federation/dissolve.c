@@ -7,6 +7,7 @@
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/own/write.h"
 #include "daemon/records/census.h"
@@ -40,14 +41,6 @@ static const struct link *link_to(struct node *node, const char *code)
     return peer == NO_PEER ? NULL : links_to_peer(node, peer);
 }
 
-/* Versions without count dates have no transfers either. */
-static bool cannot_answer(struct node *node, const char *code)
-{
-    const struct link *link = link_to(node, code);
-
-    return link != NULL && link->greeted && !node->links->contacts[link->peer].knows_days;
-}
-
 static enum status check_receiver(struct request *request, const struct plan *plan)
 {
     const struct roster_node *place = roster_find(request->node, plan->into);
@@ -63,7 +56,7 @@ static enum status check_receiver(struct request *request, const struct plan *pl
         return request_error(request, REFUSED, "chapterctl chapters list",
                              "%s is suspended or revoked, so it cannot receive members",
                              plan->into);
-    if (cannot_answer(request->node, plan->into))
+    if (dissolve_report_cannot_answer(request->node, plan->into))
         return request_error(request, REFUSED, "ask that chapter to upgrade, then try again",
                              "%s runs a version of chapterd that cannot accept transfers",
                              plan->into);
@@ -204,7 +197,9 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
     mp_write_key_uint(writer, "nameless", preview.nameless);
     mp_write_key_bool(writer, "preview", true);
     mp_write_key_bool(writer, "revoked", plan->chapter->state == CHAPTER_REVOKED);
+    mp_write_key_bool(writer, "suspended", plan->chapter->state == CHAPTER_SUSPENDED);
     mp_write_key_uint(writer, "unsubscribed", preview.unsubscribed);
+    tiers_preset_write_chapters(node, plan->feed, false, writer);
     mp_map_end(writer, map);
 }
 

@@ -11,6 +11,7 @@
 #include "daemon/trust/roster.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "proto/words.h"
 
@@ -39,36 +40,93 @@ static void explain_obstacle(const char *code, enum dissolution_obstacle obstacl
     }
 }
 
-static void explain_members(const struct roster_entry *chapter,
+/* Versions without count dates have no transfers either. */
+bool dissolve_report_cannot_answer(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+
+    return link != NULL && link->greeted && !node->links->contacts[peer].knows_days;
+}
+
+/* Check whether something keeps the chapter's answers from reaching HQ, and if so say what. */
+static bool explain_hindrance(struct node *node, const char *code, struct wait *wait)
+{
+    const struct roster_node *place = roster_find(node, code);
+    const uint32_t feed = feeds_find(node, code);
+
+    if (place == NULL || feed == NO_PEER)
+        return false;
+    if (place->entry.state == CHAPTER_SUSPENDED) {
+        SAY(wait->text, "%s is suspended, so it cannot take members in", code);
+        SAY(wait->remedy, "chapterctl chapters resume %s", code);
+    } else if (dissolve_report_cannot_answer(node, code)) {
+        SAY(wait->text, "%s runs a version of chapterd that cannot accept transfers", code);
+        SAY(wait->remedy, "ask %s to upgrade", code);
+    } else if (node->feeds->list[feed]->over_quota ||
+               feeds_mark(node, feed, TIER_HQ)->seq <
+                   feeds_mark(node, feed, TIER_FEDERATION)->seq) {
+        SAY(wait->text, "HQ has yet to receive the latest changes of %s", code);
+        SAY(wait->remedy, "chapterctl explain %s", code);
+    }
+    return wait->text[0] != '\0';
+}
+
+static void explain_refusal(struct node *node, const struct roster_entry *chapter,
+                            const struct dissolution_findings *found, struct wait *wait)
+{
+    const struct roster_node *receiver = roster_find(node, chapter->into);
+    const unsigned long long refused = found->members[HANDOVER_REFUSED];
+    const char *members = words_plural(refused, "member", "members");
+
+    if (strcmp(chapter->into, "hq") == 0) {
+        SAY(wait->text,
+            "HQ has not taken in %llu %s, such as one with the e-mail address of a direct "
+            "member or of an erased person",
+            refused, members);
+        SAY(wait->remedy,
+            "chapterctl members list --chapter %s   (then dissolve with --again to take them "
+            "anyway, or with --purge to delete them)",
+            chapter->code);
+    } else if (receiver == NULL || receiver->entry.state == CHAPTER_REVOKED) {
+        SAY(wait->text, "%s is revoked or dissolved, so it cannot take the remaining %llu %s",
+            chapter->into, refused, members);
+        SAY(wait->remedy,
+            "chapterctl chapters dissolve %s --into CHAPTER   (or --purge to delete them)",
+            chapter->code);
+    } else if (found->unfit) {
+        SAY(wait->text, "%s has not taken %llu %s, and may have reached its size limit",
+            chapter->into, refused, members);
+        SAY(wait->remedy,
+            "chapterctl chapters edit %s --records-max N --bytes-max SIZE   (then dissolve %s "
+            "with --again, or name another receiver with --into)",
+            chapter->into, chapter->code);
+    } else {
+        SAY(wait->text, "%s has refused or cannot take %llu %s", chapter->into, refused,
+            members);
+        SAY(wait->remedy,
+            "chapterctl chapters dissolve %s --into CHAPTER   (or --again to repeat the offer, "
+            "or --purge to delete them)",
+            chapter->code);
+    }
+}
+
+static void explain_members(struct node *node, const struct roster_entry *chapter,
                             const struct dissolution_findings *found, struct wait *wait)
 {
     const unsigned long long offered = found->members[HANDOVER_OFFERED];
-    const unsigned long long refused = found->members[HANDOVER_REFUSED];
     const unsigned long long elsewhere = found->members[HANDOVER_HELD] + found->in_transit;
 
+    if (offered != 0 && explain_hindrance(node, found->receiver, wait))
+        return;
     if (offered != 0) {
         SAY(wait->text, "%s has yet to accept or refuse %llu %s", found->receiver, offered,
             words_plural(offered, "member", "members"));
         SAY(wait->remedy, "at %s: chapterctl members transfers accept all --from %s",
             found->receiver, chapter->code);
-    } else if (refused != 0 && strcmp(chapter->into, "hq") == 0) {
-        SAY(wait->text,
-            "HQ has not taken in %llu %s, such as one with the e-mail address of a direct "
-            "member "
-            "or of an erased person",
-            refused, words_plural(refused, "member", "members"));
-        SAY(wait->remedy,
-            "chapterctl members list --chapter %s   (then dissolve with --again to take them "
-            "anyway, or with --purge to delete them)",
-            chapter->code);
-    } else if (refused != 0) {
-        SAY(wait->text, "%s has refused or cannot take %llu %s", chapter->into, refused,
-            words_plural(refused, "member", "members"));
-        SAY(wait->remedy,
-            "chapterctl chapters dissolve %s --into CHAPTER   (or --again to repeat the offer, "
-            "or --purge to delete them)",
-            chapter->code);
-    } else if (elsewhere != 0) {
+    } else if (found->members[HANDOVER_REFUSED] != 0) {
+        explain_refusal(node, chapter, found, wait);
+    } else if (elsewhere != 0 && !explain_hindrance(node, found->awaited, wait)) {
         SAY(wait->text, "%s has yet to finish the transfer of %llu %s that %s had begun",
             found->awaited, elsewhere, words_plural(elsewhere, "member", "members"),
             chapter->code);
@@ -76,12 +134,12 @@ static void explain_members(const struct roster_entry *chapter,
     }
 }
 
-static void explain(const struct roster_entry *chapter,
+static void explain(struct node *node, const struct roster_entry *chapter,
                     const struct dissolution_findings *found, struct wait *wait)
 {
     explain_obstacle(chapter->code, found->obstacle, wait);
     if (wait->text[0] == '\0')
-        explain_members(chapter, found, wait);
+        explain_members(node, chapter, found, wait);
 }
 
 static void explain_purge(const struct erase_report *report, struct wait *wait)
@@ -145,7 +203,7 @@ enum status dissolve_report_write(struct node *node, uint32_t feed, struct mp_wr
     enum status status;
 
     if (found != NULL)
-        explain(chapter, found, &wait);
+        explain(node, chapter, found, &wait);
     if (found == NULL && signing_ready(node, &error, &remedy) == REFUSED) {
         SAY(wait.text, "%s", error);
         SAY(wait.remedy, "%s", remedy);
@@ -176,7 +234,7 @@ void dissolve_report_add_notices(struct node *node, struct listing *notices)
         char text[TEXT_SIZE + 64];
 
         if (chapter->dissolved != 0 && found != NULL)
-            explain(chapter, found, &wait);
+            explain(node, chapter, found, &wait);
         if (wait.text[0] == '\0')
             continue;
         (void)snprintf(text, sizeof text, "the dissolution of %s is not complete: %s",

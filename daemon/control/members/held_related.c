@@ -12,6 +12,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/transfers/trail.h"
 #include "daemon/transfers/transfer_view.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/self.h"
@@ -153,6 +154,7 @@ static enum status list_trail(struct held *held, uint32_t feed, enum record_type
 
         const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "chapter", stop.chapter);
+        mp_write_key_bool(writer, "dissolved", roster_is_dissolved(held->node, stop.chapter));
         mp_write_text(writer, "id");
         value_write_uuid(writer, stop.member);
         mp_write_key_text(writer, "when", type == RECORD_ARRIVAL ? "earlier" : "later");
