@@ -39,7 +39,9 @@ static enum status grow(struct id_table *table)
         return NO_MEMORY;
     }
     free(table->buckets);
-    *table = (struct id_table){ entries, buckets, table->count, capacity };
+    table->entries = entries;
+    table->buckets = buckets;
+    table->capacity = capacity;
     for (uint32_t i = 0; i < table->count; i++)
         link_entry(table, i);
     return OK;

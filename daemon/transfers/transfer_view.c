@@ -143,8 +143,8 @@ bool transfer_view_own(struct node *node, const uint8_t id[ID_SIZE],
            take_if_mine(node, node->feeds->own, &record, out_view);
 }
 
-/* Return the feed after that of `code`: the other chapters in order of code, then this node's.  The
- * order does not depend on when this node learned of a chapter. */
+/* Return the feed after that of `code`: the other chapters in order of code, then this node's.
+ * The order does not depend on when this node learned of a chapter. */
 static uint32_t next_feed(const struct node *node, const char *code)
 {
     if (strcmp(code, node->self->code) == 0)

@@ -28,7 +28,7 @@ struct transfer_acceptance {
 
 void transfers_done(struct transfers *transfers);
 
-/* Purge the sealed box that was just removed from every node's files, once its batch is over. */
+/* Purge the box that was just removed from every node's files, once its batch is over. */
 enum status transfers_wipe_later(struct node *node) MUST_CHECK;
 
 /* Check whether any member of this chapter has been transferred, or a transfer is under way. */
