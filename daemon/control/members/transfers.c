@@ -226,7 +226,7 @@ static void answer_page(struct request *request, struct answers *answers,
 {
     struct node *node = request->node;
     const struct typed_records first = typed_records_of(node, NO_PEER, RECORD_TRANSFER);
-    /* A chapter that has got the first answers is busy with them, which is no sign of more offers. */
+    /* Once a chapter has the first answers, its changes are no sign of more offers. */
     const uint32_t begun =
         memcmp(walk->records.after, first.after, ID_SIZE) == 0 ? NO_PEER : walk->records.feed;
     struct transfer_view view;
