@@ -154,7 +154,8 @@ static enum status list_trail(struct held *held, uint32_t feed, enum record_type
 
         const size_t map = mp_map_begin(writer);
         mp_write_key_text(writer, "chapter", stop.chapter);
-        mp_write_key_bool(writer, "dissolved", roster_is_dissolved(held->node, stop.chapter));
+        if (roster_is_dissolved(held->node, stop.chapter))
+            mp_write_key_bool(writer, "dissolved", true);
         mp_write_text(writer, "id");
         value_write_uuid(writer, stop.member);
         mp_write_key_text(writer, "when", type == RECORD_ARRIVAL ? "earlier" : "later");
