@@ -123,7 +123,10 @@
     X(FORMER_KEYS_TALLY_PUT, "a recovery reissues a tally that an old key signed")             \
     X(WRONG_CLOCK_TRUSTED, "every clock with a possible date is trusted")                      \
     X(REVOKED_ADMITTED, "a suspended or revoked chapter is admitted")                          \
-    X(NEW_ADDRESS_NOT_TOLD, "a node does not announce its new address")
+    X(NEW_ADDRESS_NOT_TOLD, "a node does not announce its new address")                        \
+    X(DECISION_BEHIND_HORIZON, "a restored HQ's horizon hides a forgotten dissolution")        \
+    X(TAKEN_IN_BEHIND_HORIZON, "a restored HQ's horizon hides the members that it took in")    \
+    X(CONFIRMED_IN_ANY_EPOCH, "a purge of a forgotten history confirms a new erasure")
 
 #ifdef CHAPTERD_BUGS
 #define BUG_ENUM(name, text) BUG_##name,

@@ -6,11 +6,13 @@
 #include "daemon/own/horizon.h"
 #include "daemon/records/erased.h"
 #include "daemon/trust/roster.h"
+#include "daemon/trust/signing.h"
 #include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <string.h>
 
@@ -32,7 +34,14 @@ static bool database_lags(const struct node *node, const struct database *databa
     return false;
 }
 
-/* The epoch of a confirmation is irrelevant, because sequence numbers never restart. */
+/* R13.19: a closed epoch may have gone further than this node knew when it began the next. */
+static bool is_of_other_history(const struct node *node, uint32_t feed,
+                                const struct store_purged *purged, uint64_t seq)
+{
+    return feed == node->feeds->own && purged->epoch < feeds_own_mark(node)->epoch &&
+           seq > signing_term(node).closed_seq && !BUG(CONFIRMED_IN_ANY_EPOCH);
+}
+
 static enum status has_confirmed(const struct node *node, struct store_txn *txn,
                                  const char *code, const struct erase_report *report,
                                  bool *out_confirmed)
@@ -47,7 +56,8 @@ static enum status has_confirmed(const struct node *node, struct store_txn *txn,
         status = store_get_purged(txn, code, node->feeds->list[feed]->stored.origin, &purged);
         if (status != OK && status != NOT_FOUND)
             return status;
-        *out_confirmed = status == OK && purged.seq >= needed(node, report, feed);
+        *out_confirmed = status == OK && purged.seq >= needed(node, report, feed) &&
+                         !is_of_other_history(node, feed, &purged, needed(node, report, feed));
     }
     return OK;
 }

@@ -62,7 +62,8 @@ static enum status is_news(struct store_txn *txn, const struct store_purged *now
     struct store_purged before;
     const enum status status = store_get_purged(txn, now->node, now->origin, &before);
 
-    *out_news = status == NOT_FOUND || (status == OK && before.seq < now->seq);
+    *out_news = status == NOT_FOUND ||
+                (status == OK && (before.seq < now->seq || before.epoch < now->epoch));
     return status == NOT_FOUND ? OK : status;
 }
 

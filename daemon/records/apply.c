@@ -447,7 +447,10 @@ enum status apply_advance(struct node *node, uint32_t index, unsigned tiers,
     FOR_TIERS (tier, tiers) {
         status = signed_head_set(&feed->stored.tier[tier].head, envelope);
         ASSERT(status == OK); /* head_read() accepted it, so it fits */
-        moves_horizon |= head->horizon > feed->stored.tier[tier].horizon;
+        /* R13.19: a confirmation counts only for its own epoch. */
+        moves_horizon |=
+            head->horizon > feed->stored.tier[tier].horizon ||
+            (head->horizon != 0 && head->epoch > feed->replica.feed.tier[tier].epoch);
         feed->stored.tier[tier].horizon = head->horizon;
     }
     if (moves_horizon)

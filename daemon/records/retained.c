@@ -10,6 +10,8 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
+#include "proto/custody.h"
 
 #include <string.h>
 
@@ -214,12 +216,19 @@ enum status retained_drop(struct node *node, const struct store_retained *retain
     return status;
 }
 
+bool retained_outlasts_horizon(const char *origin, const struct change *row)
+{
+    return strcmp(origin, "hq") == 0 && !BUG(DECISION_BEHIND_HORIZON) &&
+           (row->type == RECORD_ERASURE ||
+            (row->type == RECORD_CHAPTER && custody_rank(row->value[TIER_FEDERATION]) != 0));
+}
+
 /* R21.19: Check whether the feed's current rows lack anything from the old generation. */
 static enum status lacks(struct node *node, const struct node_feed *feed, uint32_t generation,
                          uint64_t closed_seq, bool *out_lacks)
 {
     const struct store_feed_tier *now = &feed->stored.tier[TIER_FEDERATION];
-    struct rows *rows = rows_open(node, generation, TIERS_FEDERATION, now->horizon);
+    struct rows *rows = rows_open(node, generation, TIERS_FEDERATION, 0);
     struct change old;
     enum status status = OK;
 
@@ -228,6 +237,8 @@ static enum status lacks(struct node *node, const struct node_feed *feed, uint32
     while (status == OK && !*out_lacks && rows_next(rows, &old)) {
         struct store_row row;
 
+        if (old.seq <= now->horizon && !retained_outlasts_horizon(feed->stored.origin, &old))
+            continue;
         status = store_get_row(&node->turn->txn, now->generation, old.id, &row);
         if (status == NOT_FOUND) {
             *out_lacks = true;

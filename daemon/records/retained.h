@@ -16,6 +16,7 @@
 
 struct feed_mark;
 struct head;
+struct change;
 struct node;
 struct store_retained;
 struct store_txn;
@@ -38,6 +39,9 @@ enum status retained_add(struct node *node, uint32_t index, int tier, const stru
  * after the federation tier was replaced. */
 enum status retained_leave_hq(struct node *node, uint32_t index,
                               const struct head *head) MUST_CHECK;
+/* R25.7: Check whether the row is a decision of HQ that counts as surplus even behind the
+ * horizon. */
+bool retained_outlasts_horizon(const char *origin, const struct change *row);
 /* Drop the retained state if the new rows contain all of its changes (R21.19). Call this after
  * the federation tier has switched away from that generation. */
 enum status retained_review(struct node *node, uint32_t index, uint32_t generation,

@@ -187,6 +187,25 @@ static bool is_by_another_key(const struct node *node, const struct change *row)
             tally_verify(record.envelope, key) != OK);
 }
 
+/* R25.7: check whether the row is surplus even if the horizon has passed it.  An arrival is never
+ * removed, so a feed without it has never had the member, and cannot have removed them. */
+static bool outlasts_horizon(struct node *node, const struct change *row,
+                             const struct store_retained *state)
+{
+    const uint32_t mine = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    uint8_t arrival[ID_SIZE];
+    struct store_row found;
+
+    if (row->type != RECORD_MEMBER)
+        return retained_outlasts_horizon(node->self->code, row);
+    if (!node->self->is_hq || value_is_removal(row->value[TIER_FEDERATION]) ||
+        BUG(TAKEN_IN_BEHIND_HORIZON))
+        return false;
+    erased_record_id(RECORD_ARRIVAL, row->id, arrival);
+    return store_get_row(&node->turn->txn, state->generation, arrival, &found) == OK &&
+           store_get_row(&node->turn->txn, mine, arrival, &found) == NOT_FOUND;
+}
+
 static enum status judge_surplus(struct node *node, const struct change *row,
                                  const struct store_retained *state, struct outlook *out)
 {
@@ -218,6 +237,8 @@ static enum status judge_surplus(struct node *node, const struct change *row,
 
     if (row->type == RECORD_TALLY) /* never removed, and never replaced */
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
+    else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
+        out->verdict = SURPLUS_REISSUE;
     else if (rank != 0) /* R25.7 */
         out->verdict = rank > 0 ? SURPLUS_REISSUE : SURPLUS_NONE;
     else if (!out->held && row->seq <= mine->horizon)
@@ -286,6 +307,10 @@ static enum status look_through(struct node *node, const struct store_retained *
 {
     const struct node_feed *own = feeds_own(node);
     const uint64_t before = node->turn->counters.reissued;
+    /* In an offered state, the horizon says nothing about the rows that are present, only about
+     * those that are missing. */
+    const uint64_t horizon =
+        state->flags & RETAINED_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon;
     struct rows *rows;
     struct change row;
     enum status status = OK;
@@ -293,15 +318,11 @@ static enum status look_through(struct node *node, const struct store_retained *
     *out_manual = false;
     if (turn_write(node) == NULL)
         return node->turn->error;
-    /* In an offered state, the horizon says nothing about the rows that are present, only about
-     * those that are missing. */
-    rows =
-        rows_open(node, state->generation, state->tiers,
-                  state->flags & RETAINED_OWN ? 0 : own->stored.tier[TIER_FEDERATION].horizon);
-    if (rows == NULL)
+    if ((rows = rows_open(node, state->generation, state->tiers, 0)) == NULL)
         return NO_MEMORY;
     while (status == OK && rows_next(rows, &row))
-        if (row.tiers & TIERS_FEDERATION)
+        if ((row.tiers & TIERS_FEDERATION) &&
+            (row.seq > horizon || outlasts_horizon(node, &row, state)))
             status = look_at(node, &row, state, out_manual);
     if (status == OK)
         status = rows_status(rows);

@@ -6,9 +6,11 @@
 #include "daemon/io/store.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/erased.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/hq_keys.h"
 #include "daemon/trust/signing.h"
+#include "daemon/trust/standing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
@@ -29,11 +31,12 @@
 static const int32_t dates[DAYS] = { 20727, 20758 }; /* 1 October, 1 November */
 
 struct origins_day {
-    struct sim_truth truth;        /* of its last turn before midnight, with the lapses */
-    bool knew_days;                /* by then */
-    bool misled;                   /* it denied the begun day after a garbled hello */
-    uint64_t denied_seq;           /* where it stood when HQ last denied the day */
-    bool in_feed;                  /* its tally, after its last turn */
+    struct sim_truth truth; /* of its last turn before midnight, with the lapses */
+    bool knew_days;         /* by then */
+    bool misled;            /* it denied the begun day after a garbled hello */
+    bool cut_off;        /* R4.5: it was suspended before it signed, and could erase members */
+    uint64_t denied_seq; /* where it stood when HQ last denied the day */
+    bool in_feed;        /* its tally, after its last turn */
     uint64_t first[SIM_NODES_MAX]; /* of each node: the salt of the tally that it first held */
 };
 
@@ -207,8 +210,8 @@ static void check_own(int index, int day)
         sim_fail("%s signs figures from before HQ denied their day", sim->code);
     /* A hello is not signed. If a bit flip changes its claims about time, the node cannot tell
      * that from an HQ with a wrong clock or without count dates (R23.6, R23.7). */
-    if (own->knew_days && !own->misled && !sim->clock_moved && !world.nodes[0].clock_moved &&
-        !is_true(&record, &own->truth))
+    if (own->knew_days && !own->misled && !own->cut_off && !sim->clock_moved &&
+        !world.nodes[0].clock_moved && !is_true(&record, &own->truth))
         sim_fail("the tally of %s is not its census of midnight", sim->code);
     if (day > 0 && !world.restored[0] && origins[index][0].knew_days &&
         !origins[index][0].in_feed && !world.nodes[0].clock_moved)
@@ -271,6 +274,8 @@ void sim_days_check(int index)
             check_beat(sim, day);
         if (!is_past(day, sim->ran_ms))
             own->misled = false;
+        else if (node->erased->any && standing_of(node) != STANDING_ENROLLED)
+            own->cut_off = true;
         if (node->turn->counters.commits_failed == 0 && !own->in_feed &&
             day_start_is_denied(node, dates[day])) {
             own->denied_seq = feeds_own_mark(node)->seq;

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "daemon/trust/roster.h"
+#include "daemon/records/retained.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -18,6 +18,7 @@
 
 #define LOOK_EVERY_MS 400
 #define PATIENCE_MS 30000
+#define REFUSALS_MAX 100
 #define OFFERS_MAX 64
 #define NOBODY (-1)
 
@@ -34,6 +35,7 @@ struct dissolution {
     bool wanted, acknowledged, done;
     bool commands; /* the open request is a command, and not a report */
     int receiver;
+    int refusals;       /* of the command, in a row */
     unsigned witnesses; /* the nodes that have seen the chapter dissolved */
     struct call call;
 };
@@ -179,7 +181,8 @@ static unsigned confirmed_in(struct slice result)
         if (!world.restored[i] && !(set >> i & 1) && mp_map_get(result, "shut_out").size == 1)
             sim_fail("a purge is reported as done, and %s has not confirmed it",
                      world.nodes[i].code);
-    return set;
+    /* A confirmation is not signed, so a flipped bit can raise it.  CURVE rules that out. */
+    return world.hits[FAULT_FLIP] != 0 ? 0 : set;
 }
 
 /* Check whether one of the nodes still has what it saw, and can offer it to HQ. */
@@ -247,6 +250,9 @@ static void ask_about_dissolution(int chapter)
     if (dissolution->acknowledged && !(residents.views[0].dissolved >> chapter & 1)) {
         dissolution->done = false;
         dissolution->acknowledged = !world.healing || can_remind(dissolution->witnesses);
+    } else if (dissolution->refusals >= REFUSALS_MAX && !is_revoked(chapter)) {
+        dissolution->refusals = 0; /* go without the changes that HQ is waiting for */
+        sim_operate(&(struct sim_action){ .kind = ACTION_REVOKE, .a = chapter });
     } else if (!dissolution->acknowledged) {
         command_dissolution(chapter);
     } else if (!dissolution->done || dissolution->call.state != state_of(0)) {
@@ -285,6 +291,8 @@ static void hear_about_dissolution(int chapter)
 
     for (int i = 1; i < world.plan.nodes; i++)
         dissolution->witnesses |= (residents.views[i].dissolved >> chapter & 1) << i;
+    if (outcome != OUTCOME_NONE)
+        dissolution->refusals = outcome == OUTCOME_REFUSED ? dissolution->refusals + 1 : 0;
     if (outcome == OUTCOME_ANSWERED) {
         dissolution->acknowledged |= dissolution->commands;
         read_dissolution(chapter, result);
@@ -372,7 +380,8 @@ static void read_erasure(struct sim_resident *resident, struct slice result)
     wish->acknowledged = true;
     wish->done = says(result, "done");
     wish->clean = says(result, "clean");
-    for (int i = 0; i < world.plan.nodes; i++)
+    /* A machine that was rolled back uses sequence numbers again that others have confirmed. */
+    for (int i = 0; i < world.plan.nodes && !world.tainted[wish->node]; i++)
         if ((confirmed >> i & 1) && !wish->in_transit)
             sim_check_resident_purged(i, resident, wish->feed);
 }
@@ -484,7 +493,7 @@ static void find_offers(int index, struct offers *out_offers)
 }
 
 /* The writers' members share e-mail addresses, so they need a confirmation.  A resident gets
- * none, and is refused if the chapter has erased the person. */
+ * one only if a restored chapter takes them for erased (R13.20), and is refused if they are. */
 static void answer_offer(int index, const struct transfer *offer)
 {
     struct secretary *secretary = &operators.secretaries[index];
@@ -499,10 +508,39 @@ static void answer_offer(int index, const struct transfer *offer)
     uuid_format(offer->id, id);
     sim_begin_request(&writer, "transfers.answer", 3);
     mp_write_key_text(&writer, "answer", refuses ? "refuse" : "accept");
-    mp_write_key_bool(&writer, "confirm", resident == NULL);
+    mp_write_key_bool(&writer, "confirm",
+                      resident == NULL ||
+                          (secretary->was_refused && !refuses && world.restored[index]));
     mp_write_key_text(&writer, "id", id);
     sim_trace("%s %s %s", world.nodes[index].code, refuses ? "refuses" : "accepts",
               resident != NULL ? resident->name : id);
+    ask(&secretary->call, index, &writer);
+}
+
+static bool must_decide_on_surplus(const struct node *node)
+{
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    struct store_retained retained = { .origin = "" };
+
+    if (!node->retained->any || store_begin_read(node->turn->store, &txn) != OK)
+        return false;
+    while (store_next_retained(&txn, &retained, &retained) == OK)
+        if (retained.flags & RETAINED_MANUAL)
+            return true;
+    return false;
+}
+
+/* R21.24 e: the node confirms no purge of its own feed until its operator has decided. */
+static void adopt_surplus(int index)
+{
+    struct secretary *secretary = &operators.secretaries[index];
+    struct mp_writer writer;
+
+    if (!world.healing || !may_ask(&secretary->call, index) || is_revoked(index) ||
+        !must_decide_on_surplus(world.nodes[index].node))
+        return;
+    sim_begin_request(&writer, secretary->was_refused ? "surplus.discard" : "surplus.adopt", 0);
+    sim_trace("%s decides on its surplus", world.nodes[index].code);
     ask(&secretary->call, index, &writer);
 }
 
@@ -596,6 +634,7 @@ void sim_dissolutions_operate(void)
     operators.look_at_ms = world.now_ms + LOOK_EVERY_MS;
     for (int i = 0; i < world.plan.nodes; i++) {
         ask_about_dissolution(i);
+        adopt_surplus(i);
         answer_offers(i);
     }
     for (size_t k = 0; k < residents.count; k++)

@@ -116,10 +116,11 @@ static bool is_still_sending(struct node *node, const struct plan *plan)
 {
     const struct replica_feed *feed = &node->feeds->list[plan->feed]->replica;
 
+    /* Other chapters can pass on tier federation, but not tier hq. */
     return plan->chapter->state == CHAPTER_ENROLLED &&
-           link_to(node, plan->chapter->code) != NULL &&
            !node->feeds->list[plan->feed]->over_quota &&
-           (replica_lacks(feed, TIER_FEDERATION) || replica_lacks(feed, TIER_HQ));
+           (replica_lacks(feed, TIER_FEDERATION) ||
+            (link_to(node, plan->chapter->code) != NULL && replica_lacks(feed, TIER_HQ)));
 }
 
 static enum status make_plan(struct request *request, struct plan *plan)
