@@ -125,6 +125,7 @@
     X(REVOKED_ADMITTED, "a suspended or revoked chapter is admitted")                          \
     X(NEW_ADDRESS_NOT_TOLD, "a node does not announce its new address")                        \
     X(DECISION_BEHIND_HORIZON, "a restored HQ's horizon hides a forgotten dissolution")        \
+    X(STRANDED_FORGOTTEN, "a member whose arrival was revoked is not taken back")              \
     X(TAKEN_IN_BEHIND_HORIZON, "a restored HQ's horizon hides the members that it took in")    \
     X(CONFIRMED_IN_ANY_EPOCH, "a purge of a forgotten history confirms a new erasure")
 

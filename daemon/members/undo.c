@@ -255,6 +255,7 @@ enum status undo_next(struct node *node, struct undo *undo)
 struct removal {
     const uint8_t *id;
     struct expiry_limit limit;
+    bool by_transfer; /* the removal must have been a transfer, instead of must not */
     bool found;
     uint8_t entry[HISTORY_ENTRY_SIZE_MAX];
     size_t size;
@@ -300,13 +301,19 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
     if (!history_read(slice_of(removal->entry, removal->size), &entry) ||
         history_fields(entry.before, &writer) != OK)
         return STORE_DAMAGED;
-    if (slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
+    if (removal->by_transfer && !slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
+        out_result->status = REFUSED;
+        out_result->error = "that member was removed here after the transfer";
+        return OK;
+    }
+    if (!removal->by_transfer && slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
         out_result->status = REFUSED;
         out_result->error = "that member was transferred to another chapter and would be "
                             "counted twice; ask that chapter to transfer them back";
         return OK;
     }
     op.fields = mp_writer_bytes(&writer);
+    op.again = removal->by_transfer;
     return write_apply(node, &op, who, out_result);
 }
 
@@ -330,8 +337,8 @@ static enum status object(struct node *node, const uint8_t id[ID_SIZE],
     return OK;
 }
 
-enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
-                         struct write_result *out_result)
+static enum status restore(struct node *node, const uint8_t id[ID_SIZE], const char *who,
+                           bool by_transfer, struct write_result *out_result)
 {
     struct removal *removal;
     enum status status;
@@ -342,6 +349,7 @@ enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const cha
     if ((removal = calloc(1, sizeof *removal)) == NULL)
         return turn_check(node, NO_MEMORY);
     removal->id = id;
+    removal->by_transfer = by_transfer;
     removal->limit = expiry_limit_of(node, UNDO_DAYS);
     status = store_scan_history(&node->turn->txn, UINT64_MAX, find_removal, removal);
     if (status == OK && removal->found) {
@@ -354,4 +362,16 @@ enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const cha
     }
     free(removal);
     return turn_check(node, status);
+}
+
+enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
+                         struct write_result *out_result)
+{
+    return restore(node, id, who, false, out_result);
+}
+
+enum status undo_transfer(struct node *node, const uint8_t id[ID_SIZE],
+                          struct write_result *out_result)
+{
+    return restore(node, id, HISTORY_BY_TRANSFER, true, out_result);
 }

@@ -25,7 +25,7 @@ static void mask(enum record_type type, const uint8_t member[ID_SIZE], uint8_t o
 }
 
 static enum status put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
-                       struct trail_stop other, bool names_member)
+                       struct trail_stop other, bool names_member, bool saw_arrival)
 {
     uint8_t bytes[128];
     uint8_t id[ID_SIZE];
@@ -33,7 +33,9 @@ static enum status put(struct node *node, enum record_type type, const uint8_t m
 
     mask(type, member, other.member);
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_map(&writer, 2u + names_member);
+    mp_write_map(&writer, 2u + names_member + saw_arrival);
+    if (saw_arrival)
+        mp_write_key_bool(&writer, "arrival", true);
     mp_write_key_text(&writer, "chapter", other.chapter);
     if (names_member) {
         mp_write_text(&writer, "member");
@@ -49,7 +51,17 @@ static enum status put(struct node *node, enum record_type type, const uint8_t m
 enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
                       const struct trail_stop *other)
 {
-    const enum status status = put(node, type, member, *other, type == RECORD_DEPARTURE);
+    const enum status status = put(node, type, member, *other, type == RECORD_DEPARTURE, false);
+
+    return status == TOO_LARGE ? OK : status;
+}
+
+enum status trail_depart(struct node *node, const uint8_t member[ID_SIZE],
+                         const struct trail_stop *later)
+{
+    struct trail_stop former;
+    const bool saw_arrival = trail_follow(node, RECORD_ARRIVAL, later, &former) == OK;
+    const enum status status = put(node, RECORD_DEPARTURE, member, *later, true, saw_arrival);
 
     return status == TOO_LARGE ? OK : status;
 }
@@ -104,7 +116,7 @@ enum status trail_forget(struct node *node, const uint8_t member[ID_SIZE])
 
     if (status != OK)
         return status == NOT_FOUND ? OK : status;
-    return put(node, RECORD_DEPARTURE, member, later, false);
+    return put(node, RECORD_DEPARTURE, member, later, false, false);
 }
 
 bool trail_is_forgotten(struct node *node, const struct trail_stop *stop)

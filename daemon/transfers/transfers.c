@@ -199,7 +199,7 @@ static enum status end_at_old(struct node *node, const struct transfer_view *vie
         return status;
     memcpy(later.chapter, view->old.to, CODE_SIZE);
     transfer_new_member(&view->old, later.member);
-    return trail_put(node, RECORD_DEPARTURE, view->old.member, &later);
+    return trail_depart(node, view->old.member, &later);
 }
 
 static enum status release(struct node *node, const struct transfer_view *view,

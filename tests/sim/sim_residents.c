@@ -7,6 +7,7 @@
 #include "daemon/own/tiers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "proto/transfer.h"
 
 #define JOINED "2011-05-17"
 #define SETTLE_MS 30000
@@ -163,6 +164,23 @@ static void read_member(int index, struct store_txn *txn, const struct node_feed
     }
 }
 
+static void read_transfer(struct sim_view *view, const char *origin, const struct change *row)
+{
+    struct transfer transfer;
+    struct sim_resident *resident;
+
+    if (!transfer_read(row, origin, &transfer))
+        return;
+    if (strcmp(transfer.from, origin) == 0 && (resident = sim_resident_of(transfer.member))) {
+        if (transfer.dissolved[0] != '\0')
+            view->offered[resident - residents.list] = true;
+        else
+            memcpy(resident->transfer, transfer.id, ID_SIZE);
+    }
+    for (size_t k = 0; k < residents.count; k++)
+        view->transfer_records[k] += memcmp(residents.list[k].transfer, row->id, ID_SIZE) == 0;
+}
+
 static void read_feed(int index, struct store_txn *txn, const struct node_feed *held)
 {
     CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
@@ -175,6 +193,8 @@ static void read_feed(int index, struct store_txn *txn, const struct node_feed *
     while (store_cursor_next(&cursor, &row) == OK)
         if (row.type == RECORD_MEMBER && !value_is_removal(row.value[TIER_FEDERATION]))
             read_member(index, txn, held, &row);
+        else if (row.type == RECORD_TRANSFER)
+            read_transfer(&residents.views[index], held->stored.origin, &row);
 }
 
 static void read_view(int index)
@@ -217,6 +237,20 @@ static unsigned restored_nodes(void)
     return set;
 }
 
+/* Two chapters can complete a transfer while HQ hears neither.  An HQ that must be able to
+ * dissolve a chapter whose machine is gone cannot wait for what that chapter may have done. */
+static void note_handover(size_t k)
+{
+    struct sim_resident *resident = &residents.list[k];
+    const struct sim_view *view = &residents.views[0];
+
+    if (resident->handed_over || !(view->offered[k] || ((view->feeds_with[k] & 1) &&
+                                                        (resident->homes & view->dissolved))))
+        return;
+    resident->handed_over = true;
+    resident->transfer_unheard = resident->relocated && view->transfer_records[k] < 2;
+}
+
 /* Copies of feeds may lag, so go by what each chapter has in its own feed. */
 static void check_counted_once(size_t k)
 {
@@ -224,7 +258,7 @@ static void check_counted_once(size_t k)
 
     for (int i = 0; i < world.plan.nodes; i++)
         own |= residents.views[i].feeds_with[k] & 1u << i;
-    if (!world.restored[0] &&
+    if (!world.restored[0] && !residents.list[k].transfer_unheard &&
         has_several(own & ~residents.views[0].revoked & ~restored_nodes()))
         sim_fail("%s is in two chapters", residents.list[k].name);
 }
@@ -263,8 +297,10 @@ void sim_residents_check(int index)
         note_rewrite(node, node->feeds->list[i]);
     note_restrictions(index);
     read_view(index);
-    for (size_t k = 0; k < residents.count; k++)
+    for (size_t k = 0; k < residents.count; k++) {
+        note_handover(k);
         check_counted_once(k);
+    }
 }
 
 /* --- files -------------------------------------------------------------------------------- */
@@ -308,7 +344,7 @@ static bool may_be_twice(const struct sim_resident *resident)
     for (int i = 0; i < world.plan.nodes && world.restored[0]; i++)
         if ((resident->homes >> i & 1) && has_several(residents.receivers[i]))
             return true;
-    return false;
+    return resident->transfer_unheard;
 }
 
 /* Only HQ and the origin hold tier hq. */

@@ -22,6 +22,9 @@ struct sim_resident {
     unsigned homes; /* the feeds that have ever had the resident */
     uint8_t ids[SIM_DISSOLUTION_NODES_MAX][ID_SIZE]; /* the last id in each of them */
     bool relocated;                                  /* a chapter was asked to transfer them */
+    uint8_t transfer[ID_SIZE];                       /* the id of that transfer */
+    bool handed_over;                                /* by HQ, after a dissolution */
+    bool transfer_unheard; /* HQ then lacked the transfer's offer or its answer */
     struct sim_erasure_wish {
         bool asked;
         bool acknowledged;
@@ -35,8 +38,10 @@ struct sim_resident {
 
 /* What one node's store shows. */
 struct sim_view {
-    unsigned feeds_with[SIM_RESIDENTS_MAX]; /* the feeds that have each resident */
-    unsigned named[SIM_RESIDENTS_MAX];      /* those that also have the name and e-mail */
+    unsigned feeds_with[SIM_RESIDENTS_MAX];       /* the feeds that have each resident */
+    unsigned named[SIM_RESIDENTS_MAX];            /* those that also have the name and e-mail */
+    unsigned transfer_records[SIM_RESIDENTS_MAX]; /* of a chapter's own transfer, 0 to 2 */
+    bool offered[SIM_RESIDENTS_MAX];              /* by HQ */
     unsigned members[SIM_DISSOLUTION_NODES_MAX];
     unsigned revoked, dissolved, custody; /* by its roster */
     char into[SIM_DISSOLUTION_NODES_MAX][CODE_SIZE];
