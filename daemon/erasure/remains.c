@@ -315,18 +315,18 @@ static void add_unknown_chapter(const struct search *search, const char *kind, c
         "%s No transfer is on record, so this node cannot name that chapter.", text);
 }
 
-static void add_own_computer(const struct search *search, const char *code)
+static void add_own_computer(const struct search *search, const char *kind,
+                             const struct trail_stop *revoked)
 {
-    const bool dissolved = roster_is_dissolved(search->node, code);
-
-    /* find_nodes() lists a chapter that is only revoked. */
     add(search,
-        (struct remain){ .kind = "files",
-                         .chapter = code,
-                         .in_nodes = dissolved,
+        (struct remain){ .kind = kind,
+                         .chapter = revoked->chapter,
+                         .id = revoked->member,
+                         .in_nodes = true,
                          .remedy = "Ask that chapter's former officers to delete the person." },
         "The %s chapter %s may have this person on its own computer.",
-        dissolved ? "dissolved" : "revoked", code);
+        roster_is_dissolved(search->node, revoked->chapter) ? "dissolved" : "revoked",
+        revoked->chapter);
 }
 
 /* Go to the next membership.  HQ records where a dissolved chapter's members went (R25.11). */
@@ -351,7 +351,7 @@ static void add_later(const struct search *search, const struct trail_stop *late
     char remedy[COMMAND_SIZE];
 
     if (!holds && roster_is_dissolved(search->node, later->chapter))
-        add_own_computer(search, later->chapter);
+        add_own_computer(search, "later_chapter", later);
     else
         add(search, at_chapter("later_chapter", revoked ? &at_hq : later, "", remedy),
             holds ? "This person was transferred to %s, and is still a member there."
@@ -511,7 +511,7 @@ static enum reach add_revoked(const struct search *search, const struct trail_st
     if (is_member)
         add(search, remain, "The data of the revoked chapter %s still has this person.",
             former->chapter);
-    add_own_computer(search, former->chapter);
+    add_own_computer(search, is_member ? "files" : "former_chapter", former);
     return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
