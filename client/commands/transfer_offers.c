@@ -106,11 +106,11 @@ static void show(const struct options *options, bool is_result, const json_t *pr
                                is_result ? "members would" : "members will"),
                    to);
     say(options, is_result, line);
-    (void)snprintf(line, sizeof line,
-                   "That includes %" JSON_INTEGER_FORMAT
-                   " who %s lapsed, left or been suspended. Every member keeps their status.",
-                   json_count(preview, "inactive"),
-                   json_plural(preview, "inactive", "has", "have"));
+    (void)snprintf(
+        line, sizeof line,
+        "That includes %" JSON_INTEGER_FORMAT
+        " who %s not active, such as lapsed members. Every member keeps their status.",
+        json_count(preview, "inactive"), json_plural(preview, "inactive", "is", "are"));
     if (json_count(preview, "inactive") != 0)
         say(options, is_result, line);
     (void)show_fields(options, is_result, preview, true,
