@@ -191,8 +191,17 @@ uint64_t heads_behind(const struct feed_places *mine, const struct feed_places *
 {
     uint64_t behind = !heads_equal(mine, node);
 
-    FOR_TIERS (tier, TIERS_BOTH)
-        if (node->tier[tier].head.seq > mine->tier[tier].head.seq + behind)
-            behind = node->tier[tier].head.seq - mine->tier[tier].head.seq;
+    FOR_TIERS (tier, TIERS_BOTH) {
+        const struct head *here = &mine->tier[tier].head;
+        const struct head *there = &node->tier[tier].head;
+        const uint64_t records = here->count[tier] + there->count[tier];
+        uint64_t changes = there->seq > here->seq ? there->seq - here->seq : 0;
+
+        /* HQ skips millions of sequence numbers when it takes custody of a feed (R25.4). */
+        if (here->seq != 0 && there->epoch > here->epoch && changes > records)
+            changes = records;
+        if (changes > behind)
+            behind = changes;
+    }
     return behind;
 }

@@ -4,7 +4,7 @@
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
-    dissolve_aftermath same_answer silence size trouble unreachable upgrade)
+    dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
 set(quick_browser test_members)

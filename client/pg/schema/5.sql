@@ -67,6 +67,7 @@ SELECT month, count(*) AS joined,
 FROM (SELECT date_trunc('month', shared_joined::timestamp)::date AS month
       FROM chapterd.active_members WHERE counted_as = 'chapter' AND kind IS NOT NULL) months
 GROUP BY month;
+COMMENT ON COLUMN chapterd.growth.month IS 'NULL if the date of joining is unknown or not shared with every node. Those members are in every running total';
 
 DO $$
 DECLARE
