@@ -60,6 +60,7 @@ def pass_midnight(screen, society, date, midnight, zoe):
     with screen.step("midnight", "The count date arrives"):
         society.stop_all()
         ahead = midnight - time.time() - START_SECONDS[0] - START_SECONDS[1] * len(nodes)
+        society.ahead = ahead
         start_ahead(society, [node for node in nodes if node not in (wrong, *off)], ahead)
         start_ahead(society, [wrong], ahead - 3 * DAY_SECONDS)
         screen.say("The daemons were restarted with their clocks set a week ahead (libfaketime), to"

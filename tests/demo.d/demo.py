@@ -10,6 +10,7 @@ import sys
 import time
 import traceback
 
+import closures
 import day
 import first_act
 import seats
@@ -124,6 +125,7 @@ def play(screen, options, chapters):
             figures += second_act.play(screen, society)
             day.play(screen, society)
             seats.play(screen, society)
+            closures.play(screen, society)
             society.running()  # fails if a daemon has died
             summary(screen, figures, begun)
             if options.stay:

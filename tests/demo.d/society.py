@@ -131,11 +131,12 @@ class Ports:
 
 
 class Node:
-    def __init__(self, society, code, name, country, listens):
+    def __init__(self, society, code, name, country, region, listens):
         self.society = society
         self.code = code
         self.name = name
         self.country = country
+        self.region = region
         self.listens = listens
         self.process = None
         self.bad_status = None  # of a daemon that did not end the way stop() asked
@@ -257,6 +258,7 @@ class Society:
         self.lock = threading.Lock()
         self.stopping = False
         self.faked = []  # processes whose sandbox keeps libfaketime from cleaning up
+        self.ahead = 0  # seconds by which the demo has moved the daemons' clocks
         self.keep_logs = False
         self.dir = None
         self.pool = None
@@ -267,11 +269,12 @@ class Society:
         self.pool = concurrent.futures.ThreadPoolExecutor(AT_ONCE)
         try:
             self.dir = tempfile.mkdtemp(prefix="chapterd-demo-")
-            self.hq = Node(self, "hq", "Example Society", "", True)
+            self.hq = Node(self, "hq", "Example Society", "", None, True)
             self.nodes = {"hq": self.hq}
             for at, row in enumerate(self.chapters):
                 listens = at % 4 < 2  # France and Luxembourg do, Québec only dials out
-                self.nodes[row["id"]] = Node(self, row["id"], row["name"], row["country"], listens)
+                self.nodes[row["id"]] = Node(self, row["id"], row["name"], row["country"],
+                                             row["region"], listens)
         except BaseException:
             self.__exit__()
             raise
@@ -387,7 +390,8 @@ class Society:
         raise Failed("Other programs took every port that HQ tried.")
 
     def invite_command(self, node):
-        return self.hq.argv("invite", node.code, "--name", node.name, "--country", node.country)
+        return self.hq.argv("invite", node.code, "--name", node.name, "--country", node.country,
+                            "--region", node.region)
 
     def join(self, node, show=None):
         """A token from HQ, and the directory of a chapter that used it."""

@@ -37,6 +37,10 @@ CLAIMS = (
     "Two independent programs confirm that the certificate is valid",
     "The IETF appoints 3 trustees, and 1 of them leaves",
     "Luxembourg is at risk because it has no treasurer. It sees the same report as HQ",
+    "France has taken over all 100 members of Lyon. None is lost or counted twice",
+    "Québec has taken over all 100 members of Montréal. None is lost or counted twice",
+    "All 4 remaining nodes have confirmed the purge",
+    "The subtotals of the 2 regions are the same as before",
     "Stopped 4 daemons cleanly. None logged an error",
 )
 
