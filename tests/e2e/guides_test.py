@@ -22,7 +22,9 @@ GUIDE = "client/doc/guide.md"
 HQ_GUIDE = "client/doc/hq.md"
 TUTORIAL = "daemon/doc/tutorial.md"
 RECOVERY_GUIDE = "daemon/doc/recovery.md"
-CHAPTER_NAMES = {"fr": "Example Society France", "lu": "Example Society Luxembourg"}
+CHAPTER_NAMES = {"fr": "Example Society France", "lu": "Example Society Luxembourg",
+                 "lyon": "Example Society Lyon", "sw": "Example Society Switzerland"}
+COUNTRIES = {"lyon": "FR", "sw": "CH"}
 # Values that the guide for HQ uses without first showing them in any output.
 FINGERPRINT = "c9c6188a316dc24f"
 VOTER_ID = "01c3a083-2565-7918-8050-180cdefd4be8"
@@ -61,7 +63,8 @@ class Society(Dated):
                           lambda code: self.path((code or default_node) + "/control.sock"))
 
     def chapter(self, code, token=None):
-        token = token or self.invite(code, "--name", CHAPTER_NAMES[code], "--country", code.upper())
+        token = token or self.invite(code, "--name", CHAPTER_NAMES[code],
+                                     "--country", COUNTRIES.get(code, code.upper()))
         return self.join(code, listen=False, token=token)
 
     def hq_address(self):
@@ -140,7 +143,7 @@ def test_guide_for_secretaries():
 def test_guide_for_headquarters():
     with Society() as f:
         fingerprint = {FINGERPRINT: f.hq.status()["node"]["federation"][:16]}
-        with f.page(HQ_GUIDE, {**fingerprint, **f.hq_address()}) as page:
+        with f.page(HQ_GUIDE, {**fingerprint, **f.hq_address(), "/srv": f.dir}) as page:
             page.run("invite fr")
             fr, lu = f.chapter("fr", page.real_value("chapterd1.")), f.chapter("lu")
             f.write("members.csv", corrected_spreadsheet())
@@ -166,10 +169,81 @@ def test_guide_for_headquarters():
                 # A roll is in random order. The page shows the proof of voter number 1.
                 page.values[VOTER_ID] = next(csv.DictReader(file))["id"]
             page.run("roll check")
+            del page.values[VOTER_ID]  # Later output may name the same member.
             f.in_sync()
             lu.stop()
             f.count_date("2031-10-01", missing=["lu"])
             page.run("days close 2031-10-01", status=1)
+            page.run("days close 2031-10-01")
+            lu.start()
+            f.in_sync()
+            f.all_current([f.hq])
+            page.run("counts --by region")
+            merge_chapters(f, page)
+            close_a_chapter(f, page)
+            correct_a_code(f, page)
+
+
+def new_chapter(f, code, *names):
+    node = f.chapter(code)
+    for name in names:
+        node.add(name=name, email=name.split()[0].lower() + "@example.org", phone="555 0100")
+    f.agree()
+    f.hq_has_all()
+    return node
+
+
+def members_of(node):
+    return {member["name"]: member.get("phone")
+            for member in node.json("members", "list", "--chapter", node.code)}
+
+
+def merge_chapters(f, page):
+    fr, lyon = f.nodes["fr"], new_chapter(f, "lyon", "Yves Roux", "Rose Blanc")
+    page.run("members transfer --all")
+    wait_for_transfers(fr, 2)
+    f.agree()
+    page.run("accept all")
+    wait_for_transfers(lyon, 0)
+    wait_for_transfers(fr, 0)
+    f.in_sync()
+    f.all_current([f.hq])
+    page.run("dissolve lyon --into fr --wait")
+    lyon.stop()
+    check(members_of(fr)["Yves Roux"] == "555 0100", "a merger keeps private fields")
+
+
+def close_a_chapter(f, page):
+    fr = f.nodes["fr"]
+    f.nodes["lu"].stop()
+    wait_until(lambda: not f.hq.ask("chapters.dissolve", chapter="lu")["current"], HEARD,
+               "HQ notices that lu is gone")
+    page.run("dissolve lu --into fr")
+    wait_for_transfers(fr, 3)
+    page.run("accept all", status=1)
+    wait_for_transfers(fr, 1)
+    page.run("refuse all")
+    wait_until(lambda: f.hq.ask("chapters.dissolve", chapter="lu")["refused"], CLEARED,
+               "HQ hears of the refusal")
+    wait_until(lambda: len(f.hq.json("members", "list", "--chapter", "lu")) == 1, CLEARED,
+               "only the refused member is left")
+    page.run("dissolve lu --purge")
+    check("Luc Schmit" in members_of(fr), "a closure passes the members on")
+
+
+def correct_a_code(f, page):
+    sw = new_chapter(f, "sw", "Urs Meier")
+    page.run("invite ch")
+    sw.stop()
+    page.run("chapterd join")
+    ch = f.nodes["ch"] = Node(f, "ch")
+    ch.start().wait_roster()
+    f.agree()
+    page.run("import sw.csv")
+    f.agree()
+    f.hq_has_all()
+    page.run("dissolve sw")
+    check(members_of(ch) == {"Urs Meier": "555 0100"}, "the new code has the members")
 
 
 def test_tutorial():
