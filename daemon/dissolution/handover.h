@@ -39,7 +39,8 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
 enum status handover_follow_own(struct node *node, const struct transfer *transfer,
                                 bool *out_holds) MUST_CHECK;
 /* Offer a member who has no offer, unless they have a new chapter already.  If the receiver is
- * HQ, take the member in.  Like any receiver, HQ refuses a person whom it has or has erased, unless `again` is set.  Returns AGAIN if the call must be repeated in a later turn. */
+ * HQ, take the member in.  Like any receiver, HQ refuses a person whom it has or has erased,
+ * unless `again` is set.  Returns AGAIN if the call must be repeated in a later turn. */
 enum status handover_begin(struct node *node, const struct roster_entry *chapter,
                            struct handover *handover, const uint8_t member[ID_SIZE],
                            enum handover_state *out_state) MUST_CHECK;

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* whereabouts.c - Search the feeds for a revoked chapter's member, and record where they went. */
+/* whereabouts.c - Search the feeds for a revoked chapter's member, and record where they
+ * went. */
 #include "daemon/dissolution/whereabouts.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"

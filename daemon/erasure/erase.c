@@ -430,7 +430,8 @@ static enum status find_entry(void *context, uint64_t number, uint64_t time_s,
 }
 
 /* Check whether a member remains only in the history or in a departure, because their tombstone
- * has expired.  At HQ, a revoked chapter's member counts too, unless a chapter has imported them. */
+ * has expired.  At HQ, a revoked chapter's member counts too, unless a chapter has imported
+ * them. */
 static enum status was_member(struct node *node, const uint8_t id[ID_SIZE], bool *out_found)
 {
     const struct trail_stop here = trail_here(node, id);

@@ -23,8 +23,9 @@ struct write_result;
 enum status erase_load(struct node *node, struct store_txn *txn) MUST_CHECK;
 /* Start the background job that purges the history, if there is anything to purge. */
 void erase_plan(struct node *node);
-/* Erase a member.  HQ may also erase a revoked chapter's member.  Erasing a member again repeats the purge.  Sets `out_result->status` to
- * OK, or to NOT_FOUND or REFUSED with an error text. */
+/* Erase a member.  HQ may also erase a revoked chapter's member.  Erasing a member again
+ * repeats the purge.  Sets `out_result->status` to OK, or to NOT_FOUND or REFUSED with an error
+ * text. */
 enum status erase_member(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result) MUST_CHECK;
 /* Delete all erased members from the history, the review queue and the rolls, and compact the

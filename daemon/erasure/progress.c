@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* progress.c - Compare the stored purge confirmations with the horizons that an erasure needs. */
+/* progress.c - Compare the stored purge confirmations with the horizons that an erasure
+ * needs. */
 #include "daemon/erasure/progress.h"
 #include "daemon/dissolution/dissolution.h"
 #include "daemon/erasure/purge.h"

@@ -2,6 +2,7 @@
 /* recovered.c - Remove erased members from the report of the last recovery. */
 #include "daemon/erasure/recovered.h"
 #include "daemon/records/erased.h"
+#include "daemon/recovery/rejoin.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"

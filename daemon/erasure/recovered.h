@@ -6,10 +6,7 @@
 #ifndef CHAPTERD_ERASURE_RECOVERED_H
 #define CHAPTERD_ERASURE_RECOVERED_H
 
-#include "chapterd/limits.h"
 #include "chapterd/status.h"
-
-#define RECOVERED_SIZE_MAX (128 + 2 * RECOVERED_IDS_MAX * (ID_SIZE + 2))
 
 struct node;
 

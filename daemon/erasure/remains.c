@@ -494,7 +494,8 @@ static enum reach add_unerased(const struct search *search, const struct trail_s
     return remain.awaited ? REACH_AWAITED : REACH_STOPPED;
 }
 
-/* HQ acts for a revoked chapter (R25.5).  It does so by itself for a member whom it passed on. */
+/* HQ acts for a revoked chapter (R25.5).  It does so by itself for a member whom it passed
+ * on. */
 static enum reach add_revoked(const struct search *search, const struct trail_stop *former,
                               bool is_member)
 {

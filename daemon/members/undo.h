@@ -41,7 +41,8 @@ bool undo_removal_is_recent(struct node *node, uint64_t time_s);
 /* Restore a removed member from the history. */
 enum status undo_removal(struct node *node, const uint8_t id[ID_SIZE], const char *who,
                          struct write_result *out_result) MUST_CHECK;
-/* Restore a member whom a transfer removed.  The caller knows that no other chapter has them. */
+/* Restore a member whom a transfer removed.  The caller knows that no other chapter has
+ * them. */
 enum status undo_transfer(struct node *node, const uint8_t id[ID_SIZE],
                           struct write_result *out_result) MUST_CHECK;
 

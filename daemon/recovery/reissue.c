@@ -187,8 +187,9 @@ static bool is_by_another_key(const struct node *node, const struct change *row)
             tally_verify(record.envelope, key) != OK);
 }
 
-/* R25.7: check whether the row is surplus even if the horizon has passed it.  An arrival is never
- * removed, so a feed without it has never had the member, and cannot have removed them. */
+/* R25.7: check whether the row is surplus even if the horizon has passed it.  An arrival is
+ * never removed, so a feed without it has never had the member, and cannot have removed
+ * them. */
 static bool outlasts_horizon(struct node *node, const struct change *row,
                              const struct store_retained *state)
 {

@@ -6,7 +6,6 @@
  * records/apply.c. */
 #include "daemon/recovery/rejoin.h"
 #include "daemon/core/census.h"
-#include "daemon/erasure/recovered.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/tiers_follow.h"
 #include "daemon/own/write.h"

@@ -9,6 +9,9 @@
 
 #include "chapterd/status.h"
 
+/* The most bytes that the report of a recovery takes in the store. */
+#define RECOVERED_SIZE_MAX (128 + 2 * RECOVERED_IDS_MAX * (ID_SIZE + 2))
+
 struct node;
 
 /* Put both tiers under one generation, rewrite the records whose tier hq was lost, and sign the

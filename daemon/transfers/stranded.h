@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* stranded.h - Take back a transferred member whose arrival a revocation has discarded.
  *
- * A transfer ends without HQ.  If HQ revokes the new chapter before it has the arrival, the member
- * is in no feed (R24.15).  erasure/follow_up.c calls this module for each departure. */
+ * A transfer ends without HQ.  If HQ revokes the new chapter before it has the arrival, the
+ * member is in no feed (R24.15).  erasure/follow_up.c calls this module for each departure. */
 #ifndef CHAPTERD_TRANSFERS_STRANDED_H
 #define CHAPTERD_TRANSFERS_STRANDED_H
 

@@ -24,7 +24,8 @@ struct trail_stop {
  * before or after.  A full feed is no error: the transfer then goes without a record. */
 enum status trail_put(struct node *node, enum record_type type, const uint8_t member[ID_SIZE],
                       const struct trail_stop *other) MUST_CHECK;
-/* Write a departure at the end of a transfer, and note whether the arrival is there (R24.15). */
+/* Write a departure at the end of a transfer, and note whether the arrival is there
+ * (R24.15). */
 enum status trail_depart(struct node *node, const uint8_t member[ID_SIZE],
                          const struct trail_stop *later) MUST_CHECK;
 /* Get the membership before (RECORD_ARRIVAL) or after (RECORD_DEPARTURE) the given one.

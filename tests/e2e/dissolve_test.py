@@ -68,7 +68,7 @@ def test_members_are_passed_on():
         fr.stop()
 
         preview = hq.json("chapters", "dissolve", "be", "--into", "lu", "--dry-run")
-        check((preview["members"], preview["active"], preview["unsubscribed"]) == (4, 3, 1), preview)
+        check([preview[key] for key in ("members", "active", "unsubscribed")] == [4, 3, 1], preview)
         check(hq.json("chapters", "show", "be")["state"] == "enrolled", "a dry run changes nothing")
 
         # The decision is durable, and the offers follow from it.
@@ -77,7 +77,7 @@ def test_members_are_passed_on():
         hq.start()
         offered = offers(lu, 4)
         report = hq.json("chapters", "dissolve", "be")
-        check((report["into"], report["offered"]) == ("lu", 4), "a repeat purges nobody: %s" % report)
+        check((report["into"], report["offered"]) == ("lu", 4), "a repeat purges nobody")
         check("accept all" in str(hq.status()["notices"]), "HQ is reminded")
 
         for name in ("Quennevat", "Wuytack"):
@@ -202,7 +202,7 @@ def test_direct_members_survive_a_restore():
         be.stop()
         backup = back_up(f)
         report = hq.json("chapters", "dissolve", "be", "--into", "hq")
-        check(report["refused"] == 1 and set(listed(hq, "be")) == {"Ysebaert"}, "HQ has her already")
+        check(report["refused"] == 1 and set(listed(hq, "be")) == {"Ysebaert"}, "a duplicate")
         hq.ctl("chapters", "dissolve", "be", "--purge", "--wait", str(CLEARED))
         restore(f, backup)
         wait_until(lambda: hq.feeds() == lu.feeds(), MENDED, "HQ fetches the feeds back")

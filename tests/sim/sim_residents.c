@@ -315,7 +315,8 @@ void sim_check_resident_purged(int index, const struct sim_resident *resident, i
 {
     if (has_several(resident->homes))
         return;
-    /* A suspended chapter confirms its own purge, but must keep the tombstone for the others. */
+    /* A suspended chapter confirms its own purge, but must keep the tombstone for the
+     * others. */
     if ((index != feed || resident->erasure.done) &&
         sim_files_have(index, slice_of(resident->ids[feed], ID_SIZE)))
         sim_fail("a file of %s has the id of %s, who was purged from %s",

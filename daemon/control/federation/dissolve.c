@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* dissolve.c - Handle "chapters.dissolve": preview, begin and report a chapter's dissolution. */
+/* dissolve.c - Handle "chapters.dissolve": preview, begin and report a chapter's
+ * dissolution. */
 #include "daemon/control/commands.h"
 #include "daemon/control/federation/dissolve_report.h"
 #include "daemon/control/form.h"
