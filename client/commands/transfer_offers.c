@@ -5,6 +5,7 @@
  * asks at a terminal. */
 #include <ctype.h>
 #include <limits.h>
+#include <string.h>
 
 #include "client/commands/answer.h"
 #include "client/commands/arguments.h"
@@ -93,13 +94,42 @@ static size_t show_fields(const struct options *options, bool is_result, const j
     return count;
 }
 
+static void warn_of_effects(const struct options *options, const json_t *preview,
+                            const char *to)
+{
+    const json_t *effects = json_object_get(preview, "effects");
+
+    for (size_t i = 0; i < json_array_size(effects); i++) {
+        const char *effect = json_string_value(json_array_get(effects, i));
+
+        if (effect == NULL)
+            continue;
+        if (strcmp(effect, "to_group") == 0)
+            report_warning(
+                options,
+                "%s is an interest group. A member who moves there leaves this "
+                "chapter, and no longer counts for the totals, dues or elections. To "
+                "be in both, the member should join the group instead.",
+                to);
+        else if (strcmp(effect, "from_group") == 0)
+            report_warning(options,
+                           "%s is a chapter, and this is an interest group. A member who also "
+                           "belongs to another chapter would pay and vote twice.",
+                           to);
+        else if (strcmp(effect, "preset_ends") == 0)
+            report_warning(options,
+                           "%s does not use the privacy preset, so all chapters may see the "
+                           "countries and dates of members who move there. To prevent that, "
+                           "ask %s to run chapterctl tiers preset minimal before it accepts.",
+                           to, to);
+    }
+}
+
 static void show(const struct options *options, bool is_result, const json_t *preview,
                  const char *to)
 {
     char line[LINE_SIZE];
 
-    if (options->form == OUTPUT_JSON)
-        return;
     (void)snprintf(line, sizeof line, "%" JSON_INTEGER_FORMAT " %s be offered to %s.",
                    json_count(preview, "offered"),
                    json_plural(preview, "offered", is_result ? "member would" : "member will",
@@ -126,7 +156,9 @@ static bool agrees(const struct options *options, const json_t *preview, const c
 
     if (json_count(preview, "offered") == 0)
         return true;
-    show(options, false, preview, to);
+    if (options->form != OUTPUT_JSON)
+        show(options, false, preview, to);
+    warn_of_effects(options, preview, to);
     (void)snprintf(subject, sizeof subject,
                    "%s can read the fields as soon as the offer is sent.", to);
     return confirm_ask(options, subject, "Send the offer?");
@@ -138,13 +170,15 @@ static enum exit_code offer_one(struct session *session, json_t *args)
 {
     const struct options *options = session_options(session);
     const char *to = json_text(args, "to");
+    json_auto_t *probe = NULL;
     json_auto_t *preview = NULL;
     enum exit_code code;
 
     /* An older daemon has no preview, and can still offer a member with all fields. */
     if (json_object_get(args, "without") == NULL)
-        preview = session_look_up(session, "transfers.preview", "id", json_text(args, "id"));
-    else if ((code = session_request(session, "transfers.preview", args, &preview)) != EXIT_OK)
+        probe = session_look_up(session, "transfers.preview", "id", json_text(args, "id"));
+    if ((probe != NULL || json_object_get(args, "without") != NULL) &&
+        (code = session_request(session, "transfers.preview", args, &preview)) != EXIT_OK)
         return code;
     if (!check_without(options, args, preview))
         return EXIT_USAGE;
@@ -175,6 +209,8 @@ static enum exit_code conclude(const struct options *options, json_t *total, con
     else if (!options->quiet)
         print_line("offered %" JSON_INTEGER_FORMAT " %s to %s", offered,
                    json_plural(total, "offered", "member", "members"), to);
+    if (dry_run && offered != 0)
+        warn_of_effects(options, total, to);
     if (json_count(total, "already") != 0)
         report_notice(options, "%" JSON_INTEGER_FORMAT " %s been offered to %s before.",
                       json_count(total, "already"),

@@ -45,7 +45,7 @@
     X("transfers.answer", "id answer", true)                                                   \
     X("transfers.answer_all", "answer chapter cursor", true)                                   \
     X("transfers.list", "limit", false)                                                        \
-    X("transfers.preview", "id", false)                                                        \
+    X("transfers.preview", "id to", false)                                                     \
     X("trend", "", false)
 
 struct call {

@@ -5,6 +5,7 @@
 #include "daemon/own/tiers.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/day_start.h"
+#include "daemon/trust/counted.h"
 #include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/log.h"
@@ -13,7 +14,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
-static bool is_published(struct node *node, uint32_t feed)
+bool tiers_preset_is_published(struct node *node, uint32_t feed)
 {
     uint8_t id[ID_SIZE] = { 0 };
     struct change record;
@@ -34,7 +35,7 @@ static enum status publish(struct node *node)
     struct mp_writer writer;
     enum status status;
 
-    if (minimal == is_published(node, node->feeds->own))
+    if (minimal == tiers_preset_is_published(node, node->feeds->own))
         return OK;
     typed_records_mark_id(RECORD_PRIVACY, id);
     if (!minimal)
@@ -70,7 +71,7 @@ enum status tiers_preset_set(struct node *node, bool minimal)
 
 enum status tiers_preset_recall(struct node *node)
 {
-    if (node->tier_config->minimal || !is_published(node, node->feeds->own))
+    if (node->tier_config->minimal || !tiers_preset_is_published(node, node->feeds->own))
         return OK;
     log_event(LOG_NOTICE, "event=tiers_preset_recalled preset=" TIERS_PRESET_MINIMAL);
     return apply(node, true);
@@ -85,14 +86,14 @@ void tiers_preset_turn(struct node *node)
 
     if (seq == node->tier_config->preset_checked || node->turn->failed)
         return;
-    if (node->tier_config->minimal != is_published(node, node->feeds->own) &&
+    if (node->tier_config->minimal != tiers_preset_is_published(node, node->feeds->own) &&
         (signing_ready(node, &error, &remedy) != OK || day_start_holds(node) ||
          tiers_preset_recall(node) != OK || turn_check(node, publish(node)) != OK))
         return;
     node->tier_config->preset_checked = seq;
 }
 
-void tiers_preset_write_chapters(struct node *node, uint32_t only, bool unseen,
+void tiers_preset_write_chapters(struct node *node, uint32_t only, bool in_list,
                                  struct mp_writer *writer)
 {
     uint32_t order[ORIGINS_MAX];
@@ -101,10 +102,12 @@ void tiers_preset_write_chapters(struct node *node, uint32_t only, bool unseen,
 
     for (size_t i = 0; i < feeds; i++) {
         const struct node_feed *feed = node->feeds->list[order[i]];
+        const enum counted_as as = counted_as(node, order[i]);
+        const bool included = as == COUNTED_IN_TOTAL || (in_list && as == COUNTED_AS_GROUP);
 
-        if ((only == NO_PEER ? !feed->replica.revoked : only == order[i]) &&
-            !(unseen && (feed->replica.own || node->self->is_hq)) &&
-            is_published(node, order[i]))
+        if ((only == NO_PEER ? included : only == order[i]) &&
+            !(in_list && (feed->replica.own || node->self->is_hq)) &&
+            tiers_preset_is_published(node, order[i]))
             order[count++] = order[i];
     }
     if (count == 0)

@@ -21,10 +21,12 @@ enum status tiers_preset_set(struct node *node, bool minimal) MUST_CHECK;
 /* Apply the preset if this node's feed has it and the directory does not (R26.3). */
 enum status tiers_preset_recall(struct node *node) MUST_CHECK;
 void tiers_preset_turn(struct node *node);
+bool tiers_preset_is_published(struct node *node, uint32_t feed);
 /* Write the key "withholding" with the codes of the chapters that have the preset, unless there
- * are none.  `only` is the one feed to consider, or NO_PEER for all that are not revoked.  With
- * `unseen`, leave out the chapters whose tier hq this node receives. */
-void tiers_preset_write_chapters(struct node *node, uint32_t only, bool unseen,
+ * are none.  `only` is the one feed to consider, or NO_PEER for all that are in the totals.  A
+ * list of members (`in_list`) also has the interest groups, and lacks nothing of the chapters
+ * whose tier hq this node receives. */
+void tiers_preset_write_chapters(struct node *node, uint32_t only, bool in_list,
                                  struct mp_writer *writer);
 
 #endif

@@ -94,17 +94,34 @@ async function drawPrivateFields(place, member) {
             fill(_("Leave out the private field \"{field}\""), { field: fieldName(name) })))));
 }
 
+async function drawEffects(place, member, to) {
+    const { effects = [] } = to === "" ? {} : await ask("transfers.preview", { id: member.id, to });
+    const texts = {
+        to_group: _("That is an interest group. The member leaves your chapter, and no longer counts"
+          + " for the totals, dues or elections."),
+        from_group: _("That is a chapter. If the member also belongs to another chapter, they will"
+          + " pay and vote twice."),
+        preset_ends: _("That chapter does not use the privacy preset, so all chapters may see the"
+          + " member's country and dates."),
+    };
+
+    update(place, effects.map((effect) => el("p", { class: "note" }, el("strong", {}, texts[effect]))));
+}
+
 export function drawOffer(member, chapters) {
     const others = chapters.filter(({ chapter, state }) => chapter !== member.chapter && state === "enrolled")
         .map(({ chapter, name }) => [chapter, name || chapter]).sort((a, b) => a[1].localeCompare(b[1]));
     const choices = el("div", {});
+    const effects = el("div", { role: "status" });
+    const onchange = (event) =>
+        drawEffects(effects, member, event.target.value).catch((error) => update(effects, trouble(error)));
     const ontoggle = (event) => event.target.open &&
         drawPrivateFields(choices, member).catch((error) => update(choices, trouble(error)));
 
     return others.length > 0 && el("details", { ontoggle }, el("summary", {}, _("Transfer to another chapter")),
         el("p", {}, _("The other chapter receives the member's details. The member stays in your"
           + " chapter until the other chapter accepts.")),
-        form([field("to", _("Chapter"), { required: true }, [["", ""], ...others]), choices],
+        form([field("to", _("Chapter"), { required: true, onchange }, [["", ""], ...others]), effects, choices],
              _("Ask that chapter"),
              async ({ to, ...checked }) => {
                  const without = Object.keys(checked).map((key) => key.slice("without:".length));

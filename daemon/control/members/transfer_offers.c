@@ -9,7 +9,9 @@
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
 #include "daemon/own/tiers.h"
+#include "daemon/own/tiers_preset.h"
 #include "daemon/transfers/transfers.h"
+#include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
@@ -198,6 +200,25 @@ static void write_known(struct mp_writer *writer, const struct preview *preview,
         mp_write_bool(writer, preview->known[i]);
 }
 
+/* List what changes for the members because the two chapters differ. */
+static void write_effects(struct mp_writer *writer, struct node *node, const char *to)
+{
+    CLEANUP(listing_done) struct listing effects = { 0 };
+    const uint32_t feed = to[0] != '\0' ? feeds_find(node, to) : NO_PEER;
+
+    listing_init(&effects);
+    if (feed != NO_PEER) {
+        const bool from_group = counted_as(node, node->feeds->own) == COUNTED_AS_GROUP;
+        const bool to_group = counted_as(node, feed) == COUNTED_AS_GROUP;
+
+        if (from_group != to_group)
+            mp_write_text(listing_add(&effects), to_group ? "to_group" : "from_group");
+        if (node->tier_config->minimal && !tiers_preset_is_published(node, feed))
+            mp_write_text(listing_add(&effects), "preset_ends");
+    }
+    listing_write(writer, "effects", &effects);
+}
+
 /* --- many members ------------------------------------------------------------------------- */
 
 struct offer_batch {
@@ -376,6 +397,7 @@ static void write_batch(struct mp_writer *writer, const struct offer_batch *batc
     else
         mp_write_nil(writer);
     if (batch->preview != NULL) {
+        write_effects(writer, batch->request->node, batch->offer.to);
         write_fields(writer, batch->preview, &batch->offer);
         mp_write_key_uint(writer, "inactive", batch->preview->inactive);
     }
