@@ -430,11 +430,11 @@
       "  chapterctl status\n")                                                                 \
     X(STATUS, command_counts, "counts", "",                                                    \
       "[--by chapter|region|country|kind|status|month] [--at DATE] [--trend]",                 \
-      "count members, in total or by group", COMMAND_READS,                                    \
+      "count members, in total or broken down", COMMAND_READS,                                 \
       "Counts active members only, except with --by status. Interest groups and\n"             \
       "revoked chapters are shown separately, and are in no total.\n"                          \
       "\n"                                                                                     \
-      "  --by GROUP  show one row for each chapter, region, country, kind, status or\n"        \
+      "  --by KEY    show one row for each chapter, region, country, kind, status or\n"        \
       "              month of joining\n"                                                       \
       "  --at DATE   show the figures that the chapters signed for that count date\n"          \
       "              (see chapterctl days list)\n"                                             \

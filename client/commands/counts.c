@@ -250,6 +250,8 @@ enum exit_code command_counts(struct session *session, int argc, char **argv)
         print_json(stdout, counts);
     else
         code = print_counts(options, counts);
+    if (code == EXIT_OK && options->form == OUTPUT_TEXT)
+        code = withheld_print_counts(session, counts);
     json_decref(counts);
     return code;
 }

@@ -117,7 +117,9 @@ static const struct table_column invitation_columns[] = {
     { "EXPIRES", "expires", NULL, 0, 1 },
     { "KEY", "key", NULL, COLUMN_VERBOSE, 3 },
     { "ADDRESS", "address", NULL, COLUMN_VERBOSE, 4 },
-    { "NAME", "name", NULL, COLUMN_VERBOSE | COLUMN_SHRINKS, 2 }
+    { "NAME", "name", NULL, COLUMN_VERBOSE | COLUMN_SHRINKS, 2 },
+    REGION_COLUMN,
+    { "TYPE", "type", NULL, COLUMN_IF_USED, 1 }
 };
 
 /* Print the invitations.  Each key that must be compared gets its own line, so that a narrow
@@ -152,10 +154,12 @@ enum exit_code command_invite_list(struct session *session, int argc, char **arg
     if ((code = session_request(session, "invite.list", arguments.args, &result)) != EXIT_OK)
         return code;
     invitations = json_sorted(json_object_get(result, "invitations"), "chapter", "expires");
-    if (options->form == OUTPUT_JSON)
+    if (options->form == OUTPUT_JSON) {
         print_json(stdout, invitations);
-    else
+    } else {
+        regions_hide_unused_type(invitations);
         code = print_invitations(options, invitations);
+    }
     json_decref(invitations);
     json_decref(result);
     return code;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* withheld.c - Name the chapters that withhold fields, and implement `members count`, which
- * counts a chapter's members by a field that `counts` cannot use. */
+/* withheld.c - Name the chapters that withhold fields, and count their members by those fields,
+ * for `members count` and below the table of `counts`. */
 #include "client/commands/withheld.h"
 
 #include <stdio.h>
@@ -125,6 +125,34 @@ static enum exit_code print_groups(const struct options *options, json_t *groups
                                    sorted);
     print_json(stdout, sorted);
     return EXIT_OK;
+}
+
+enum exit_code withheld_print_counts(struct session *session, const json_t *counts)
+{
+    const json_t *codes = json_object_get(counts, "withholding");
+    const bool by_month = strcmp(json_text(counts, "by"), "month") == 0;
+    json_auto_t *status = NULL;
+    json_auto_t *groups = json_object();
+    enum exit_code code = EXIT_OK;
+    const char *own;
+
+    if (codes == NULL || strcmp(json_text(counts, "source"), "now") != 0 ||
+        (!by_month && strcmp(json_text(counts, "by"), "country") != 0))
+        return EXIT_OK;
+    status = session_look_up(session, "status", NULL, NULL);
+    own = json_text(json_object_get(status, "node"), "chapter");
+    for (size_t i = 0; i < json_array_size(codes) && code == EXIT_OK; i++) {
+        const char *chapter = json_string_value(json_array_get(codes, i));
+        json_auto_t *args = json_pack("{s:s,s:s}", "chapter", chapter, "status", "active");
+
+        if (args != NULL && (strcmp(own, "hq") == 0 || strcmp(own, chapter) == 0))
+            code = count_pages(session, args, by_month, groups);
+    }
+    if (code != EXIT_OK || json_object_size(groups) == 0)
+        return code;
+    printf("\n%s, from fields that other chapters do not see (already in the total):\n",
+           strcmp(own, "hq") == 0 ? "The withheld members" : "Your members");
+    return print_groups(session_options(session), groups);
 }
 
 enum exit_code command_members_count(struct session *session, int argc, char **argv)

@@ -10,6 +10,8 @@
 
 #include "client/base/options.h"
 
+struct session;
+
 #define WITHHELD_IN_ESTIMATES                                                                  \
     "Estimates count those members under no country, as if they had always been members."
 #define WITHHELD_IN_TALLIES                                                                    \
@@ -20,5 +22,8 @@
 void withheld_note(const struct options *options, const json_t *reply, const char *consequence);
 /* Do the same, but always as a warning. */
 void withheld_warn(const struct options *options, const json_t *reply, const char *consequence);
+/* After today's counts by country or month, print the withheld figures that this node has: all
+ * of them at HQ, and a chapter's own. */
+enum exit_code withheld_print_counts(struct session *session, const json_t *counts);
 
 #endif

@@ -139,9 +139,15 @@ static const char *state_of(const struct invitation *invitation, uint64_t now_s)
     return invitation->waiting ? "waiting" : "open";
 }
 
-static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_SIZE],
-                             const struct invitation *invitation, uint64_t now_s)
+/* Once the chapter has joined, its region and type are those of the roster. */
+static void write_invitation(struct mp_writer *writer, const struct node *node,
+                             const uint8_t hash[HASH_SIZE], const struct invitation *invitation,
+                             uint64_t now_s)
 {
+    const struct roster_node *joined =
+        invitation->used || invitation->rekey ? roster_find(node, invitation->code) : NULL;
+    const char *region = joined != NULL ? joined->entry.region : invitation->region;
+    const bool is_group = joined != NULL ? joined->entry.is_group : invitation->is_group;
     const bool known = invitation->used || invitation->waiting;
     char id[INVITATION_ID_SIZE];
 
@@ -158,7 +164,9 @@ static void write_invitation(struct mp_writer *writer, const uint8_t hash[HASH_S
     else
         mp_write_nil(writer);
     mp_write_key_text(writer, "name", invitation->name);
+    value_write_key_text(writer, "region", slice_of_text(region));
     mp_write_key_text(writer, "state", state_of(invitation, now_s));
+    mp_write_key_text(writer, "type", is_group ? "group" : "chapter");
     mp_map_end(writer, map);
 }
 
@@ -186,7 +194,7 @@ enum status control_invite_list(struct request *request, struct mp_writer *write
     mp_writer_init_heap(&list, CONTROL_SIZE_MAX);
     status = store_next_invite(txn, NULL, hash, &value);
     while (status == OK && (status = invitation_read(value, &invitation)) == OK) {
-        write_invitation(&list, hash, &invitation, today_stamp_s(request->node));
+        write_invitation(&list, request->node, hash, &invitation, today_stamp_s(request->node));
         count++;
         status = store_next_invite(txn, hash, hash, &value);
     }
@@ -234,7 +242,7 @@ static void answer_invitation(struct request *request, struct mp_writer *writer,
 {
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "invitation");
-    write_invitation(writer, hash, invitation, today_stamp_s(request->node));
+    write_invitation(writer, request->node, hash, invitation, today_stamp_s(request->node));
     mp_map_end(writer, map);
 }
 
