@@ -59,6 +59,15 @@ static enum exit_code list(struct session *session, json_t *args)
     return code;
 }
 
+/* Check whether --again would accept any of the skipped transfers. */
+static bool may_overrule(const json_t *skipped)
+{
+    for (size_t i = 0; i < json_array_size(skipped); i++)
+        if (strstr(json_text(json_array_get(skipped, i), "remedy"), "--again") != NULL)
+            return true;
+    return false;
+}
+
 static enum exit_code answer_all(struct session *session, json_t *args, const char *done)
 {
     const struct options *options = session_options(session);
@@ -90,7 +99,7 @@ static enum exit_code answer_all(struct session *session, json_t *args, const ch
                        "this node is still receiving changes from the old chapter, so more "
                        "offers may be on their way. Run the command again later.");
     code = transfer_batch_report_skipped(options, skipped);
-    if (code != EXIT_OK && strcmp(done, "accepted") == 0)
+    if (may_overrule(skipped))
         report_notice(options,
                       "Skipped transfers keep waiting. Run %s members transfers refuse ID for "
                       "each person who is a member here already. To accept the others, run %s "

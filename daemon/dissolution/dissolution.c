@@ -227,7 +227,7 @@ static void end_walk(struct node *node, enum dissolution_obstacle obstacle)
     feed->walked_at = walk->started_at;
     dissolution->at_ms = turn_now(node) + (int64_t)(walk->work / WORK_PER_MS);
     if (is_waiting(&feed->found))
-        dissolution->poll_ms = dissolution->at_ms + POLL_MS;
+        dissolution->poll_ms = dissolution->at_ms + POLL_MS + (int64_t)walk->work;
 }
 
 /* Each rewrite makes every node fetch the feed and compact its store.  So wait while the

@@ -348,6 +348,8 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
         return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
     if (status != OK || (status = answer(node, view, TRANSFER_ARRIVED, WHY_NONE)) != OK)
         return status;
+    /* The member may arrive while the rest of the batch is being accepted. */
+    node->transfers->addresses.awaited -= node->transfers->addresses.awaited != 0;
     memcpy(former.chapter, view->old.from, CODE_SIZE);
     memcpy(former.member, view->old.member, ID_SIZE);
     return trail_put(node, RECORD_ARRIVAL, member, &former);
