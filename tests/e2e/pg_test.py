@@ -29,7 +29,9 @@ def says(run, text):
 def equal_to_node(db):
     """By `verify`, and by a way that shares no code with it."""
     proof = db.proves()
-    listed = [{name: member.get(name) for name in FIELDS.split(", ")} for member in rows(db.node.control)]
+    # The node lists a revoked chapter's members only when it is asked for that chapter.
+    listed = [{name: member.get(name) for name in FIELDS.split(", ")}
+              for chapter in db.node.feeds() for member in rows(db.node.control, chapter=chapter)]
     same(db.rows("SELECT %s FROM member ORDER BY id" % FIELDS), sorted(listed, key=lambda m: m["id"]))
     return proof
 
