@@ -66,7 +66,7 @@ static void print_apart(const json_t *counts)
                    words_plural((uint64_t)late, "interest group has", "interest groups have"),
                    strcmp(json_text(counts, "source"), "tallies") == 0
                        ? "no tally for that date on this node"
-                       : "no current figures on this node");
+                       : "figures that may be out of date on this node");
     if (json_count(counts, "revoked") == 0)
         return;
     if (json_object_get(counts, "revoked_rows") != NULL)
