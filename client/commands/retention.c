@@ -57,6 +57,9 @@ static void print_rule(const json_t *rule)
                " %s. It has erased %" JSON_INTEGER_FORMAT " %s since it was set.",
                json_count(rule, "years"), json_plural(rule, "years", "year", "years"),
                json_count(rule, "erased"), json_plural(rule, "erased", "member", "members"));
+    if (json_text(rule, "blocked")[0] != '\0')
+        print_line("It erases nobody at the moment, because %s. For details: chapterctl status",
+                   json_text(rule, "blocked"));
     if (json_is_true(json_object_get(rule, "paused")))
         print_line("It is paused, because this node was recovered. To resume it: chapterctl "
                    "retention set %" JSON_INTEGER_FORMAT,

@@ -49,7 +49,9 @@ static void report_chapter(const struct options *options, const struct form *for
     if (chapter->revoked && form->rows == FORM_MEMBERS)
         report_notice(options,
                       "HQ has revoked %s, so these members are not counted and get no mail. "
-                      "Another chapter can take them in by importing a plain export",
+                      "Another chapter can take them in by importing a plain export. "
+                      "First delete the rows of those who already belong to a chapter, as the "
+                      "members of an interest group do",
                       chapter->code);
     else if (chapter->revoked)
         report_notice(options,

@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: MPL-2.0
-"""What the commands say where chapters differ in their type or in their privacy preset."""
+"""What the commands say where chapters differ in their type or in their privacy choices."""
 
 from days_test import equal, fill
-from federation import Federation, check, main
+from federation import HEARD, Federation, check, main, wait_until
 from regions_test import has, lines_of
 
 
@@ -37,6 +37,14 @@ def check_transfers(f, member):
     has(youth.ctl("--json", "members", "transfer", "--all", "--to", "be")[2], "vote twice")
 
 
+def check_a_suspension(hq, be):
+    be.ctl("retention", "set", "3")
+    check("blocked" not in be.json("retention", "show"), "the rule does not run")
+    hq.ctl("chapters", "suspend", "be")
+    wait_until(lambda: "nobody at the moment, because HQ" in be.ctl("retention", "show")[1], HEARD,
+               "the rule says that it waits", 0.1)
+
+
 def test_differences():
     with Federation() as f:
         be = f.join("be")
@@ -50,6 +58,7 @@ def test_differences():
         check_invitations(f)
         check_counts(f)
         check_transfers(f, member)
+        check_a_suspension(f.hq, be)
         f.check_logs()
 
 

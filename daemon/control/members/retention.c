@@ -16,6 +16,7 @@
 #include "daemon/erasure/former_rule.h"
 #include "daemon/own/typed_records.h"
 #include "daemon/records/today.h"
+#include "daemon/trust/signing.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
@@ -263,12 +264,17 @@ static void write_totals(struct mp_writer *writer, const struct preview *preview
 static void write_answer(struct mp_writer *writer, struct node *node,
                          const struct former_rule *rule, const struct preview *preview)
 {
+    const char *error;
+    const char *remedy;
+
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "applied");
     if (rule->applied == 0)
         mp_write_nil(writer);
     else
         value_write_date(writer, (int32_t)rule->applied);
+    if (rule->years != 0 && signing_ready(node, &error, &remedy) == REFUSED)
+        mp_write_key_text(writer, "blocked", error);
     if (preview != NULL && preview->cursor != 0)
         write_seq(writer, "cursor", preview->cursor);
     mp_write_key_uint(writer, "erased", rule->erased);
