@@ -127,7 +127,25 @@
     X(DECISION_BEHIND_HORIZON, "a restored HQ's horizon hides a forgotten dissolution")        \
     X(STRANDED_FORGOTTEN, "a member whose arrival was revoked is not taken back")              \
     X(TAKEN_IN_BEHIND_HORIZON, "a restored HQ's horizon hides the members that it took in")    \
-    X(CONFIRMED_IN_ANY_EPOCH, "a purge of a forgotten history confirms a new erasure")
+    X(CONFIRMED_IN_ANY_EPOCH, "a purge of a forgotten history confirms a new erasure")         \
+    X(CUSTODY_FORGETS_KEY, "custody drops the key that signed the chapter's tallies")          \
+    X(CUSTODY_IN_OLD_EPOCH, "a restored HQ rewrites a feed without opening a new epoch")       \
+    X(CUSTODY_WITHOUT_HORIZON, "a rewritten feed has no horizon, so no node purges")           \
+    X(CUSTODY_LOSES_TIER_HQ, "a rewrite drops tier hq of the members who stay")                \
+    X(CUSTODY_DROPS_TALLIES, "a rewrite drops the chapter's tallies")                          \
+    X(PURGED_BEFORE_MOVE, "a member is purged as soon as they are offered")                    \
+    X(MOVED_WITHOUT_TIER_HQ, "a member is purged before HQ has their fields at the receiver")  \
+    X(REVOKED_RECEIVER_NOT_FILLED, "fields that a revoked receiver lacks are purged")          \
+    X(OFFERED_TWICE, "an unanswered offer is made again to a second receiver")                 \
+    X(OFFER_NOT_REPEATABLE, "a restored HQ gives a repeated offer another id")                 \
+    X(OFFER_NOT_SEALED_AGAIN, "an offer stays sealed for the receiver's lost key")             \
+    X(REVOKED_RECEIVER_AWAITED, "HQ waits for the answer of a revoked receiver")               \
+    X(OWN_TRANSFER_IGNORED, "HQ offers a member whom the chapter was transferring")            \
+    X(TAKEN_IN_NOT_REFILLED, "a restored HQ leaves the members that it took in without names") \
+    X(CUSTODY_STATES_RETAINED, "a retained state of a feed in custody is kept")                \
+    X(REVOKED_NOT_ERASED, "a member whom HQ erased stays in the revoked feed")                 \
+    X(REVOKED_PURGE_NOT_AWAITED, "the purge of a revoked feed needs no confirmation")          \
+    X(DISSOLUTION_OUTRANKED, "a restored HQ prefers its own entry to a forgotten dissolution")
 
 #ifdef CHAPTERD_BUGS
 #define BUG_ENUM(name, text) BUG_##name,

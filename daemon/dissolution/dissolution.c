@@ -15,6 +15,7 @@
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 
 #include <string.h>
 
@@ -55,7 +56,8 @@ static enum status look_at_own_transfer(struct node *node, const struct roster_e
     bool holds = false;
     enum status status;
 
-    if (chapter->into[0] == '\0' || !transfer_read(record, chapter->code, &transfer) ||
+    if (chapter->into[0] == '\0' || BUG(OWN_TRANSFER_IGNORED) ||
+        !transfer_read(record, chapter->code, &transfer) ||
         strcmp(transfer.from, chapter->code) != 0)
         return OK;
     if ((status = handover_follow_own(node, &transfer, &holds)) != OK || !holds)
@@ -126,6 +128,22 @@ static void note_in_transit(struct dissolution_findings *found,
     memcpy(found->awaited, transfer.to, CODE_SIZE);
 }
 
+/* R25.5: a rewrite must copy the member's fields before the member is offered. */
+static enum status look_at_member(struct node *node, const struct roster_entry *chapter,
+                                  const uint8_t member[ID_SIZE])
+{
+    struct dissolution_findings *found = &node->dissolution->walk.found;
+    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+    struct slice fields;
+    const enum status status = whereabouts_former_fields(node, &here, &fields);
+
+    found->rewrite_due |= status == OK;
+    found->rewrite_urgent |= status == OK;
+    if (status != NOT_FOUND)
+        return status;
+    return chapter->dissolved != 0 ? hand_over(node, chapter, member) : OK;
+}
+
 static enum status look_at_record(struct node *node, const struct roster_entry *chapter,
                                   const struct change *record)
 {
@@ -143,9 +161,7 @@ static enum status look_at_record(struct node *node, const struct roster_entry *
     }
     if (chapter->dissolved != 0 && record->type == RECORD_TRANSFER)
         note_in_transit(found, chapter, record);
-    return chapter->dissolved != 0 && record->type == RECORD_MEMBER
-               ? hand_over(node, chapter, record->id)
-               : OK;
+    return record->type == RECORD_MEMBER ? look_at_member(node, chapter, record->id) : OK;
 }
 
 static const struct stage {
@@ -342,7 +358,9 @@ static bool needs_walk(const struct node *node, uint32_t index)
 
     /* Only a restored HQ can have erasure records that it has not noted locally. */
     if (chapter == NULL || (chapter->dissolved == 0 && !chapter->custody &&
-                            !node->erased->any && feeds_own_mark(node)->epoch <= 1))
+                            !node->erased->any && feeds_own_mark(node)->epoch <= 1 &&
+                            feeds_mark(node, index, TIER_HQ)->seq >=
+                                feeds_mark(node, index, TIER_FEDERATION)->seq))
         return false;
     return !feed->known || is_waiting(&feed->found) ||
            feed->walked_at != position_of(node, index) || custody_is_interrupted(node, chapter);
@@ -360,7 +378,7 @@ static enum status drop_retained(struct node *node)
          status = store_next_retained(&node->turn->txn, &retained, &retained)) {
         const struct roster_node *place = roster_find(node, retained.origin);
 
-        if (place == NULL || !place->entry.custody)
+        if (place == NULL || !place->entry.custody || BUG(CUSTODY_STATES_RETAINED))
             continue;
         if (turn_write(node) == NULL)
             return node->turn->error;

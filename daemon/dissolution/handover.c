@@ -15,6 +15,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/custody.h"
 
 #include <string.h>
@@ -131,7 +132,7 @@ static enum status settle(struct node *node, const struct receivers *receivers,
     status = NOT_FOUND;
     if (offer != NULL) {
         there = whereabouts_after(offer);
-        status = whereabouts_check(node, &there);
+        status = BUG(PURGED_BEFORE_MOVE) ? OK : whereabouts_check(node, &there);
     }
     if (status == NOT_FOUND)
         status = whereabouts_search(node, receivers, here, offer == NULL, &there);
@@ -153,18 +154,21 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
         return withdraw(node, offer, out_state);
     if (status != NOT_FOUND || (status = whereabouts_answer(node, offer, &answer)) != OK)
         return status == AGAIN ? OK : status;
-    if (offer->state != TRANSFER_RELEASED) {
+    if (offer->state != TRANSFER_RELEASED ||
+        (strcmp(offer->to, chapter->into) != 0 && BUG(OFFERED_TWICE))) {
         *out_state = HANDOVER_REFUSED;
         return handover->again || strcmp(offer->to, chapter->into) != 0
                    ? withdraw(node, offer, out_state)
                    : OK;
     }
-    if (answer.state == TRANSFER_REFUSED || whereabouts_is_final(node, offer->to)) {
+    if (answer.state == TRANSFER_REFUSED ||
+        (whereabouts_is_final(node, offer->to) && !BUG(REVOKED_RECEIVER_AWAITED))) {
         *out_state = HANDOVER_REFUSED;
         status = put(node, *offer, TRANSFER_REFUSED, answer.why);
         return status == OK ? transfers_wipe_later(node) : status;
     }
-    return receiver != NULL && memcmp(receiver->entry.curve_key, offer->key, KEY_SIZE) != 0
+    return receiver != NULL && !BUG(OFFER_NOT_SEALED_AGAIN) &&
+                   memcmp(receiver->entry.curve_key, offer->key, KEY_SIZE) != 0
                ? put_sealed(node, *offer, out_state)
                : OK;
 }
@@ -246,6 +250,8 @@ enum status handover_begin(struct node *node, const struct roster_entry *chapter
     if (receiver == NULL || receiver->entry.state == CHAPTER_REVOKED)
         return OK;
     custody_offer(chapter->code, member, chapter->into, &offer);
+    if (BUG(OFFER_NOT_REPEATABLE))
+        offer.id[CUSTODY_OFFER_PREFIX_SIZE - 1] ^= feeds_own_mark(node)->epoch > 1;
     if (strcmp(chapter->into, "hq") == 0)
         return take_in(node, handover, &offer, out_state);
     /* A refusal is final, so a repeated offer waits until the receiver has removed it. */
@@ -290,7 +296,7 @@ enum status handover_refill(struct node *node, const struct roster_entry *chapte
     struct change row;
     enum status status = OK;
 
-    if (generation == 0 || feed->replica.tier[TIER_HQ].damaged ||
+    if (generation == 0 || feed->replica.tier[TIER_HQ].damaged || BUG(TAKEN_IN_NOT_REFILLED) ||
         !custody_is_interrupted(node, chapter))
         return OK;
     if (day_start_holds(node))

@@ -6,6 +6,7 @@
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/seats.h"
 
 #include <string.h>
@@ -16,6 +17,7 @@ static enum status member_goes(struct node *node, const struct roster_entry *cha
     const struct trail_stop here = whereabouts_stop(chapter->code, member);
     const enum status status = whereabouts_is_erased(node, member, out_goes);
 
+    *out_goes = *out_goes && !BUG(REVOKED_NOT_ERASED);
     if (status != OK || *out_goes || chapter->dissolved == 0)
         return status;
     *out_goes = chapter->into[0] == '\0';
@@ -124,6 +126,7 @@ enum status leftovers_rule(struct node *node, const struct roster_entry *chapter
         status = office_goes(node, chapter, record, &goes);
     else if (record->type == RECORD_TRANSFER)
         status = transfer_goes(node, chapter, record, &goes);
+    goes |= record->type == RECORD_TALLY && BUG(CUSTODY_DROPS_TALLIES);
     *out_action = goes ? CUSTODY_DROP : CUSTODY_KEEP;
     if (record->type == RECORD_ARRIVAL && lacks_erasure(node, chapter, record))
         *out_action = CUSTODY_ADD_ERASURE;

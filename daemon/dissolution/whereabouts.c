@@ -5,6 +5,7 @@
 #include "daemon/own/typed_records.h"
 #include "daemon/records/erased.h"
 #include "daemon/turn/feeds.h"
+#include "proto/bug.h"
 #include "proto/custody.h"
 
 #include <string.h>
@@ -46,6 +47,33 @@ bool whereabouts_is_final(const struct node *node, const char *chapter)
            !replica_end_missed(&node->feeds->list[feed]->replica, TIER_FEDERATION);
 }
 
+enum status whereabouts_former_fields(struct node *node, const struct trail_stop *there,
+                                      struct slice *out_value)
+{
+    const uint32_t own = feeds_find(node, there->chapter);
+    struct trail_stop former;
+    struct change member;
+    enum status status = typed_records_read(node, own, RECORD_MEMBER, there->member, &member);
+
+    if (status != OK || (member.tiers & TIERS_HQ) || BUG(REVOKED_RECEIVER_NOT_FILLED))
+        return status == OK ? NOT_FOUND : status;
+    if ((status = trail_follow(node, RECORD_ARRIVAL, there, &former)) != OK)
+        return status;
+    /* The arrival from an offer names HQ instead of the dissolved chapter. */
+    for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
+        if (feed == own || !node->feeds->list[feed]->replica.revoked)
+            continue;
+        status = typed_records_read(node, feed, RECORD_MEMBER, former.member, &member);
+        if (status == OK && (member.tiers & TIERS_HQ)) {
+            *out_value = member.value[TIER_HQ];
+            return OK;
+        }
+        if (status != OK && status != NOT_FOUND)
+            return status;
+    }
+    return NOT_FOUND;
+}
+
 /* The arrival stays when the new chapter removes or erases the member.  A full feed has only
  * the member. */
 enum status whereabouts_check(struct node *node, const struct trail_stop *there)
@@ -53,6 +81,7 @@ enum status whereabouts_check(struct node *node, const struct trail_stop *there)
     const uint32_t feed = feeds_find(node, there->chapter);
     uint8_t id[ID_SIZE];
     struct change record;
+    struct slice fields;
     enum status status;
 
     erased_record_id(RECORD_ARRIVAL, there->member, id);
@@ -61,7 +90,13 @@ enum status whereabouts_check(struct node *node, const struct trail_stop *there)
     if (status != OK)
         return status;
     /* If the new chapter lost its disk now, it could fetch tier hq back only from HQ. */
-    return (record.tiers & TIERS_HQ) || whereabouts_is_final(node, there->chapter) ? OK : AGAIN;
+    if ((record.tiers & TIERS_HQ) || BUG(MOVED_WITHOUT_TIER_HQ))
+        return OK;
+    if (!whereabouts_is_final(node, there->chapter))
+        return AGAIN;
+    /* The rewrite of the revoked new chapter's feed has yet to copy the fields. */
+    status = whereabouts_former_fields(node, there, &fields);
+    return status == OK ? AGAIN : status == NOT_FOUND ? OK : status;
 }
 
 void whereabouts_list_receivers(struct node *node, struct receivers *out_receivers)

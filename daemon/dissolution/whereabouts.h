@@ -25,6 +25,11 @@ enum status whereabouts_answer(struct node *node, const struct transfer *transfe
 /* Check whether the chapter is revoked and HQ has all of its feed, so no answer can follow. */
 bool whereabouts_is_final(const struct node *node, const char *chapter);
 
+/* Get a member's value in tier hq from the revoked chapter that they came from.  Returns
+ * NOT_FOUND unless HQ holds it there and lacks it at the new chapter. */
+enum status whereabouts_former_fields(struct node *node, const struct trail_stop *there,
+                                      struct slice *out_value) MUST_CHECK;
+
 /* The next two functions return OK if a chapter has taken the member in, AGAIN if it has but HQ
  * still lacks the member's fields there, and NOT_FOUND if none has. */
 

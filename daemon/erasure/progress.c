@@ -21,7 +21,9 @@
 static uint64_t needed(const struct node *node, const struct erase_report *report,
                        uint32_t feed)
 {
-    return feed == node->feeds->own ? report->seq : report->revoked[feed];
+    return feed == node->feeds->own         ? report->seq
+           : BUG(REVOKED_PURGE_NOT_AWAITED) ? 0
+                                            : report->revoked[feed];
 }
 
 static bool database_lags(const struct node *node, const struct database *database,

@@ -2,6 +2,7 @@
 /* custody.c - Build, sign and install a new state of a revoked chapter's feed. */
 #include "daemon/hq/custody.h"
 #include "daemon/core/census.h"
+#include "daemon/dissolution/whereabouts.h"
 #include "daemon/hq/epochs.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
@@ -16,6 +17,7 @@
 #include "daemon/turn/pending_work.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
+#include "proto/bug.h"
 #include "proto/custody.h"
 
 #include <sodium.h>
@@ -73,7 +75,7 @@ static void open_epoch(const struct node *node, struct roster_entry *entry)
     epochs_close(node, entry, signing_term(node).instance);
     memset(entry->closed_hq_hash, 0, HASH_SIZE);
     memset(entry->former_key, 0, KEY_SIZE);
-    if (was.former_seq != 0)
+    if (was.former_seq != 0 && !BUG(CUSTODY_FORGETS_KEY))
         memcpy(entry->former_key, was.former_key, KEY_SIZE);
     entry->former_epoch = was.former_epoch;
     entry->former_seq = was.former_seq;
@@ -142,8 +144,16 @@ static enum status copy_row(struct rewrite *rewrite, struct change row, custody_
     if (rewrite->with_hq && (status = typed_records_read(rewrite->node, rewrite->feed, row.type,
                                                          row.id, &both)) != OK)
         return status;
+    if (rewrite->with_hq && row.type == RECORD_MEMBER && !(both.tiers & TIERS_HQ)) {
+        const struct trail_stop here = whereabouts_stop(rewrite->entry.code, row.id);
+
+        status = whereabouts_former_fields(rewrite->node, &here, &both.value[TIER_HQ]);
+        if (status != OK && status != NOT_FOUND)
+            return status;
+        both.tiers = status == OK ? TIERS_HQ : 0;
+    }
     row.value[TIER_HQ] = slice_of(empty_map, sizeof empty_map);
-    if (both.tiers & TIERS_HQ) {
+    if ((both.tiers & TIERS_HQ) && !BUG(CUSTODY_LOSES_TIER_HQ)) {
         memcpy(hq, both.value[TIER_HQ].data, both.value[TIER_HQ].size);
         row.value[TIER_HQ] = slice_of(hq, both.value[TIER_HQ].size);
     }
@@ -195,7 +205,7 @@ static void sign(struct rewrite *rewrite, struct head *head, struct signed_head 
                            .instance = entry->instance,
                            .seq = rewrite->next_seq + 1,
                            .prev_seq = rewrite->next_seq,
-                           .horizon = rewrite->next_seq,
+                           .horizon = BUG(CUSTODY_WITHOUT_HORIZON) ? 0 : rewrite->next_seq,
                            .roster_epoch = feeds_own_mark(node)->epoch,
                            /* the entry is HQ's next change */
                            .roster_seq = feeds_own_mark(node)->seq + 1 };
@@ -263,7 +273,8 @@ enum status custody_rewrite(struct node *node, const char *code, custody_rule *r
         (rewrite.with_hq && (status = verify(node, rewrite.feed, TIER_HQ)) != OK))
         return status;
     rewrite.next_seq = last + 1;
-    if (!entry->custody || custody_is_interrupted(node, entry)) {
+    if (!entry->custody ||
+        (custody_is_interrupted(node, entry) && !BUG(CUSTODY_IN_OLD_EPOCH))) {
         rewrite.next_seq = custody_first_seq(last, feeds_own_mark(node)->epoch);
         open_epoch(node, entry);
     }

@@ -60,6 +60,9 @@ static enum status discard_staging(struct node *node, const char *origin, unsign
         status = store_discard(&node->turn->txn, origin, staging.generation, TIERS_BOTH);
     if (status == OK)
         status = store_delete_staging(&node->turn->txn, origin, tiers | STAGING_OF_OFFER);
+    /* The offered state may have had members whom this node has already purged. */
+    if (status == OK && feeds_own_mark(node)->horizon != 0)
+        pending_work_compact(node);
     node->pending_work->sweep_more = true;
     return status == NOT_FOUND ? OK : status;
 }

@@ -240,7 +240,7 @@ static enum status judge_surplus(struct node *node, const struct change *row,
         out->verdict = out->held ? SURPLUS_NONE : SURPLUS_REISSUE;
     else if (!out->held && out->former.epoch == 0 && outlasts_horizon(node, row, state))
         out->verdict = SURPLUS_REISSUE;
-    else if (rank != 0) /* R25.7 */
+    else if (rank != 0 && !BUG(DISSOLUTION_OUTRANKED)) /* R25.7 */
         out->verdict = rank > 0 ? SURPLUS_REISSUE : SURPLUS_NONE;
     else if (!out->held && row->seq <= mine->horizon)
         judge_gone(row, state, out);

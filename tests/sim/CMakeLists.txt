@@ -32,13 +32,16 @@ if(instrumented)
     set(sim_seeds 150)
 endif()
 chapterd_register_test(sim_seeds sim sim --seeds ${sim_seeds})
+math(EXPR sim_dissolutions "${sim_seeds} / 4")
+chapterd_register_test(sim_dissolutions sim sim --dissolutions --seeds ${sim_dissolutions})
 # Each file in cases/ is a plan that once failed.
 file(GLOB sim_cases CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/cases/*.plan)
 chapterd_register_test(sim_cases sim sim --case ${sim_cases})
 chapterd_register_test(sim_again sim
     ${CMAKE_CURRENT_SOURCE_DIR}/again_test.sh $<TARGET_FILE:sim> $<TARGET_FILE:chapterd>)
-set_tests_properties(sim_seeds sim_cases sim_again PROPERTIES TIMEOUT 900)
+set_tests_properties(sim_seeds sim_dissolutions sim_cases sim_again PROPERTIES TIMEOUT 900)
 set_tests_properties(sim_seeds PROPERTIES PROCESSORS 4 COST 200)
+set_tests_properties(sim_dissolutions PROPERTIES PROCESSORS 4)
 
 # 500 nodes take minutes, so README.md has that command.
 if(NOT instrumented)

@@ -177,6 +177,9 @@ static int minimise(const struct options *options)
 /* Where the mistakes show that few runs meet.  If the nodes have changed so that one does not
  * show there any more, it is searched for like all others. */
 static const uint64_t likely_seeds[BUG_COUNT] = {
+    [BUG_OFFERED_TWICE] = 162,
+    [BUG_OFFER_NOT_SEALED_AGAIN] = 79,
+    [BUG_REVOKED_RECEIVER_AWAITED] = 33,
     [BUG_BATCH_KEPT] = 394,
     [BUG_CENSUS_KEPT] = 199,
     [BUG_FREEZE_FORGOTTEN] = 340,
@@ -209,6 +212,17 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_WITHOUT_FORGOTTEN] = SIM_CASES "/batch-after-an-old-answer.plan",
     [BUG_PURGE_AWAITS_ANSWERS] = SIM_CASES "/batch-beside-unanswered-offers.plan",
     [BUG_LEFT_OUT_NOT_KEPT] = SIM_CASES "/batch-taken-back.plan",
+    [BUG_DECISION_BEHIND_HORIZON] = SIM_CASES "/dissolved-into-hq-behind-its-horizon.plan",
+    [BUG_TAKEN_IN_BEHIND_HORIZON] = SIM_CASES "/dissolved-into-hq-behind-its-horizon.plan",
+    [BUG_STRANDED_FORGOTTEN] = SIM_CASES "/transferred-to-a-chapter-that-hq-shut-out.plan",
+    [BUG_CONFIRMED_IN_ANY_EPOCH] = SIM_CASES "/purge-confirmed-in-a-forgotten-epoch.plan",
+    [BUG_CUSTODY_FORGETS_KEY] = SIM_CASES "/tally-of-a-chapter-in-custody.plan",
+    [BUG_OFFER_NOT_REPEATABLE] = SIM_CASES "/offer-repeated-by-a-restored-hq.plan",
+    [BUG_OWN_TRANSFER_IGNORED] = SIM_CASES "/dissolved-during-its-own-transfer.plan",
+    [BUG_TAKEN_IN_NOT_REFILLED] = SIM_CASES "/dissolved-into-hq-and-restored.plan",
+    [BUG_CUSTODY_STATES_RETAINED] = SIM_CASES "/custody-of-a-feed-with-surplus.plan",
+    [BUG_REVOKED_RECEIVER_NOT_FILLED] =
+        SIM_CASES "/receiver-revoked-before-hq-had-the-names.plan",
     [BUG_NEVER_LOSES_HQ] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_BEAT_NOT_FLOODED] = SIM_CASES "/chapters-without-hq.plan",
     [BUG_HELLO_BEGINS_ROUND] = SIM_CASES "/idle-beside-a-restarting-chapter.plan",
@@ -259,6 +273,10 @@ static int try_bugs(const struct options *options)
 
         if (shows_in_case((enum bug)bug))
             continue;
+        batch.allowed = options->batch.allowed |
+                        (bug >= BUG_DECISION_BEHIND_HORIZON && bug <= BUG_DISSOLUTION_OUTRANKED
+                             ? FAULTS_OF_DISSOLUTIONS
+                             : 0);
         hunt(&batch, (enum bug)bug, &totals, &seed, failure);
         missed += totals.failures == 0;
         if (totals.failures != 0)

@@ -517,6 +517,16 @@ static void answer_offer(int index, const struct transfer *offer)
     ask(&secretary->call, index, &writer);
 }
 
+static void accept_all(int index)
+{
+    struct mp_writer writer;
+
+    sim_begin_request(&writer, "transfers.answer_all", 1);
+    mp_write_key_text(&writer, "answer", "accept");
+    sim_trace("%s accepts all", world.nodes[index].code);
+    ask(&operators.secretaries[index].call, index, &writer);
+}
+
 static bool must_decide_on_surplus(const struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -553,7 +563,10 @@ static void answer_offers(int index)
         (world.now_ms < secretary->away_until_ms && !world.healing))
         return;
     find_offers(index, &offers);
-    if (offers.count != 0)
+    if (offers.count > 1 && secretary->refusals == 0 && !secretary->was_refused &&
+        sim_dice(&operators.dice) % 2 == 0)
+        accept_all(index);
+    else if (offers.count != 0)
         answer_offer(index, &offers.list[sim_dice(&operators.dice) % offers.count]);
 }
 

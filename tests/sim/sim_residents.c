@@ -244,11 +244,17 @@ static void note_handover(size_t k)
     struct sim_resident *resident = &residents.list[k];
     const struct sim_view *view = &residents.views[0];
 
-    if (resident->handed_over || !(view->offered[k] || ((view->feeds_with[k] & 1) &&
-                                                        (resident->homes & view->dissolved))))
+    if (resident->handed_over)
         return;
-    resident->handed_over = true;
-    resident->transfer_unheard = resident->relocated && view->transfer_records[k] < 2;
+    resident->handed_over =
+        view->offered[k] || ((view->feeds_with[k] & 1) && (resident->homes & view->dissolved));
+    if (!resident->handed_over)
+        resident->transfer_heard |= view->transfer_records[k] + has_several(view->feeds_with[k]) >= 2;
+}
+
+static bool is_transfer_unheard(const struct sim_resident *resident)
+{
+    return resident->relocated && resident->handed_over && !resident->transfer_heard;
 }
 
 /* Copies of feeds may lag, so go by what each chapter has in its own feed. */
@@ -258,7 +264,7 @@ static void check_counted_once(size_t k)
 
     for (int i = 0; i < world.plan.nodes; i++)
         own |= residents.views[i].feeds_with[k] & 1u << i;
-    if (!world.restored[0] && !residents.list[k].transfer_unheard &&
+    if (!world.restored[0] && !is_transfer_unheard(&residents.list[k]) &&
         has_several(own & ~residents.views[0].revoked & ~restored_nodes()))
         sim_fail("%s is in two chapters", residents.list[k].name);
 }
@@ -298,6 +304,7 @@ void sim_residents_check(int index)
     note_restrictions(index);
     read_view(index);
     for (size_t k = 0; k < residents.count; k++) {
+        residents.list[k].named_at_hq |= residents.views[0].named[k];
         note_handover(k);
         check_counted_once(k);
     }
@@ -345,15 +352,18 @@ static bool may_be_twice(const struct sim_resident *resident)
     for (int i = 0; i < world.plan.nodes && world.restored[0]; i++)
         if ((resident->homes >> i & 1) && has_several(residents.receivers[i]))
             return true;
-    return resident->transfer_unheard;
+    return is_transfer_unheard(resident);
 }
 
-/* Only HQ and the origin hold tier hq. */
+/* Only HQ and the origin hold tier hq.  HQ's copy has it for a member who moved only to HQ. */
 static bool may_be_nameless(const struct sim_resident *resident)
 {
     const unsigned lacking = restored_nodes() | residents.views[0].revoked;
 
-    return world.restored[0] && has_several(resident->homes) &&
+    /* A transfer between chapters may end before HQ has tier hq of the new chapter. */
+    if (resident->relocated && (resident->homes & residents.views[0].revoked & ~resident->named_at_hq))
+        return true;
+    return world.restored[0] && (has_several(resident->homes & ~1u) || resident->relocated) &&
            has_several(resident->homes & lacking);
 }
 
