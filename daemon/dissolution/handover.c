@@ -13,6 +13,7 @@
 #include "daemon/transfers/transfers.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
+#include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/turn.h"
 #include "proto/bug.h"
@@ -173,6 +174,18 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
                : OK;
 }
 
+/* Check whether HQ has a link to the chapter, and all that the chapter is known to have written. */
+static bool is_heard(struct node *node, const char *code)
+{
+    const uint32_t peer = feeds_find_peer(node, code);
+    const uint32_t feed = feeds_find(node, code);
+    const struct link *link = peer == NO_PEER ? NULL : links_to_peer(node, peer);
+
+    return feed == NO_PEER || feed == node->feeds->own ||
+           (link != NULL && link->greeted &&
+            !replica_lacks(&node->feeds->list[feed]->replica, TIER_FEDERATION));
+}
+
 enum status handover_follow_own(struct node *node, const struct transfer *transfer,
                                 bool *out_holds)
 {
@@ -194,7 +207,10 @@ enum status handover_follow_own(struct node *node, const struct transfer *transf
     if (status != NOT_FOUND)
         return status == AGAIN ? OK : status;
     status = whereabouts_answer(node, transfer, &answer);
-    *out_holds = answer.state == TRANSFER_TAKEN && !whereabouts_is_final(node, transfer->to);
+    *out_holds = !whereabouts_is_final(node, transfer->to) &&
+                 (answer.state == TRANSFER_TAKEN ||
+                  (answer.state == TRANSFER_NONE && transfer->state == TRANSFER_OFFERED &&
+                   !is_heard(node, transfer->to)));
     return status;
 }
 

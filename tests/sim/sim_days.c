@@ -24,6 +24,7 @@
 #include <string.h>
 
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_dissolutions.h"
 
 #define DAYS 2              /* a run begins on 2026-09-21 */
 #define CLOSED_NODES_MAX 12 /* the answer of more does not fit a request's */
@@ -224,7 +225,9 @@ static void check_held(int index, int origin, int day)
     struct ledger_entry entry;
     uint64_t salt;
 
-    if ((*first != 0 && is_sound(origin)) ||
+    /* A restored HQ judges a dissolved chapter's tally again, under the key of its custody. */
+    if ((*first != 0 && is_sound(origin) &&
+         !(sim_has_dissolutions() && world.restored[index])) ||
         ledger_get(world.nodes[index].node, dates[day], world.nodes[origin].code, LEDGER_FIRST,
                    &entry) != OK)
         return;

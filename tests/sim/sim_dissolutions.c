@@ -492,8 +492,8 @@ static void find_offers(int index, struct offers *out_offers)
     }
 }
 
-/* The writers' members share e-mail addresses, so they need a confirmation.  A resident gets
- * one only if a restored chapter takes them for erased (R13.20), and is refused if they are. */
+/* The writers' members share e-mail addresses, so they need a confirmation.  A resident gets one
+ * at the second try, unless an operator has erased the person. */
 static void answer_offer(int index, const struct transfer *offer)
 {
     struct secretary *secretary = &operators.secretaries[index];
@@ -508,9 +508,7 @@ static void answer_offer(int index, const struct transfer *offer)
     uuid_format(offer->id, id);
     sim_begin_request(&writer, "transfers.answer", 3);
     mp_write_key_text(&writer, "answer", refuses ? "refuse" : "accept");
-    mp_write_key_bool(&writer, "confirm",
-                      resident == NULL ||
-                          (secretary->was_refused && !refuses && world.restored[index]));
+    mp_write_key_bool(&writer, "confirm", resident == NULL || secretary->was_refused);
     mp_write_key_text(&writer, "id", id);
     sim_trace("%s %s %s", world.nodes[index].code, refuses ? "refuses" : "accepts",
               resident != NULL ? resident->name : id);

@@ -178,7 +178,9 @@ static void read_transfer(struct sim_view *view, const char *origin, const struc
             memcpy(resident->transfer, transfer.id, ID_SIZE);
     }
     for (size_t k = 0; k < residents.count; k++)
-        view->transfer_records[k] += memcmp(residents.list[k].transfer, row->id, ID_SIZE) == 0;
+        if (memcmp(residents.list[k].transfer, row->id, ID_SIZE) == 0)
+            *(strcmp(transfer.from, origin) == 0 ? &view->relocating[k] : &view->answered[k]) =
+                true;
 }
 
 static void read_feed(int index, struct store_txn *txn, const struct node_feed *held)
@@ -249,7 +251,9 @@ static void note_handover(size_t k)
     resident->handed_over =
         view->offered[k] || ((view->feeds_with[k] & 1) && (resident->homes & view->dissolved));
     if (!resident->handed_over)
-        resident->transfer_heard |= view->transfer_records[k] + has_several(view->feeds_with[k]) >= 2;
+        resident->transfer_heard |=
+            view->relocating[k] && (view->answered[k] || has_several(view->feeds_with[k]) ||
+                                    !(world.plan.faults & FAULTS_OF_PACKETS));
 }
 
 static bool is_transfer_unheard(const struct sim_resident *resident)
@@ -361,7 +365,8 @@ static bool may_be_nameless(const struct sim_resident *resident)
     const unsigned lacking = restored_nodes() | residents.views[0].revoked;
 
     /* A transfer between chapters may end before HQ has tier hq of the new chapter. */
-    if (resident->relocated && (resident->homes & residents.views[0].revoked & ~resident->named_at_hq))
+    if (resident->relocated &&
+        (resident->homes & residents.views[0].revoked & ~resident->named_at_hq))
         return true;
     return world.restored[0] && (has_several(resident->homes & ~1u) || resident->relocated) &&
            has_several(resident->homes & lacking);

@@ -24,8 +24,8 @@ struct sim_resident {
     bool relocated;                                  /* a chapter was asked to transfer them */
     uint8_t transfer[ID_SIZE];                       /* the id of that transfer */
     unsigned named_at_hq; /* the feeds in which HQ has ever held the name */
-    bool handed_over;                                /* by HQ, after a dissolution */
-    bool transfer_heard; /* before that, HQ had the transfer's offer and its answer */
+    bool handed_over;     /* by HQ, after a dissolution */
+    bool transfer_heard;  /* before that, HQ could know of the transfer */
     struct sim_erasure_wish {
         bool asked;
         bool acknowledged;
@@ -39,10 +39,11 @@ struct sim_resident {
 
 /* What one node's store shows. */
 struct sim_view {
-    unsigned feeds_with[SIM_RESIDENTS_MAX];       /* the feeds that have each resident */
-    unsigned named[SIM_RESIDENTS_MAX];            /* those that also have the name and e-mail */
-    unsigned transfer_records[SIM_RESIDENTS_MAX]; /* of a chapter's own transfer, 0 to 2 */
-    bool offered[SIM_RESIDENTS_MAX];              /* by HQ */
+    unsigned feeds_with[SIM_RESIDENTS_MAX]; /* the feeds that have each resident */
+    unsigned named[SIM_RESIDENTS_MAX];      /* those that also have the name and e-mail */
+    bool relocating[SIM_RESIDENTS_MAX];     /* their chapter has begun a transfer */
+    bool answered[SIM_RESIDENTS_MAX];       /* the new chapter has answered that */
+    bool offered[SIM_RESIDENTS_MAX];        /* by HQ */
     unsigned members[SIM_DISSOLUTION_NODES_MAX];
     unsigned revoked, dissolved, custody; /* by its roster */
     char into[SIM_DISSOLUTION_NODES_MAX][CODE_SIZE];
