@@ -510,7 +510,7 @@ static enum status commit(struct node *node)
         return status;
     if (node->pending_work->roster_changed && !BUG(ROSTER_NOT_READ)) {
         node->pending_work->roster_changed = false;
-        if ((status = roster_load(node)) != OK || (status = keys_follow(node)) != OK)
+        if ((status = roster_update(node)) != OK || (status = keys_follow(node)) != OK)
             return status;
         persons_check_roster(node);
         dial_turn(node);

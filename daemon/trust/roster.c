@@ -207,6 +207,17 @@ static enum status read_entries(struct node *node, struct store_txn *txn, uint32
     return status == NOT_FOUND ? OK : status;
 }
 
+static void put_all_in_force(struct node *node)
+{
+    const struct node_feed *hq = node->feeds->list[feeds_find(node, "hq")];
+
+    for (size_t i = 0; i < node->roster->count; i++)
+        put_in_force(node, &node->roster->list[i]->entry);
+    node->roster->generation = hq->stored.tier[TIER_FEDERATION].generation;
+    node->roster->epoch = hq->replica.feed.tier[TIER_FEDERATION].epoch;
+    node->roster->seq = hq->replica.feed.tier[TIER_FEDERATION].seq;
+}
+
 enum status roster_load(struct node *node)
 {
     CLEANUP(store_abort) struct store_txn txn = { 0 };
@@ -227,9 +238,40 @@ enum status roster_load(struct node *node)
     }
     if ((status = add_known(node)) != OK)
         return status;
-    for (size_t i = 0; i < node->roster->count; i++)
-        put_in_force(node, &node->roster->list[i]->entry);
+    put_all_in_force(node);
     cut_if_somebody_left(node, &before);
+    return OK;
+}
+
+/* Check whether HQ's feed has only gained rows since the list was read, and no roster entry. */
+static bool is_unchanged(const struct node *node)
+{
+    const struct node_feed *hq = node->feeds->list[feeds_find(node, "hq")];
+    const struct feed_mark *mark = &hq->replica.feed.tier[TIER_FEDERATION];
+    const struct roster *roster = node->roster;
+    CLEANUP(store_abort) struct store_txn txn = { 0 };
+    CLEANUP(store_cursor_close) struct store_cursor cursor = { 0 };
+    struct change row = { .type = RECORD_MEMBER };
+    enum status status;
+
+    if (roster->generation != hq->stored.tier[TIER_FEDERATION].generation ||
+        roster->epoch != mark->epoch || roster->seq >= mark->seq ||
+        roster->seq < mark->horizon || !roster_find(node, "hq")->present ||
+        !roster_find(node, node->self->code)->present ||
+        store_begin_read(node->turn->store, &txn) != OK)
+        return false;
+    status =
+        store_cursor_open(&txn, roster->generation, TIERS_FEDERATION, roster->seq, &cursor);
+    while (status == OK && row.type != RECORD_CHAPTER)
+        status = store_cursor_next(&cursor, &row);
+    return status == NOT_FOUND;
+}
+
+enum status roster_update(struct node *node)
+{
+    if (!is_unchanged(node))
+        return roster_load(node);
+    put_all_in_force(node);
     return OK;
 }
 

@@ -26,12 +26,19 @@ struct roster {
     size_t count;
     /* When the last unused invitation expires, in seconds since 1970. 0 if there is none. */
     uint64_t invites_open_until;
+    /* The state of HQ's feed that the list reflects. */
+    uint32_t generation;
+    uint64_t epoch;
+    uint64_t seq;
 };
 
 /* head_verify or beat_verify */
 typedef enum status roster_verify(struct slice envelope, const uint8_t key[KEY_SIZE]);
 
 enum status roster_load(struct node *node) MUST_CHECK;
+/* Do the same after a commit that has advanced HQ's feed. HQ's feed may be long, so this reads
+ * only the new rows unless one of them is a roster entry. */
+enum status roster_update(struct node *node) MUST_CHECK;
 /* Return the chapter's entry, or NULL if it is unknown. */
 const struct roster_node *roster_find(const struct node *node, const char *code);
 const struct roster_node *roster_find_key(const struct node *node,
