@@ -103,7 +103,8 @@ static void look_through(struct search *search, const struct node *node, uint32_
             !revoked_filter_passes(&search->revoked, node->feeds->list[feed]))
             continue;
         search->found++;
-        search->active += item->status == MEMBER_ACTIVE;
+        search->active += item->status == MEMBER_ACTIVE &&
+                          (search->revoked.named || !node->feeds->list[feed]->replica.revoked);
         rank(search, (struct hit){ item, feed });
     }
 }
@@ -172,6 +173,7 @@ enum status control_members_find(struct request *request, struct mp_writer *writ
     if ((status = search_index_update(node, only)) != OK && status != AGAIN)
         return request_store_error(request, status);
     search.revoked.named = only != NO_PEER;
+    search.revoked.selects = search.status != MEMBER_NONE || search.days != 0;
     request->due_ms = turn_now(node);
     if (status == AGAIN &&
         (!wait->given || (uint64_t)(request->due_ms - request->arrived_ms) < wait->number))

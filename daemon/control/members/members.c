@@ -332,6 +332,7 @@ enum status control_members_list(struct request *request, struct mp_writer *writ
         return status;
     page.like = like;
     page.revoked.named = only != NO_PEER;
+    page.revoked.selects = page.filter.status != MEMBER_NONE || page.filter.expiry.wanted;
     page.incomplete = !cursor->given && in_sync_is_incomplete(request->node, only);
     page.started_ms = turn_now(request->node);
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);

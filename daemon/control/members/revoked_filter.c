@@ -5,7 +5,7 @@
 
 static bool is_shown(const struct revoked_filter *filter, const struct node_feed *feed)
 {
-    return filter->named || feed->replica.own;
+    return !filter->selects || filter->named || feed->replica.own;
 }
 
 bool revoked_filter_passes(struct revoked_filter *filter, const struct node_feed *feed)

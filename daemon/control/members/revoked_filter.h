@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* revoked_filter.h - Leave the members of revoked chapters out of a list, and report them.
+/* revoked_filter.h - Report the members of revoked chapters in a list, or leave them out.
  *
- * "members.list" and "members.find" show such members only if the request names their chapter,
- * or at that chapter's own node. */
+ * "members.list" and "members.find" do so when a request selects by status or expiry, as for a
+ * mailing, unless it names the chapter or this is that chapter's own node.  Any other list
+ * shows them, so that a person who asks to be erased can be found. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_REVOKED_FILTER_H
 #define CHAPTERD_CONTROL_MEMBERS_REVOKED_FILTER_H
 
@@ -11,9 +12,10 @@
 
 struct node_feed;
 
-/* A zeroed struct is ready for a request that names no chapter. */
+/* A zeroed struct is ready for a request without a filter. */
 struct revoked_filter {
-    bool named; /* the request names a chapter */
+    bool named;   /* the request names a chapter */
+    bool selects; /* it selects by status or expiry */
     size_t count;
     struct revoked_count {
         const struct node_feed *feed;
