@@ -405,18 +405,23 @@ static enum status find_receiver(const struct search *search)
     for (uint32_t feed = 0; feed < node->feeds->replica.feed_count; feed++) {
         const struct trail_stop revoked =
             whereabouts_stop(node->feeds->list[feed]->stored.origin, search->here.member);
+        const struct roster_node *place = roster_find(node, revoked.chapter);
         enum status status;
 
-        if (search->report->revoked[feed] == 0)
+        /* A restored HQ may not remember which dissolved chapter had the member. */
+        if (search->report->revoked[feed] == 0 &&
+            !(node->self->is_hq && place != NULL && place->entry.dissolved != 0))
             continue;
         whereabouts_list_receivers(node, &receivers);
         status = whereabouts_search(node, &receivers, &revoked, true, &there);
         if (status != OK && status != AGAIN && status != NOT_FOUND)
             return status;
         if (status != NOT_FOUND &&
-            erased_record(node, feeds_find(node, there.chapter), there.member, &value) != OK)
+            erased_record(node, feeds_find(node, there.chapter), there.member, &value) != OK) {
             add(search, at_chapter("later_chapter", &there, "", remedy),
                 "%s has taken this person in, and may still have their data.", there.chapter);
+            break;
+        }
     }
     return OK;
 }

@@ -76,7 +76,9 @@ void sim_note_signed(int origin, const struct feed_mark *mark)
         history->list = realloc(history->list, history->capacity * sizeof *history->list);
         ASSERT(history->list != NULL);
     }
-    history->list[history->count++] = (struct sim_signed){ *mark, world.now_ms };
+    history->list[history->count++] =
+        (struct sim_signed){ *mark, world.now_ms,
+                             origin != 0 && world.active == 0 && sim_has_dissolutions() };
 }
 
 static uint64_t newest_epoch(int origin)

@@ -69,7 +69,8 @@ static void check_feed(const struct sim_node *sim, const struct node_feed *held,
 
         if (head->mark.seq <= held->replica.feed.tier[0].seq)
             return;
-        if (world.now_ms - head->at_ms > age_ms)
+        /* A restored HQ cannot know of the heads that it signed for a feed in its custody. */
+        if (world.now_ms - head->at_ms > age_ms && !(head->by_hq && world.restored[0]))
             sim_fail("%s calls %s current, and lacks %llu, %lld s old", sim->code,
                      held->replica.feed.origin, (unsigned long long)head->mark.seq,
                      (long long)(world.now_ms - head->at_ms) / 1000);
