@@ -34,15 +34,15 @@ static __attribute__((format(printf, 2, 3))) void add(char text[TEXT_SIZE], cons
     va_end(arguments);
 }
 
-static void describe_handover(const json_t *preview, char text[TEXT_SIZE])
+static void describe_handover(const json_t *preview, const char *who, char text[TEXT_SIZE])
 {
     const char *code = json_text(preview, "chapter");
     const char *into = json_text(preview, "into");
 
     if (strcmp(into, "hq") == 0)
-        add(text, " The members become direct members of HQ.");
+        add(text, " The %s become direct members of HQ.", who);
     else
-        add(text, " The members are offered to %s, which must accept them.", into);
+        add(text, " The %s are offered to %s, which must accept them.", who, into);
     add(text,
         " They keep their join date, their paid-up time and the other fields that HQ holds. "
         "Then every node deletes its records of them in %s.",
@@ -72,9 +72,12 @@ static void describe_handover(const json_t *preview, char text[TEXT_SIZE])
             code);
 }
 
-static void describe_purge(const json_t *preview, char text[TEXT_SIZE])
+static void describe_purge(const json_t *preview, const char *who, char text[TEXT_SIZE])
 {
-    add(text, " Every node permanently deletes the members. To keep them, use --into CHAPTER.");
+    add(text,
+        " Every node permanently deletes the %s, with their paid-up time. To keep them, use "
+        "--into CHAPTER.",
+        who);
     if (json_count(preview, "unsubscribed") != 0)
         add(text,
             " %" JSON_INTEGER_FORMAT " of them %s unsubscribed from mail, which other chapters "
@@ -87,6 +90,8 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
 {
     const char *code = json_text(preview, "chapter");
     const json_int_t members = json_count(preview, "members");
+    const json_int_t elsewhere = json_count(preview, "elsewhere");
+    const char *who = elsewhere != 0 ? "others" : "members";
 
     text[0] = '\0';
     if (json_text(preview, "dissolved")[0] != '\0')
@@ -100,10 +105,16 @@ static void describe(const json_t *preview, char text[TEXT_SIZE])
             json_count(preview, "active"));
     if (!is(preview, "revoked"))
         add(text, " Dissolving excludes it from the federation.");
-    if (members != 0 && json_text(preview, "into")[0] != '\0')
-        describe_handover(preview, text);
-    else if (members != 0)
-        describe_purge(preview, text);
+    if (elsewhere != 0)
+        add(text,
+            " %" JSON_INTEGER_FORMAT
+            " of the members already %s to another chapter, and %s there.",
+            elsewhere, json_plural(preview, "elsewhere", "belongs", "belong"),
+            json_plural(preview, "elsewhere", "stays", "stay"));
+    if (members > elsewhere && json_text(preview, "into")[0] != '\0')
+        describe_handover(preview, who, text);
+    else if (members > elsewhere)
+        describe_purge(preview, who, text);
     add(text,
         " Its offices are deleted. The figures, dues and certificates of past count dates "
         "stay. This cannot be undone.");

@@ -174,7 +174,8 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
                : OK;
 }
 
-/* Check whether HQ has a link to the chapter, and all that the chapter is known to have written. */
+/* Check whether HQ has a link to the chapter, and all that the chapter is known to have
+ * written. */
 static bool is_heard(struct node *node, const char *code)
 {
     const uint32_t peer = feeds_find_peer(node, code);

@@ -637,7 +637,8 @@ static void add_excluded(const struct search *search)
     if (any_dissolved)
         add(search,
             (struct remain){ .kind = "dissolved",
-                             .remedy = "Ask HQ whether they have deleted their data." },
+                             .remedy =
+                                 "Their former officers should delete the data directories." },
             "The computers of dissolved chapters may have an old copy of the details that all "
             "chapters could see.");
 }

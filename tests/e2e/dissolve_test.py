@@ -192,6 +192,24 @@ def test_an_erasure_during_an_offer():
         check(not holders(f, other, word=b"sebaert"), holders(f, other, word=b"sebaert"))
 
 
+def test_an_imported_member_is_not_offered():
+    with Federation() as f:
+        hq, be, lu = f.hq, f.join("be"), f.join("lu")
+        fill(be, "Quennevat")
+        export = os.path.join(f.dir, "be.csv")
+        be.ctl("export", "-o", export)
+        fill(be, "Ysebaert")
+        settle(f)
+        be.stop()
+        hq.ctl("chapters", "revoke", "be")
+        f.agree()
+        lu.ctl("import", export, "--apply")
+        settle(f)
+        out = hq.ctl("chapters", "dissolve", "be", "--into", "lu")[1]
+        check("1 of the members already belongs to another chapter" in out, out)
+        check(set(offers(lu, 1)) == {"Ysebaert"}, "only the other member is offered")
+
+
 def test_direct_members_survive_a_restore():
     with Federation() as f:
         hq, be, lu = f.hq, f.join("be"), f.join("lu")
@@ -215,4 +233,4 @@ def test_direct_members_survive_a_restore():
 if __name__ == "__main__":
     main(test_members_are_passed_on, test_a_closure_purges_every_node,
          test_hq_erases_from_a_revoked_chapter, test_an_erasure_during_an_offer,
-         test_direct_members_survive_a_restore)
+         test_an_imported_member_is_not_offered, test_direct_members_survive_a_restore)

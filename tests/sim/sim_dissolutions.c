@@ -508,8 +508,8 @@ static void find_offers(int index, struct offers *out_offers)
     }
 }
 
-/* The writers' members share e-mail addresses, so they need a confirmation.  A resident gets one
- * at the second try, unless an operator has erased the person. */
+/* The writers' members share e-mail addresses, so they need a confirmation.  A resident gets
+ * one at the second try, unless an operator has erased the person. */
 static void answer_offer(int index, const struct transfer *offer)
 {
     struct secretary *secretary = &operators.secretaries[index];

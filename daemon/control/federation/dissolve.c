@@ -151,7 +151,8 @@ static enum status make_plan(struct request *request, struct plan *plan)
 /* --- the preview -------------------------------------------------------------------------- */
 
 struct preview {
-    uint64_t nameless;     /* members whose name HQ does not hold */
+    uint64_t elsewhere; /* members who have a new chapter; the other figures leave them out */
+    uint64_t nameless;  /* members whose name HQ does not hold */
     uint64_t unsubscribed; /* members with mail=no */
 };
 
@@ -163,14 +164,25 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
     const struct slice mail = slice_of_text("mail");
     uint8_t after[ID_SIZE] = { 0 };
     uint8_t id[ID_SIZE];
+    struct receivers receivers;
 
+    whereabouts_list_receivers(node, &receivers);
     while (txn != NULL && store_next_id(txn, generation, after, id) == OK) {
         struct slice values[TIERS_ALL] = { SLICE_NONE, SLICE_NONE, SLICE_NONE };
+        const struct trail_stop here =
+            whereabouts_stop(node->feeds->list[feed]->stored.origin, id);
+        struct trail_stop there;
         struct change member;
+        bool moved = false;
 
         memcpy(after, id, ID_SIZE);
         if (!typed_records_get(node, feed, RECORD_MEMBER, id, &member))
             continue;
+        if ((whereabouts_has_moved(node, &here, &moved) == OK && moved) ||
+            whereabouts_search(node, &receivers, &here, false, &there) == OK) {
+            preview->elsewhere++;
+            continue;
+        }
         memcpy(values, member.value, sizeof member.value);
         preview->nameless += history_text(values, "name").size == 0;
         preview->unsubscribed += tiers_says_no_mail(mail, history_field(values, mail));
@@ -180,9 +192,7 @@ static void survey(struct node *node, uint32_t feed, struct preview *preview)
 static void write_preview(struct mp_writer *writer, struct node *node, const struct plan *plan)
 {
     const struct node_feed *feed = node->feeds->list[plan->feed];
-    const struct dissolution_findings *found = dissolution_findings(node, plan->feed);
-    const uint64_t moved = found == NULL ? 0 : found->members[HANDOVER_OVER];
-    struct preview preview = { 0, 0 };
+    struct preview preview = { 0, 0, 0 };
 
     survey(node, plan->feed, &preview);
     const size_t map = mp_map_begin(writer);
@@ -193,8 +203,9 @@ static void write_preview(struct mp_writer *writer, struct node *node, const str
                           freshness_state(&feed->replica, &node->feeds->hq_beats, true,
                                           turn_now(node)) == STATE_CURRENT);
     value_write_key_time(writer, "dissolved", plan->chapter->dissolved);
+    mp_write_key_uint(writer, "elsewhere", preview.elsewhere);
     value_write_key_text(writer, "into", slice_of_text(plan->into));
-    mp_write_key_uint(writer, "members", plan->members > moved ? plan->members - moved : 0);
+    mp_write_key_uint(writer, "members", plan->members);
     mp_write_key_text(writer, "name", roster_name_of(node, plan->chapter->code));
     mp_write_key_uint(writer, "nameless", preview.nameless);
     mp_write_key_bool(writer, "preview", true);
