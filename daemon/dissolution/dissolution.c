@@ -133,9 +133,8 @@ static enum status look_at_member(struct node *node, const struct roster_entry *
                                   const uint8_t member[ID_SIZE])
 {
     struct dissolution_findings *found = &node->dissolution->walk.found;
-    const struct trail_stop here = whereabouts_stop(chapter->code, member);
     struct slice fields;
-    const enum status status = whereabouts_former_fields(node, &here, &fields);
+    const enum status status = leftovers_fields(node, chapter, member, &fields);
 
     found->rewrite_due |= status == OK;
     found->rewrite_urgent |= status == OK;
@@ -278,7 +277,7 @@ static enum status finish_walk(struct node *node, const struct roster_entry *cha
         return OK;
     }
     if ((status = handover_refill(node, chapter)) != OK ||
-        (status = custody_rewrite(node, chapter->code, leftovers_rule)) != OK)
+        (status = custody_rewrite(node, chapter->code, leftovers_rule, leftovers_fields)) != OK)
         return status;
     end_walk(node, OBSTACLE_NONE);
     node->dissolution->feeds[walk->feed].known = false;

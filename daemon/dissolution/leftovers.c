@@ -132,3 +132,11 @@ enum status leftovers_rule(struct node *node, const struct roster_entry *chapter
         *out_action = CUSTODY_ADD_ERASURE;
     return status;
 }
+
+enum status leftovers_fields(struct node *node, const struct roster_entry *chapter,
+                             const uint8_t member[ID_SIZE], struct slice *out_value)
+{
+    const struct trail_stop here = whereabouts_stop(chapter->code, member);
+
+    return whereabouts_former_fields(node, &here, out_value);
+}

@@ -9,5 +9,6 @@
 #include "daemon/hq/custody.h"
 
 custody_rule leftovers_rule;
+custody_source leftovers_fields;
 
 #endif

@@ -2,7 +2,6 @@
 /* custody.c - Build, sign and install a new state of a revoked chapter's feed. */
 #include "daemon/hq/custody.h"
 #include "daemon/core/census.h"
-#include "daemon/dissolution/whereabouts.h"
 #include "daemon/hq/epochs.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/typed_records.h"
@@ -28,6 +27,7 @@ static const uint8_t empty_map[] = { 0x80 };
 struct rewrite {
     struct node *node;
     uint32_t feed;
+    custody_source *source;
     struct roster_entry entry; /* as it will be */
     bool with_hq;              /* the values of tier hq are kept */
     uint32_t generation;       /* of the new rows */
@@ -145,9 +145,7 @@ static enum status copy_row(struct rewrite *rewrite, struct change row, custody_
                                                          row.id, &both)) != OK)
         return status;
     if (rewrite->with_hq && row.type == RECORD_MEMBER && !(both.tiers & TIERS_HQ)) {
-        const struct trail_stop here = whereabouts_stop(rewrite->entry.code, row.id);
-
-        status = whereabouts_former_fields(rewrite->node, &here, &both.value[TIER_HQ]);
+        status = rewrite->source(rewrite->node, &rewrite->entry, row.id, &both.value[TIER_HQ]);
         if (status != OK && status != NOT_FOUND)
             return status;
         both.tiers = status == OK ? TIERS_HQ : 0;
@@ -254,10 +252,12 @@ static enum status replace(struct rewrite *rewrite, custody_rule *rule)
                                    signed_head_bytes(&envelope));
 }
 
-enum status custody_rewrite(struct node *node, const char *code, custody_rule *rule)
+enum status custody_rewrite(struct node *node, const char *code, custody_rule *rule,
+                            custody_source *source)
 {
     struct rewrite rewrite = { .node = node,
                                .feed = feeds_find(node, code),
+                               .source = source,
                                .entry = roster_find(node, code)->entry };
     struct roster_entry *entry = &rewrite.entry;
     const uint64_t held = feeds_mark(node, rewrite.feed, TIER_FEDERATION)->seq;

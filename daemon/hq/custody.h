@@ -21,11 +21,16 @@ enum custody_action {
 typedef enum status custody_rule(struct node *node, const struct roster_entry *chapter,
                                  const struct change *record, enum custody_action *out_action);
 
+/* Find a value in tier hq for a member of whom HQ holds none, or return NOT_FOUND. */
+typedef enum status custody_source(struct node *node, const struct roster_entry *chapter,
+                                   const uint8_t member[ID_SIZE], struct slice *out_value);
+
 /* Check whether the feed is in custody, but HQ must open a new epoch to go on signing it. */
 bool custody_is_interrupted(const struct node *node, const struct roster_entry *chapter);
 /* Replace the feed with the records that the rule keeps, in this turn.  HQ must be ready to
  * sign.  Returns MISMATCH, without changing anything, if HQ's copy of the feed is damaged.  Any
  * other error fails the turn. */
-enum status custody_rewrite(struct node *node, const char *code, custody_rule *rule) MUST_CHECK;
+enum status custody_rewrite(struct node *node, const char *code, custody_rule *rule,
+                            custody_source *source) MUST_CHECK;
 
 #endif
