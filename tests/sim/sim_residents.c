@@ -307,6 +307,7 @@ void sim_residents_check(int index)
         note_rewrite(node, node->feeds->list[i]);
     note_restrictions(index);
     read_view(index);
+    residents.ever_revoked |= residents.views[0].revoked;
     for (size_t k = 0; k < residents.count; k++) {
         residents.list[k].named_at_hq |= residents.views[0].named[k];
         note_handover(k);

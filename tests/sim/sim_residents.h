@@ -54,6 +54,7 @@ struct sim_residents {
     size_t count;
     struct sim_view views[SIM_DISSOLUTION_NODES_MAX]; /* after each node's last turn */
     unsigned hide_email, hide_joined; /* the nodes that have ever restricted these fields */
+    unsigned ever_revoked;            /* also while HQ is down, or has forgotten it */
     unsigned disbanded;               /* HQ was asked to dissolve them without a receiver */
     unsigned receivers[SIM_DISSOLUTION_NODES_MAX]; /* all that HQ was asked to use for each */
 };

@@ -15,6 +15,7 @@
 #include "daemon/turn/links.h"
 #include "daemon/turn/self.h"
 #include "tests/sim/sim.h"
+#include "tests/sim/sim_residents.h"
 
 /* --- places ------------------------------------------------------------------------------- */
 
@@ -88,7 +89,8 @@ void sim_check_served(int from, int to)
 static bool is_sound(int origin)
 {
     return !world.tainted[origin] && !world.restored[origin] && !sim_lies(origin) &&
-           !sim_is_shut_out(origin);
+           !sim_is_shut_out(origin) &&
+           !(sim_has_dissolutions() && (residents.ever_revoked >> origin & 1));
 }
 
 static uint8_t *read_store(const struct sim_node *sim, const char *name, size_t *out_size)
