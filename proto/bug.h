@@ -136,6 +136,7 @@
     X(PURGED_BEFORE_MOVE, "a member is purged as soon as they are offered")                    \
     X(MOVED_WITHOUT_TIER_HQ, "a member is purged before HQ has their fields at the receiver")  \
     X(REVOKED_RECEIVER_NOT_FILLED, "fields that a revoked receiver lacks are purged")          \
+    X(LOST_FIELDS_PURGED, "HQ purges fields that the receiver has lost in a recovery")         \
     X(OFFERED_TWICE, "an unanswered offer is made again to a second receiver")                 \
     X(OFFER_NOT_REPEATABLE, "a restored HQ gives a repeated offer another id")                 \
     X(OFFER_NOT_SEALED_AGAIN, "an offer stays sealed for the receiver's lost key")             \

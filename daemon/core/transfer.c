@@ -134,6 +134,11 @@ enum transfer_step transfer_next_at_new(const struct transfer_view *view)
     if (taken && view->key_fits &&
         (old == TRANSFER_RELEASED || (old == TRANSFER_OFFERED && BUG(MOVER_ACTIVE_EARLY))))
         return STEP_TAKE_IN;
+    /* R25.10: HQ repeats its offer if a recovery may have cost the member's fields. */
+    if (view->old.dissolved[0] != '\0' && old == TRANSFER_RELEASED && view->key_fits &&
+        view->new.state == TRANSFER_ARRIVED && view->is_at_new &&
+        view->new.answers < view->old.seq)
+        return STEP_TAKE_IN;
     if (view->other_revoked)
         return STEP_END;
     if (view->other_seq < view->new.answers) /* a restored node has not caught up yet */

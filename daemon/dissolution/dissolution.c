@@ -303,7 +303,7 @@ static bool must_fetch(struct node *node, uint32_t index)
     return turn_now(node) < feed->behind_since_ms + FETCH_WAIT_MS;
 }
 
-static void begin_walk(struct node *node, uint32_t feed)
+static void begin_walk(struct node *node, uint32_t feed, const struct roster_entry *chapter)
 {
     struct dissolution_walk *walk = &node->dissolution->walk;
 
@@ -312,7 +312,7 @@ static void begin_walk(struct node *node, uint32_t feed)
     walk->feed = feed;
     walk->handover.again = node->dissolution->feeds[feed].again;
     walk->started_at = position_of(node, feed);
-    memcpy(walk->found.receiver, entry_of(node, feed)->into, CODE_SIZE);
+    memcpy(walk->found.receiver, chapter->into, CODE_SIZE);
     whereabouts_list_receivers(node, &walk->handover.receivers);
     enter_stage(node, 1);
 }
@@ -350,16 +350,15 @@ static void continue_walk(struct node *node)
 
 /* --- rounds ------------------------------------------------------------------------------- */
 
-static bool needs_walk(const struct node *node, uint32_t index)
+static bool needs_walk(const struct node *node, uint32_t index,
+                       const struct roster_entry *chapter)
 {
     const struct dissolution_feed *feed = &node->dissolution->feeds[index];
-    const struct roster_entry *chapter = entry_of(node, index);
 
     /* Only a restored HQ can have erasure records that it has not noted locally. */
-    if (chapter == NULL || (chapter->dissolved == 0 && !chapter->custody &&
-                            !node->erased->any && feeds_own_mark(node)->epoch <= 1 &&
-                            feeds_mark(node, index, TIER_HQ)->seq >=
-                                feeds_mark(node, index, TIER_FEDERATION)->seq))
+    if (chapter->dissolved == 0 && !chapter->custody && !node->erased->any &&
+        feeds_own_mark(node)->epoch <= 1 &&
+        feeds_mark(node, index, TIER_HQ)->seq >= feeds_mark(node, index, TIER_FEDERATION)->seq)
         return false;
     return !feed->known || is_waiting(&feed->found) ||
            feed->walked_at != position_of(node, index) || custody_is_interrupted(node, chapter);
@@ -394,9 +393,10 @@ static void next_walk(struct node *node)
 
     while (node->self->is_hq && dissolution->next < node->feeds->replica.feed_count) {
         const uint32_t feed = dissolution->next++;
+        const struct roster_entry *chapter = entry_of(node, feed);
 
-        if (needs_walk(node, feed)) {
-            begin_walk(node, feed);
+        if (chapter != NULL && needs_walk(node, feed, chapter)) {
+            begin_walk(node, feed, chapter);
             return;
         }
     }

@@ -140,6 +140,29 @@ static enum status settle(struct node *node, const struct receivers *receivers,
     return status == OK ? whereabouts_note_move(node, here, &there) : status;
 }
 
+/* Check whether the receiver took the member in before its roster entry last changed, and has
+ * no fields of theirs in tier hq.  It may then have lost them in a recovery.  *out_since gets
+ * the sequence number of that change. */
+static bool may_have_lost(struct node *node, const struct transfer *offer, uint64_t *out_since)
+{
+    const struct trail_stop there = whereabouts_after(offer);
+    const uint32_t feed = feeds_find(node, offer->to);
+    struct transfer answer;
+    struct change record;
+    uint8_t id[ID_SIZE];
+
+    if (offer->state != TRANSFER_RELEASED || BUG(LOST_FIELDS_PURGED) ||
+        !typed_records_get(node, feed, RECORD_MEMBER, there.member, &record) ||
+        node->feeds->list[feed]->replica.revoked || record.value[TIER_HQ].size != 1 ||
+        whereabouts_answer(node, offer, &answer) != OK || answer.state != TRANSFER_ARRIVED)
+        return false;
+    roster_id_of(node->self->federation, offer->to, id);
+    if (!typed_records_get(node, node->feeds->own, RECORD_CHAPTER, id, &record))
+        return false;
+    *out_since = record.seq;
+    return answer.answers < record.seq;
+}
+
 /* R25.10 */
 enum status handover_follow(struct node *node, const struct roster_entry *chapter,
                             const struct handover *handover, const struct transfer *offer,
@@ -148,10 +171,14 @@ enum status handover_follow(struct node *node, const struct roster_entry *chapte
     const struct trail_stop here = whereabouts_stop(chapter->code, offer->member);
     const struct roster_node *receiver = roster_find(node, offer->to);
     struct transfer answer;
-    enum status status = settle(node, &handover->receivers, &here, offer);
+    uint64_t since = 0;
+    enum status status;
 
     *out_state = HANDOVER_OFFERED;
-    if (status == OK || (status == NOT_FOUND && chapter->into[0] == '\0'))
+    if (chapter->into[0] != '\0' && may_have_lost(node, offer, &since))
+        return offer->seq < since ? put_sealed(node, *offer, out_state) : OK;
+    status = settle(node, &handover->receivers, &here, offer);
+    if (status == OK || ((status == NOT_FOUND || status == AGAIN) && chapter->into[0] == '\0'))
         return withdraw(node, offer, out_state);
     if (status != NOT_FOUND || (status = whereabouts_answer(node, offer, &answer)) != OK)
         return status == AGAIN ? OK : status;

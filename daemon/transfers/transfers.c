@@ -332,6 +332,38 @@ static enum status answer(struct node *node, const struct transfer_view *view,
     return put(node, transfer, state);
 }
 
+/* Add the offered fields that a member lacks, if a recovery may have emptied tier hq. */
+static enum status refill(struct node *node, const uint8_t member[ID_SIZE],
+                          struct slice offered)
+{
+    uint8_t missing[TRANSFER_PLAIN_MAX];
+    struct slice last = SLICE_NONE;
+    struct write_result result;
+    struct mp_reader reader;
+    struct mp_writer writer;
+    enum status status;
+
+    if ((status = batch_open(node)) != OK || (status = write_load(node, member)) != OK ||
+        node->batch->scratch.old[TIER_HQ].size > 1)
+        return turn_check(node, status);
+    mp_reader_init_validated(&reader, offered);
+    mp_writer_init(&writer, missing, sizeof missing);
+    const size_t map = mp_map_begin(&writer);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
+
+        if (history_field(node->batch->scratch.old, name).size == 0) {
+            mp_write_str(&writer, name);
+            mp_write_raw(&writer, raw);
+        }
+    }
+    mp_map_end(&writer, map);
+    return write_member(node,
+                        (struct write_op){ .again = true, .fields = mp_writer_bytes(&writer) },
+                        member, &result);
+}
+
 static enum status take_in(struct node *node, const struct transfer_view *view,
                            struct write_result *result)
 {
@@ -342,9 +374,13 @@ static enum status take_in(struct node *node, const struct transfer_view *view,
     enum status status = OK;
 
     if (!transfer_view_fields(node, view, buffer, &op.fields))
-        return answer(node, view, TRANSFER_REFUSED, WHY_UNREADABLE);
+        return view->new.state == TRANSFER_ARRIVED
+                   ? answer(node, view, TRANSFER_ARRIVED, WHY_NONE)
+                   : answer(node, view, TRANSFER_REFUSED, WHY_UNREADABLE);
     transfer_new_member(&view->old, member);
-    if (!view->is_at_new && (status = write_member(node, op, member, result)) == REFUSED)
+    if (view->is_at_new)
+        status = refill(node, member, op.fields);
+    else if ((status = write_member(node, op, member, result)) == REFUSED)
         return answer(node, view, TRANSFER_REFUSED, WHY_UNFIT);
     if (status != OK || (status = answer(node, view, TRANSFER_ARRIVED, WHY_NONE)) != OK)
         return status;

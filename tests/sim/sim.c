@@ -214,6 +214,7 @@ static const char *const likely_cases[BUG_COUNT] = {
     [BUG_LEFT_OUT_NOT_KEPT] = SIM_CASES "/batch-taken-back.plan",
     [BUG_DECISION_BEHIND_HORIZON] = SIM_CASES "/dissolved-into-hq-behind-its-horizon.plan",
     [BUG_TAKEN_IN_BEHIND_HORIZON] = SIM_CASES "/dissolved-into-hq-behind-its-horizon.plan",
+    [BUG_LOST_FIELDS_PURGED] = SIM_CASES "/receiver-rolled-back-without-tier-hq.plan",
     [BUG_STRANDED_FORGOTTEN] = SIM_CASES "/transferred-to-a-chapter-that-hq-shut-out.plan",
     [BUG_CONFIRMED_IN_ANY_EPOCH] = SIM_CASES "/purge-confirmed-in-a-forgotten-epoch.plan",
     [BUG_CUSTODY_FORGETS_KEY] = SIM_CASES "/tally-of-a-chapter-in-custody.plan",

@@ -144,14 +144,18 @@ enum {
     UNANSWERED = 128,
     BEHIND = 256,
     WEEKS = 512,
-    DAMAGED = 1024
+    DAMAGED = 1024,
+    DISSOLVED = 2048
 };
 
 static struct transfer_view transfer_view_of(enum transfer_state old, enum transfer_state new,
                                              unsigned how)
 {
     return (struct transfer_view){
-        .old = { .state = old, .seq = 9, .asked_ms = 1000 },
+        .old = { .state = old,
+                 .seq = 9,
+                 .asked_ms = 1000,
+                 .dissolved = { how & DISSOLVED ? 'b' : '\0' } },
         .new = { .state = new, .answers = how &UNANSWERED ? 8 : 9 },
         .is_at_old = how &AT_OLD,
         .is_at_new = how &AT_NEW,
@@ -215,6 +219,10 @@ static void test_steps(void **state)
         NEW(RELEASED, TAKEN, REKEYED, WAIT),
         NEW(RELEASED, REFUSED, 0, WAIT),
         NEW(RELEASED, ARRIVED, 0, WAIT),
+        NEW(RELEASED, ARRIVED, AT_NEW | UNANSWERED, WAIT),
+        NEW(RELEASED, ARRIVED, AT_NEW | DISSOLVED, WAIT),
+        NEW(RELEASED, ARRIVED, AT_NEW | DISSOLVED | UNANSWERED, TAKE_IN),
+        NEW(RELEASED, ARRIVED, DISSOLVED | UNANSWERED, WAIT),
         NEW(NONE, TAKEN, BEHIND, WAIT),
         NEW(NONE, TAKEN, DAMAGED, WAIT),
         NEW(NONE, ARRIVED, AT_NEW, END),
