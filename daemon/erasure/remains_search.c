@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* remains_search.c - Format the findings of a search, and look up facts about the erasure. */
+#include "daemon/erasure/remains_search.h"
+#include "daemon/erasure/files.h"
+#include "daemon/records/erased.h"
+#include "daemon/trust/roster.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#define TEXT_SIZE (BACKUP_PATH_SIZE + 256)
+
+void remains_add(const struct remains_search *search, struct remain remain, const char *format,
+                 ...)
+{
+    char text[TEXT_SIZE];
+    va_list arguments;
+
+    va_start(arguments, format);
+    (void)vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    remain.text = text;
+    search->visit(search->context, &remain);
+}
+
+const char *remains_command(const char *words, const uint8_t id[ID_SIZE], const char *chapter,
+                            const char *more, char out[REMAINS_COMMAND_SIZE])
+{
+    char text[UUID_TEXT_SIZE];
+
+    uuid_format(id, text);
+    (void)snprintf(out, REMAINS_COMMAND_SIZE, "chapterctl %s %s   (run this at %s%s)", words,
+                   text, chapter, more);
+    return out;
+}
+
+bool remains_is_revoked(const struct node *node, const char *code)
+{
+    const struct roster_node *place = roster_find(node, code);
+
+    return place != NULL && place->entry.state == CHAPTER_REVOKED;
+}
+
+enum status remains_get_fact(struct node *node, const uint8_t record[ID_SIZE], const char *fact,
+                             bool *out_holds)
+{
+    char key[META_NAME_SIZE];
+    uint64_t value = 0;
+    const enum status status =
+        store_get_meta_uint(&node->turn->txn, erased_fact(record, fact, key), &value);
+
+    *out_holds = value != 0;
+    return status;
+}
+
+enum status remains_knows_name(struct node *node, const uint8_t record[ID_SIZE],
+                               bool *out_knows)
+{
+    char key[META_NAME_SIZE];
+    char prefix[META_NAME_SIZE];
+    struct slice value;
+    const enum status status = store_next_meta(
+        &node->turn->txn, erased_fact(record, FACT_NAME, prefix), "", key, &value);
+
+    *out_knows = status == OK;
+    return status == NOT_FOUND ? OK : status;
+}
+
+void remains_add_nameless(const struct remains_search *search, const char *chapter)
+{
+    char remedy[REMAINS_COMMAND_SIZE];
+
+    (void)snprintf(remedy, sizeof remedy,
+                   "chapterctl offices list --all   (run this at %s, and look for the name)",
+                   chapter);
+    remains_add(
+        search,
+        (struct remain){ .kind = "unchecked_offices",
+                         .chapter = chapter,
+                         .in_nodes = true,
+                         .remedy = remedy },
+        "%s no longer knew this person's name, so it could not check whether they held an "
+        "office.",
+        chapter);
+}
+
+struct remain remains_at_chapter(const char *kind, const struct trail_stop *stop,
+                                 const char *more, char remedy[REMAINS_COMMAND_SIZE])
+{
+    return (struct remain){ .kind = kind,
+                            .chapter = stop->chapter,
+                            .id = stop->member,
+                            .in_nodes = true,
+                            .remedy = remains_command("members erase", stop->member,
+                                                      stop->chapter, more, remedy) };
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* remains_search.h - Hold one search for what remains of an erased person, and add its findings.
+ *
+ * Only remains.c and remains_chapters.c use this header. */
+#ifndef CHAPTERD_ERASURE_REMAINS_SEARCH_H
+#define CHAPTERD_ERASURE_REMAINS_SEARCH_H
+
+#include "daemon/erasure/remains.h"
+#include "daemon/transfers/trail.h"
+
+#define REMAINS_COMMAND_SIZE 256
+
+struct remains_search {
+    struct node *node;
+    struct trail_stop here;
+    uint8_t record[ID_SIZE]; /* the id of the erasure record */
+    const struct erase_report *report;
+    remains_visit *visit;
+    void *context;
+};
+
+/* Report a finding with a formatted text. */
+void remains_add(const struct remains_search *search, struct remain remain, const char *format,
+                 ...) __attribute__((format(printf, 3, 4)));
+/* Report that a chapter could not check its offices. */
+void remains_add_nameless(const struct remains_search *search, const char *chapter);
+/* Format a remedy that runs a command on `id` at a chapter.  Returns `out`. */
+const char *remains_command(const char *words, const uint8_t id[ID_SIZE], const char *chapter,
+                            const char *more, char out[REMAINS_COMMAND_SIZE]);
+/* Make a finding whose remedy is to erase that membership. */
+struct remain remains_at_chapter(const char *kind, const struct trail_stop *stop,
+                                 const char *more, char remedy[REMAINS_COMMAND_SIZE]);
+
+bool remains_is_revoked(const struct node *node, const char *code);
+enum status remains_get_fact(struct node *node, const uint8_t record[ID_SIZE], const char *fact,
+                             bool *out_holds) MUST_CHECK;
+/* Check whether this node still knew any name of the member when it erased them. */
+enum status remains_knows_name(struct node *node, const uint8_t record[ID_SIZE],
+                               bool *out_knows) MUST_CHECK;
+
+#endif
