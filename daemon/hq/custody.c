@@ -111,6 +111,13 @@ static enum status verify(struct node *node, uint32_t feed, enum tier tier)
     return MISMATCH;
 }
 
+enum status custody_verify(struct node *node, uint32_t feed)
+{
+    const enum status status = verify(node, feed, TIER_FEDERATION);
+
+    return status == OK ? verify(node, feed, TIER_HQ) : status;
+}
+
 /* The values must not point into the store. */
 static enum status put_row(struct rewrite *rewrite, struct change *row)
 {
@@ -269,8 +276,9 @@ enum status custody_rewrite(struct node *node, const char *code, custody_rule *r
         return node->turn->error;
     /* Without members and offices, no record has a value in tier hq. */
     rewrite.with_hq = entry->dissolved == 0 || entry->into[0] != '\0';
-    if ((status = verify(node, rewrite.feed, TIER_FEDERATION)) != OK ||
-        (rewrite.with_hq && (status = verify(node, rewrite.feed, TIER_HQ)) != OK))
+    status = rewrite.with_hq ? custody_verify(node, rewrite.feed)
+                             : verify(node, rewrite.feed, TIER_FEDERATION);
+    if (status != OK)
         return status;
     rewrite.next_seq = last + 1;
     if (!entry->custody ||

@@ -27,6 +27,9 @@ typedef enum status custody_source(struct node *node, const struct roster_entry 
 
 /* Check whether the feed is in custody, but HQ must open a new epoch to go on signing it. */
 bool custody_is_interrupted(const struct node *node, const struct roster_entry *chapter);
+/* Return MISMATCH unless the rows of both tiers match their heads.  The turn must have a
+ * transaction. */
+enum status custody_verify(struct node *node, uint32_t feed) MUST_CHECK;
 /* Replace the feed with the records that the rule keeps, in this turn.  HQ must be ready to
  * sign.  Returns MISMATCH, without changing anything, if HQ's copy of the feed is damaged.  Any
  * other error fails the turn. */

@@ -210,6 +210,24 @@ def test_an_imported_member_is_not_offered():
         check(set(offers(lu, 1)) == {"Ysebaert"}, "only the other member is offered")
 
 
+def test_hq_does_not_sign_damaged_rows():
+    with Federation() as f:
+        hq, be = f.hq, f.join("be")
+        f.join("lu")
+        fill(be, "Quennevat")
+        settle(f)
+        be.stop()
+        hq.stop()
+        with open(os.path.join(hq.dir, "db", "data.mdb"), "r+b") as file:
+            damaged = file.read().replace(b"Quennevat", b"Quennevax")
+            file.seek(0)
+            file.write(damaged)
+        hq.start()
+        report = hq.json("chapters", "dissolve", "be", "--into", "hq")
+        check("damaged" in report["waits_for"] and not listed(hq, "hq"), report)
+        hq.ctl("chapters", "dissolve", "be", "--purge", "--wait", str(CLEARED))
+
+
 def test_direct_members_survive_a_restore():
     with Federation() as f:
         hq, be, lu = f.hq, f.join("be"), f.join("lu")
@@ -233,4 +251,5 @@ def test_direct_members_survive_a_restore():
 if __name__ == "__main__":
     main(test_members_are_passed_on, test_a_closure_purges_every_node,
          test_hq_erases_from_a_revoked_chapter, test_an_erasure_during_an_offer,
-         test_an_imported_member_is_not_offered, test_direct_members_survive_a_restore)
+         test_an_imported_member_is_not_offered, test_hq_does_not_sign_damaged_rows,
+         test_direct_members_survive_a_restore)
