@@ -108,6 +108,9 @@ static enum status hand_over(struct node *node, const struct roster_entry *chapt
 
     if (status != NOT_FOUND)
         return status;
+    if (!walk->verified && (status = custody_verify(node, walk->feed)) != OK)
+        return status;
+    walk->verified = true;
     walk->work += 2 * walk->handover.receivers.count;
     if (!is_held(walk, member) &&
         (status = handover_begin(node, chapter, &walk->handover, member, &state)) != OK)

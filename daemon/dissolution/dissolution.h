@@ -46,6 +46,7 @@ struct dissolution_walk {
     int stage; /* 0: no walk; otherwise 1 + the index of the stage */
     uint32_t feed;
     uint8_t after[ID_SIZE];
+    bool verified;       /* the feed's rows match their heads */
     uint64_t started_at; /* like walked_at */
     uint64_t work;
     struct dissolution_findings found;

@@ -6,20 +6,7 @@
 #ifndef CHAPTERD_ERASURE_REMAINS_H
 #define CHAPTERD_ERASURE_REMAINS_H
 
-#include "daemon/erasure/erase.h"
-
-struct remain {
-    const char *kind;
-    const char *chapter; /* where to act, or NULL if that is unknown */
-    const uint8_t *id;   /* of the office or member there, or NULL */
-    bool in_nodes;       /* it is in the files of a node, as opposed to a copy elsewhere */
-    bool awaited;        /* the erasure is not done until it is gone */
-    const char *text;
-    const char *remedy;
-};
-
-/* The strings of a remain are valid only during the call. */
-typedef void remains_visit(void *context, const struct remain *remain);
+#include "daemon/erasure/remains_search.h"
 
 /* Visit everything that remains of an erased member, given the report of their erasure. */
 enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],

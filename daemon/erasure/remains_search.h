@@ -1,14 +1,27 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* remains_search.h - Hold one search for what remains of an erased person, and add its findings.
+/* remains_search.h - Describe a search for what remains of an erased person.
  *
- * Only remains.c and remains_chapters.c use this header. */
+ * remains.c and remains_chapters.c add their findings through these functions. */
 #ifndef CHAPTERD_ERASURE_REMAINS_SEARCH_H
 #define CHAPTERD_ERASURE_REMAINS_SEARCH_H
 
-#include "daemon/erasure/remains.h"
+#include "daemon/erasure/erase.h"
 #include "daemon/transfers/trail.h"
 
 #define REMAINS_COMMAND_SIZE 256
+
+struct remain {
+    const char *kind;
+    const char *chapter; /* where to act, or NULL if that is unknown */
+    const uint8_t *id;   /* of the office or member there, or NULL */
+    bool in_nodes;       /* it is in the files of a node, as opposed to a copy elsewhere */
+    bool awaited;        /* the erasure is not done until it is gone */
+    const char *text;
+    const char *remedy;
+};
+
+/* The strings of a remain are valid only during the call. */
+typedef void remains_visit(void *context, const struct remain *remain);
 
 struct remains_search {
     struct node *node;

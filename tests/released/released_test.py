@@ -28,7 +28,9 @@ WIDE = sys.maxsize > 2**32  # the stores are of a machine with 64-bit addresses
 FORMATS = sorted(int(name[len("store-"):]) for name in os.listdir(HERE)
                  if name.startswith("store-"))
 # keys that store 1's version did not tell
-ADDED_TO_COUNTS = {"incomplete": False, "missing": 0, "revoked": 0, "source": "now"}
+ADDED_TO_COUNTS = {"incomplete": False, "missing": 0, "revoked": 0, "source": "now",
+                   "chapters_revoked": 0, "group_rows": [], "groups": 0, "groups_current": 0,
+                   "groups_total": 0, "own_group": None, "revoked_rows": []}
 
 
 def own_network():

@@ -36,7 +36,10 @@ static void explain_obstacle(const char *code, enum dissolution_obstacle obstacl
         SAY(wait->remedy, "chapterctl chapters edit hq --records-max N --bytes-max SIZE");
     } else if (obstacle == OBSTACLE_DAMAGED) {
         SAY(wait->text, "HQ's copy of the data of %s is damaged", code);
-        SAY(wait->remedy, "chapterctl verify");
+        SAY(wait->remedy,
+            "restore HQ from a backup, or have another chapter import the export of %s and "
+            "then dissolve with --purge",
+            code);
     }
 }
 
