@@ -114,6 +114,8 @@ def purge(f, db, ids):
     db.stop()
     code, output, _ = f.hq.ctl("members", "erase", ids["be", "eve!"], "--wait", "0", check=False)
     check(code == 4 and db.known_as in output, output)
+    wait_until(lambda: len(f.hq.ask("members.list", chapter="be")["members"]) == 3, MENDED,
+               "HQ has rewritten the feed")
     check(0 < db.json("status")["behind_changes"] < 100, "skipped numbers are not changes")
     db.start().in_step().stop()
     same(db.column("SELECT count(*) FROM member WHERE chapter = 'be'"), [3])
