@@ -10,7 +10,7 @@
 
 #include "chapterd/status.h"
 
-#define WEB_FILES_MAX 64
+#define WEB_FILES_MAX 256
 
 struct web_file {
     char name[64];

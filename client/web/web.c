@@ -8,16 +8,14 @@
 
 #include "chapterd/version.h"
 #include "client/base/language.h"
-#include "client/base/money.h"
 #include "client/export/export.h"
-#include "client/output/json.h"
 #include "client/web/calls.h"
+#include "client/web/endpoints.h"
 #include "client/web/reply.h"
 #include "client/web/upload.h"
 #include "client/web/visitor.h"
 
 #define API "/api/"
-#define CALL_SIZE_MAX ((size_t)256 * 1024)
 #define UPLOAD_SIZE_MAX ((size_t)64 * 1024 * 1024)
 #define FIND_WAIT_MS 100
 #define SPREADSHEET "/members.xlsx"
@@ -36,6 +34,25 @@ static const char *const page_headers[] = { "Content-Security-Policy",
                                             "Cross-Origin-Resource-Policy",
                                             "same-origin",
                                             NULL };
+
+static const struct endpoint {
+    const char *name;
+    endpoint_handler *handle;
+    size_t size_max;
+    bool writes;
+} endpoints[] = {
+#define ENDPOINT_ROW(name, handler, size_max, writes) { name, handler, size_max, writes },
+    ENDPOINT_TABLE(ENDPOINT_ROW)
+#undef ENDPOINT_ROW
+};
+
+static const struct endpoint *endpoint_find(const char *name)
+{
+    for (size_t i = 0; i < sizeof endpoints / sizeof endpoints[0]; i++)
+        if (strcmp(endpoints[i].name, name) == 0)
+            return &endpoints[i];
+    return NULL;
+}
 
 /* Return the part of the path after /api/, or NULL if this is not an API path. */
 static const char *api_name(const struct http_request *request)
@@ -114,6 +131,8 @@ static bool admit_api(const struct web *web, const struct http_request *request,
 {
     const char *name = api_name(request);
     const bool uploads = strcmp(name, "import") == 0;
+    const struct endpoint *endpoint = endpoint_find(name);
+    const size_t size_max = endpoint != NULL ? endpoint->size_max : ENDPOINT_SMALL;
     struct visitor visitor;
 
     if (!guard_knows_origin(&web->guard, http_header(request, "Host"),
@@ -122,9 +141,9 @@ static bool admit_api(const struct web *web, const struct http_request *request,
                       "");
     /* The user is normally identified after the body arrives.  Check first if the body is
      * large. */
-    if (request->body_size > CALL_SIZE_MAX && !is_known(web, request, &visitor, out))
+    if (request->body_size > ENDPOINT_SMALL && !is_known(web, request, &visitor, out))
         return false;
-    if (request->body_size > (uploads ? UPLOAD_SIZE_MAX : CALL_SIZE_MAX))
+    if (request->body_size > (uploads ? UPLOAD_SIZE_MAX : size_max))
         return refuse(
             out, 413, "the request is too large for the web UI",
             uploads ? "split the file and import the parts, or run: chapterctl import FILE"
@@ -245,26 +264,15 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_failed(reply, exit_code, NULL, out);
 }
 
-/* Return a currency's number of decimals, so that the web UI and the CLI agree on it. */
-static void answer_currency(const json_t *args, struct http_answer *out)
+/* {} -> {who, read_only, version} */
+void endpoint_page(const struct visitor *visitor, struct reply *reply, json_t *args,
+                   struct http_answer *out)
 {
-    char zero[MONEY_TEXT_SIZE];
-    const char *point = strchr(money_format(0, json_text(args, "currency"), zero), '.');
-
+    (void)reply;
+    (void)args;
     reply_json(out, 200,
-               json_pack("{s:i}", "decimals", point == NULL ? 0 : (int)strlen(point + 1)));
-}
-
-/* Parse an amount as the CLI does. */
-static void answer_amount(const json_t *args, struct http_answer *out)
-{
-    const char *text = json_text(args, "text");
-    int64_t amount = 0;
-    const bool valid = money_parse(text, json_text(args, "currency"), &amount);
-
-    reply_json(out, 200,
-               json_pack("{s:o, s:b}", "amount", valid ? json_integer(amount) : json_null(),
-                         "ambiguous", money_is_ambiguous(text)));
+               json_pack("{s:s, s:b, s:s}", "who", visitor->name, "read_only",
+                         visitor->read_only, "version", CHAPTERD_VERSION));
 }
 
 static void answer_json(const struct visitor *visitor, struct reply *reply,
@@ -272,22 +280,18 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
 {
     const char *name = api_name(request);
     const struct call *call = call_find(name);
+    const struct endpoint *endpoint = endpoint_find(name);
+    const bool writes = call != NULL ? call->writes : endpoint != NULL && endpoint->writes;
     json_t *args = json_loadb(request->body, request->body_size, JSON_REJECT_DUPLICATES, NULL);
 
     if (!json_is_object(args))
         reply_error(out, 400, "the request is not a JSON object", "");
-    else if (call != NULL && call->writes && visitor->read_only)
+    else if (writes && visitor->read_only)
         reply_error(out, 403, "you have read-only access", "");
     else if (call != NULL)
         answer_call(reply, call, args, out);
-    else if (strcmp(name, "amount") == 0)
-        answer_amount(args, out);
-    else if (strcmp(name, "currency") == 0)
-        answer_currency(args, out);
-    else if (strcmp(name, "page") == 0)
-        reply_json(out, 200,
-                   json_pack("{s:s, s:b, s:s}", "who", visitor->name, "read_only",
-                             visitor->read_only, "version", CHAPTERD_VERSION));
+    else if (endpoint != NULL)
+        endpoint->handle(visitor, reply, args, out);
     else
         reply_error(out, 404, "the web UI does not allow this request", "");
     json_decref(args);

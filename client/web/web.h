@@ -27,9 +27,7 @@ struct web {
  *   POST /api/COMMAND     a command from calls.h, with its arguments as JSON
  *   POST /api/import      a line of JSON, {file, apply, map: [line], dates, encoding,
  *                         rejects}, followed by the bytes of a member list
- *   POST /api/amount      {amount or null, ambiguous} for a {text, currency}
- *   POST /api/currency    {decimals} for a {currency}
- *   POST /api/page        the user's name and access, and the server's version
+ *   POST /api/NAME        a request from endpoints.h
  *
  * A failure returns {error, remedy} in the browser's first supported language.  Call
  * web_prepare() once, before the sandbox removes access to files. */

@@ -8,7 +8,9 @@ import os
 import shutil
 import tempfile
 
-from federation import check, wait_until
+from federation import check, main, wait_until
+from page_server import page_of
+from skips import skip, skip_all
 
 try:
     from selenium import webdriver
@@ -36,8 +38,9 @@ class Browser:
     def __init__(self, driver, page):
         self.driver = driver
         self.host = page.host
+        self.clicks = 0
         self.driver.get(page.address)
-        self.sees("h1", "member")
+        self.sees("main h1")
 
     def all(self, selector, text=""):
         """All in one step: between two of them the page may be drawn anew."""
@@ -59,10 +62,13 @@ class Browser:
                 return True
 
         wait_until(pressed, 60, "pressing " + text)
+        self.clicks += 1
 
     def choose(self, selector, value):
         """Of a list or a calendar."""
-        self.driver.execute_script("arguments[0].value = arguments[1]", self.sees(selector), value)
+        self.driver.execute_script(
+            "arguments[0].value = arguments[1]; for (const name of ['input', 'change'])"
+            " arguments[0].dispatchEvent(new Event(name, { bubbles: true }))", self.sees(selector), value)
 
     def type(self, selector, text):
         field = self.sees(selector)
@@ -96,10 +102,13 @@ class Browser:
     def fits(self, name):
         """Nothing is wider than a phone, or than a screen whose letters are twice as large; axe finds
         nothing, light or dark."""
-        for width in (360, 1280, 1920) if PICTURES else ():
+        for width in (390, 1280) if PICTURES else ():
             for scheme in ("light", "dark"):
                 self.photograph(os.path.join(PICTURES, "%s-%d-%s.png" % (name, width, scheme)), width,
                                 scheme)
+        if PICTURES:
+            with open(os.path.join(PICTURES, name + ".pdf"), "wb") as file:
+                file.write(self.printed())
         for width, scheme in ((360, "dark"), (640, "dark"), (1280, "light")):
             self.resize(width, scheme=scheme)
             wide = self.driver.execute_script("return document.documentElement.scrollWidth")
@@ -107,6 +116,26 @@ class Browser:
             if width != 640 and os.path.exists(AXE):
                 found = self.ask_axe()
                 check(not found, "axe finds in %s, %s: %s" % (name, scheme, found))
+
+    def printed(self):
+        """The page as a PDF on A4 paper."""
+        return base64.b64decode(self.driver.execute_cdp_cmd(
+            "Page.printToPDF", {"paperWidth": 8.27, "paperHeight": 11.69})["data"])
+
+    def open(self, path):
+        """Go to an address such as "members?status=lapsed"."""
+        self.driver.execute_script("location.hash = '#/' + arguments[0]", path)
+
+    def download(self, press):
+        """Call press(), and return the name and the bytes of the file that the browser saves."""
+        with tempfile.TemporaryDirectory(prefix="chapterd-download-") as folder:
+            self.driver.execute_cdp_cmd("Browser.setDownloadBehavior",
+                                        {"behavior": "allow", "downloadPath": folder})
+            press()
+            name, = wait_until(lambda: [x for x in os.listdir(folder) if not x.startswith(".")
+                                        and not x.endswith(".crdownload")], 60, "a download", 0.05)
+            with open(os.path.join(folder, name), "rb") as file:
+                return name, file.read()
 
     def ask_axe(self):
         if not self.driver.execute_script("return 'axe' in window"):
@@ -144,3 +173,28 @@ def start_driver():
             yield driver
         finally:
             driver.quit()
+
+
+shared = []  # the driver, because a browser takes long to start
+
+
+@contextlib.contextmanager
+def browser_of(node, *options):
+    """Serve the node's web UI and open it in the browser that run() has started."""
+    with page_of(node, *options) as page:
+        browser = Browser(shared[0], page)
+        browser.resize(1280, 800)
+        yield browser
+        browser.is_well()
+        shared[0].get("about:blank")  # or it would go on asking a server that has ended
+
+
+def run(*tests):
+    """Run test cases that use browser_of()."""
+    if MISSING:
+        skip_all("the packages chromium-driver and python3-selenium are not installed")
+    if not os.path.exists(AXE):
+        skip("the accessibility checks need axe, which tests/run --full installs")
+    with start_driver() as started:
+        shared.append(started)
+        main(*tests)

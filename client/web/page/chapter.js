@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* chapter.js - one chapter: why it is as it is, in the words of `explain`; its health and officers. */
+import { drawAlarms } from "./alarms.js";
 import { askChapters, markState } from "./chapters.js";
 import { el, fill, update } from "./dom.js";
 import { drawHealth } from "./health.js";
 import { _, date } from "./language.js";
 import { follow } from "./live.js";
-import { drawAlarms, figures } from "./pieces.js";
+import { figures } from "./pieces.js";
 import { markGroup } from "./regions.js";
 import { askSeats, drawSeats } from "./seats.js";
 import { ask } from "./server.js";

@@ -4,9 +4,10 @@ import { el, fill, replace, update } from "./dom.js";
 import { markHealth } from "./health.js";
 import { _, ago, number } from "./language.js";
 import { follow } from "./live.js";
-import { mark, table, verdict } from "./pieces.js";
+import { mark, verdict } from "./pieces.js";
 import { drawRegions, markGroup, regionColumn } from "./regions.js";
 import { ask } from "./server.js";
+import { table } from "./table.js";
 
 /* The colour, the word, and how much attention it needs. */
 const states = {

@@ -3,12 +3,14 @@
 import { declare, markDay, purposeOf, rateFields } from "./days.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { kinds } from "./fields.js";
+import { form } from "./forms.js";
 import { _, date, moneyIn, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { action, say, trouble } from "./message.js";
-import { figures, form, mark, save, table } from "./pieces.js";
+import { figures, mark, save } from "./pieces.js";
 import { drawRegions, regionColumn } from "./regions.js";
 import { ask, chapterNames } from "./server.js";
+import { table } from "./table.js";
 
 const nameCell = (row) => el("bdi", {}, row.name || row.chapter);
 

@@ -2,10 +2,12 @@
 /* days.js - the days that count: those to come, those that were signed; HQ declares further ones. */
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { kinds } from "./fields.js";
+import { field, form } from "./forms.js";
 import { _, date, number } from "./language.js";
 import { follow } from "./live.js";
-import { field, form, mark, table } from "./pieces.js";
+import { mark } from "./pieces.js";
 import { ask } from "./server.js";
+import { table } from "./table.js";
 
 const LOOK_MS = 10000;
 

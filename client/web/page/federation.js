@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* federation.js - the federation at one glance: how many, where, how it grows, who is in step. */
+import { drawAlarms } from "./alarms.js";
 import { makeChanges } from "./changes.js";
 import { askChapters, drawChapters, inStep } from "./chapters.js";
 import { el, fill, replace, update } from "./dom.js";
@@ -8,10 +9,11 @@ import { _, n_, number } from "./language.js";
 import { follow } from "./live.js";
 import { makeMap } from "./map.js";
 import { trouble } from "./message.js";
-import { drawAlarms, figures, headline, table } from "./pieces.js";
+import { figures, headline } from "./pieces.js";
 import { drawReceiving } from "./progress.js";
 import { askSeats, drawNext } from "./seats.js";
 import { ask } from "./server.js";
+import { table } from "./table.js";
 
 const CHAPTERS_SHOWN = 6;
 

@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* fields.js - what is known of a member, as people say it. */
+import { el } from "./dom.js";
 import { _, country, date } from "./language.js";
 
 /* In the order in which they are shown. */
 const names = {
     name: _("Name"),
-    kind: _("Kind"),
-    status: _("Membership"),
+    kind: _("Type"),
+    status: _("Status"),
     email: _("E-mail"),
     phone: _("Phone"),
     city: _("City"),
@@ -16,7 +17,8 @@ const names = {
     expires: _("Paid until"),
     external_id: _("Member number"),
     notes: _("Notes"),
-    mail: _("Wants mail"),
+    tags: _("Tags"),
+    mail: _("Accepts mailings"),
 };
 
 export const kinds = {
@@ -30,7 +32,7 @@ export const statuses = {
     pending: _("Pending"),
     lapsed: _("Lapsed"),
     suspended: _("Suspended"),
-    left: _("Has left"),
+    left: _("Resigned"),
 };
 
 export const tiers = {
@@ -43,7 +45,7 @@ export const tiers = {
 const hidden = new Set(["id", "chapter", "seq", "updated"]);
 
 export function fieldName(field) {
-    return names[field] ?? field;
+    return Object.hasOwn(names, field) ? names[field] : field;
 }
 
 export function fieldValue(field, value) {
@@ -61,6 +63,9 @@ export function fieldValue(field, value) {
         return String(value);
     }
 }
+
+export const drawStatus = (status) =>
+    el("span", { class: `badge ${status}` }, fieldValue("status", status));
 
 /* The fields that a member has: those of the table first, then the chapter's own. */
 export function fieldsOf(member) {

@@ -2,7 +2,7 @@
 /* growth.js - one line: the members over the years, and in what time they double. */
 import { el, fill, fillText, svg, update } from "./dom.js";
 import { _, n_, date, number } from "./language.js";
-import { table } from "./pieces.js";
+import { table } from "./table.js";
 
 const SIZE = 1000; /* of the drawing, both ways: it is stretched to its place */
 

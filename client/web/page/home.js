@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* home.js - how many members there are, whether headquarters has them, and the members. */
+import { drawAlarms } from "./alarms.js";
 import { membersOf } from "./chapters.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askOwnHealth, drawHealth } from "./health.js";
@@ -8,7 +9,7 @@ import { follow } from "./live.js";
 import { explanationOf } from "./message.js";
 import { drawMoves } from "./moves.js";
 import { drawPeople } from "./people.js";
-import { drawAlarms, headline, verdict } from "./pieces.js";
+import { headline, verdict } from "./pieces.js";
 import { drawReceiving, drawSending } from "./progress.js";
 import { ask } from "./server.js";
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import.js - a list is looked at first: what was recognised can be corrected, and each change
  * is shown.  Nothing changes before the one button is pressed. */
-import { busy, button, el, fill, replace } from "./dom.js";
 import { drawColumns, drawCountries, drawReading } from "./columns.js";
+import { busy, button, el, fill, replace } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { trouble } from "./message.js";

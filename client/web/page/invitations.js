@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* invitations.js - a new chapter: its token with the three steps, as a text to send; who was invited. */
 import { el, fill, replace, update } from "./dom.js";
+import { field, form } from "./forms.js";
 import { _, countries, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { action, say } from "./message.js";
-import { field, form, mark } from "./pieces.js";
+import { mark } from "./pieces.js";
 import { ask } from "./server.js";
 
 const states = { waiting: ["warn", _("Awaiting approval")], open: ["good", _("Open")],

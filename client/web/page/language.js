@@ -1,10 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* language.js - texts, numbers and dates in the reader's language.  Code has plain English in
  * _() and n_(); client/po/update finds it there, for the catalogues of chapterctl. */
+import { recall, remember } from "./preferences.js";
 
-const spoken = ["en", "fr", "es"];
-const locale = navigator.languages.find((name) => spoken.includes(name.slice(0, 2))) ?? "en";
-const language = locale.slice(0, 2);
+export const languages = { en: "English", fr: "Français", es: "Español" };
+
+/* The user's choice comes before the browser's languages.  The browser's region is kept, because it
+ * decides how dates and numbers are written. */
+const chosen = recall("language");
+const spoken = Object.hasOwn(languages, chosen) ? [chosen] : Object.keys(languages);
+
+export const locale = navigator.languages.find((name) => spoken.includes(name.split("-")[0])) ?? spoken[0];
+export const language = locale.slice(0, 2);
+
+export function chooseLanguage(code) {
+    remember("language", code);
+    location.reload();
+}
 
 /* A catalogue as msgfmt writes it: English -> the forms for one and for many. */
 async function readCatalogue() {

@@ -2,9 +2,9 @@
 /* moves.js - members who move to another chapter: the offer, and its answer. */
 import { el, fill, update } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
+import { field, form } from "./forms.js";
 import { _, n_, number } from "./language.js";
 import { action, say, trouble } from "./message.js";
-import { field, form } from "./pieces.js";
 import { ask, chapterNames, pages } from "./server.js";
 import { drawConsequences } from "./written.js";
 

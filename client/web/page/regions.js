@@ -2,7 +2,8 @@
 /* regions.js - Show regions and interest groups beside the chapters. */
 import { el } from "./dom.js";
 import { _ } from "./language.js";
-import { mark, table } from "./pieces.js";
+import { mark } from "./pieces.js";
+import { table } from "./table.js";
 
 /* A further column for a table of chapters, if any of them has a region. */
 export const regionColumn = (rows) => rows.some((row) => row.region) &&

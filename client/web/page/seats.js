@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* seats.js - who holds which seat, who leaves next, and who appoints the successor. */
 import { el, fill, fillText, replace, update } from "./dom.js";
+import { field, form } from "./forms.js";
 import { askOwnHealth, drawHealth } from "./health.js";
 import { _, date } from "./language.js";
 import { action, say } from "./message.js";
-import { field, form, table } from "./pieces.js";
 import { ask, pages } from "./server.js";
+import { table } from "./table.js";
 
 const text = (value) => value ? el("bdi", {}, value) : null;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* server.js - questions to chapterctl web, which asks the daemon. */
-import { _ } from "./language.js";
+import { _, language } from "./language.js";
+import { save } from "./pieces.js";
 
 /* What went wrong, in the words of the daemon, and what may help. */
 export class Problem extends Error {
@@ -16,7 +17,7 @@ async function post(name, body) {
     let response;
 
     try {
-        response = await fetch(`/api/${name}`, { method: "POST", body });
+        response = await fetch(`/api/${name}`, { method: "POST", body, headers: { "Accept-Language": language } });
     } catch {
         throw new Problem(0, { error: _("Cannot reach the server. Either chapterctl web has stopped or"
           + " the network is down."),
@@ -32,6 +33,11 @@ async function post(name, body) {
 
 export async function ask(name, args = {}) {
     return (await post(name, JSON.stringify(args))).json();
+}
+
+/* Ask for a file, and hand it to the browser under the given name. */
+export async function download(name, args, fileName) {
+    save(fileName, await (await post(name, JSON.stringify(args))).blob());
 }
 
 /* All of a list that comes in pages: the daemon's answers, one after the other. */

@@ -3,7 +3,8 @@
 import { el, fill } from "./dom.js";
 import { fieldName, fieldValue, fieldsOf } from "./fields.js";
 import { _, country, n_, number } from "./language.js";
-import { figures, table } from "./pieces.js";
+import { figures } from "./pieces.js";
+import { table } from "./table.js";
 
 const COUNTRIES_SHOWN = 8;
 

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* endpoints.h - List the web UI's requests that are more than one daemon command.
+ *
+ * Each is served at POST /api/NAME, with its arguments as a JSON object.  web.c checks access and
+ * size, and then calls the handler.  Requests that are passed on unchanged are in calls.h. */
+#ifndef CHAPTERCTL_ENDPOINTS_H
+#define CHAPTERCTL_ENDPOINTS_H
+
+#include "client/web/reply.h"
+#include "client/web/visitor.h"
+
+#define ENDPOINT_SMALL ((size_t)256 * 1024)       /* bytes in a request */
+#define ENDPOINT_LARGE ((size_t)16 * 1024 * 1024) /* enough for the ids of 400,000 members */
+
+/* X(name, handler, largest request, whether it changes anything).  A row declares its handler. */
+#define ENDPOINT_TABLE(X)                                                                      \
+    X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
+    X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
+    X("page", endpoint_page, ENDPOINT_SMALL, false)
+
+typedef void endpoint_handler(const struct visitor *visitor, struct reply *reply, json_t *args,
+                              struct http_answer *out);
+
+#define ENDPOINT_DECLARE(name, handler, size_max, writes) endpoint_handler handler;
+ENDPOINT_TABLE(ENDPOINT_DECLARE)
+#undef ENDPOINT_DECLARE
+
+#endif
