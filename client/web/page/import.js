@@ -3,6 +3,8 @@
  * is shown.  Nothing changes before the one button is pressed. */
 import { drawColumns, drawCountries, drawReading } from "./columns.js";
 import { busy, button, el, fill, replace } from "./dom.js";
+import { currentDraft, discardDraft } from "./draft.js";
+import { drawDropZone } from "./drop.js";
 import { fieldName, fieldValue } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { trouble } from "./message.js";
@@ -10,8 +12,6 @@ import { save } from "./pieces.js";
 import { drawAnswers, drawQuestions } from "./questions.js";
 import { sendList } from "./server.js";
 import { drawUnderstood } from "./understood.js";
-
-const SIZE_MAX = 64 * 1024 * 1024;
 
 /* What the page says in a place of its own. */
 const quiet = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read",
@@ -66,9 +66,8 @@ function drawNotices(picture) {
 /* --- the list under way ------------------------------------------------------------------- */
 
 class List {
-    constructor(place, page, file, bytes, imported) {
-        Object.assign(this, { place, page, file, bytes, imported });
-        this.choices = { file: file.name, modified: Math.floor(file.lastModified / 1000), answers: [] };
+    constructor(place, page, draft, imported) {
+        Object.assign(this, { place, page, file: draft, bytes: draft.bytes, choices: draft.choices, imported });
     }
 
     async send(more = {}) {
@@ -182,13 +181,17 @@ class List {
 
     drawEnd(go) {
         return el("div", { class: "tools" }, go,
-                  button(_("Another file"), () => drawImport(this.place, this.page, this.imported)));
+                  button(_("Another file"), () => {
+                      discardDraft();
+                      drawImport(this.place, this.page, this.imported);
+                  }));
     }
 
     async apply() {
         try {
             const picture = await (await this.send({ apply: true })).json();
 
+            discardDraft();
             replace(this.place,
                     this.title(picture.import === 0 ? _("Nothing was changed")
                         : fill(_("{file} was imported"), { file: this.file.name })),
@@ -206,41 +209,12 @@ class List {
 
 /* --- the file ----------------------------------------------------------------------------- */
 
-export function drawImport(place, page, imported) {
-    const problems = el("div", {});
-    const take = async (file) => {
-        if (file === undefined) {
-            return;
-        }
-        if (file.size > SIZE_MAX) {
-            replace(problems, el("p", { class: "trouble", role: "alert" },
-                                 _("This file is too large to upload. Split it and import the parts.")));
-            return;
-        }
-        try { /* now: it may be changed or gone later */
-            await new List(place, page, file, await file.arrayBuffer(), imported).look();
-        } catch (error) {
-            replace(problems, trouble(error));
-        }
-    };
-    const input = el("input", { type: "file", id: "file", accept: ".csv,.txt,.tsv,.xlsx,.xlsm,.ods,.vcf",
-                                onchange: () => take(input.files[0]) });
-    const drop = el("div", {
-        class: "drop",
-        ondragover: (event) => {
-            event.preventDefault();
-            drop.classList.add("over");
-        },
-        ondragleave: () => drop.classList.remove("over"),
-        ondrop: (event) => {
-            event.preventDefault();
-            drop.classList.remove("over");
-            take(event.dataTransfer.files[0]);
-        },
-    },
-    el("label", { for: "file" }, _("Drop a list of members here, or choose the file")), input,
-    el("p", {}, _("You can use files from Excel, LibreOffice, CiviCRM, Mailchimp and other programs."
-      + " You will see a preview before anything is changed.")));
+export async function drawImport(place, page, imported) {
+    const draft = currentDraft();
 
-    replace(place, problems, drop);
+    if (draft === null) {
+        replace(place, drawDropZone(page.signal, () => drawImport(place, page, imported)));
+    } else {
+        await new List(place, page, draft, imported).look();
+    }
 }

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* welcome.js - Greet a chapter that has no members yet, and lead to the first import. */
+import { el, fill, replace } from "./dom.js";
+import { drawDropZone } from "./drop.js";
+import { _ } from "./language.js";
+import { go } from "./navigation.js";
+
+export function showWelcome(main, page) {
+    replace(main, el("div", { class: "welcome" },
+        el("h1", {}, fill(_("Welcome, {name}"), { name: page.name })),
+        page.readOnly
+            ? el("p", { class: "lead" }, _("There are no members yet. They will appear here when a colleague"
+              + " with full access adds them."))
+            : [el("p", { class: "lead" }, _("Start with the member list that you already have.")),
+               drawDropZone(page.signal, () => go("#/lists")),
+               el("p", { class: "otherwise" }, _("No list yet?"), " ",
+                  el("a", { href: "#/add", class: "button" }, _("Add a member")))]));
+}
