@@ -32,6 +32,7 @@
     X("members.apply", "ops", true)                                                            \
     X("members.find", "search chapter status days limit", false)                               \
     X("members.get", "id", false)                                                              \
+    X("members.renew", "ids date years confirm", true)                                         \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id", false)                                                          \
     X("members.transfer", "id to without", true)                                               \
