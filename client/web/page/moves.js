@@ -130,3 +130,11 @@ export function drawOffer(member, chapters) {
                  location.hash = "#/members";
              }));
 }
+
+/* Resolve to a one-line notice if transfers are waiting for this chapter's answer, and else to null. */
+export async function drawWaitingTransfers() {
+    const { transfers } = await ask("transfers.list", { limit: MOVES_SHOWN });
+
+    return transfers.some(({ waits }) => waits)
+        ? el("p", { class: "note" }, el("a", { href: "#/transfers" }, _("Transfers"))) : null;
+}
