@@ -9,7 +9,8 @@
 
 #include "daemon/control/request.h"
 
-#define TAKES(name) ARGUMENT_BIT(name)
+/* commands.c turns each list of arguments into a function that tests `argument`. */
+#define TAKES(name) (argument == ARGUMENT_##name)
 
 /* X(name, handler, accepted arguments, required arguments, kind).  A row also declares its
  * handler.  Users in the socket's group may run SHOWS commands, so those must not reveal

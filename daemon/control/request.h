@@ -103,9 +103,6 @@ enum argument_form {
 #define ARGUMENT_ENUM(name, form) ARGUMENT_##name,
 enum argument_index { ARGUMENT_TABLE(ARGUMENT_ENUM) ARGUMENT_COUNT };
 #undef ARGUMENT_ENUM
-_Static_assert(ARGUMENT_COUNT <= 64, "each argument has a bit");
-
-#define ARGUMENT_BIT(name) (1ull << ARGUMENT_##name)
 
 struct argument {
     bool given;
@@ -167,8 +164,8 @@ enum command_kind {
 struct control_command {
     const char *name;
     request_handler *handle;
-    uint64_t arguments; /* bit mask of the accepted arguments */
-    uint64_t required;
+    bool (*accepts)(size_t argument); /* takes an enum argument_index */
+    bool (*needs)(size_t argument);
     enum command_kind kind;
 };
 
