@@ -112,7 +112,7 @@ static enum status unknown_argument(struct request *request, struct slice name)
 
     known[0] = '\0';
     for (size_t i = 0; i < ARGUMENT_COUNT; i++)
-        if (request->command->arguments & (1ull << i)) {
+        if (request->command->accepts(i)) {
             const int length = snprintf(known + used, sizeof known - used, "%s%s",
                                         used == 0 ? "" : ", ", argument_rows[i].name);
 
@@ -140,7 +140,7 @@ static enum status parse_arguments(struct request *request, struct mp_reader *re
         if (reader->status != OK)
             break;
         if (index == ARGUMENT_COUNT ||
-            !((request->command->arguments | TAKES(who)) & (1ull << index)))
+            (index != ARGUMENT_who && !request->command->accepts(index)))
             return unknown_argument(request, name);
         if (!read_argument(argument_rows[index].form, raw, &request->arguments[index]))
             return request_error(request, USAGE, "chapterctl help", "\"%s\" must be %s",
@@ -157,7 +157,7 @@ static enum status parse_arguments(struct request *request, struct mp_reader *re
                              "reserve for itself",
                              AUTHOR_SIZE - 1);
     for (size_t i = 0; i < ARGUMENT_COUNT; i++)
-        if ((request->command->required & (1ull << i)) && !request->arguments[i].given)
+        if (request->command->needs(i) && !request->arguments[i].given)
             return request_error(request, USAGE, "chapterctl help",
                                  "%s requires the argument \"%s\"", request->command->name,
                                  argument_rows[i].name);
