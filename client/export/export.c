@@ -304,7 +304,7 @@ static enum status open_workbook(struct export *export)
     return status != OK
                ? status
                : workbook_open(export->path == NULL ? export->working : fileno(export->stream),
-                               export->column_count, &export->workbook);
+                               "members", export->column_count, &export->workbook);
 }
 
 static enum status finish_workbook(struct export *export)

@@ -15,6 +15,7 @@
 
 #include "client/base/temporary.h"
 #include "client/csv/write.h"
+#include "proto/record.h"
 
 #define COLUMN_WIDTH 20 /* characters */
 #define SHEET "xl/worksheets/sheet1.xml"
@@ -24,6 +25,8 @@ struct workbook {
     lxw_worksheet *sheet;
     lxw_format *heading;
     lxw_format *text;
+    lxw_format *date;
+    lxw_format *numbers[WORKBOOK_DECIMALS_MAX + 1]; /* by decimals */
     size_t column_count;
     lxw_row_t row_count;
     char path[32]; /* path of the open file, because the library needs a name */
@@ -108,7 +111,24 @@ static enum status status_of(lxw_error error)
     }
 }
 
-static enum status make_sheet(struct workbook *workbook)
+static bool add_value_formats(struct workbook *workbook)
+{
+    static const char *const patterns[WORKBOOK_DECIMALS_MAX + 1] = { "General", "#,##0.0",
+                                                                     "#,##0.00", "#,##0.000",
+                                                                     "#,##0.0000" };
+
+    for (size_t i = 0; i <= WORKBOOK_DECIMALS_MAX; i++) {
+        if ((workbook->numbers[i] = workbook_add_format(workbook->book)) == NULL)
+            return false;
+        format_set_num_format(workbook->numbers[i], patterns[i]);
+    }
+    if ((workbook->date = workbook_add_format(workbook->book)) == NULL)
+        return false;
+    format_set_num_format(workbook->date, "yyyy-mm-dd");
+    return true;
+}
+
+static enum status make_sheet(struct workbook *workbook, const char *name)
 {
     lxw_workbook_options options = { .constant_memory = LXW_TRUE,
                                      .tmpdir = (char *)temporary_directory() };
@@ -116,9 +136,10 @@ static enum status make_sheet(struct workbook *workbook)
 
     errno = 0;
     if ((workbook->book = workbook_new_opt(workbook->path, &options)) == NULL ||
-        (workbook->sheet = workbook_add_worksheet(workbook->book, "members")) == NULL ||
+        (workbook->sheet = workbook_add_worksheet(workbook->book, name)) == NULL ||
         (workbook->heading = workbook_add_format(workbook->book)) == NULL ||
-        (workbook->text = workbook_add_format(workbook->book)) == NULL)
+        (workbook->text = workbook_add_format(workbook->book)) == NULL ||
+        !add_value_formats(workbook))
         return errno == 0 || errno == ENOMEM ? NO_MEMORY : IO;
     format_set_num_format(workbook->text, "@");
     format_set_num_format(workbook->heading, "@");
@@ -132,7 +153,8 @@ static enum status make_sheet(struct workbook *workbook)
         worksheet_set_column(workbook->sheet, 0, last, COLUMN_WIDTH, workbook->text));
 }
 
-enum status workbook_open(int fd, size_t column_count, struct workbook **out_workbook)
+enum status workbook_open(int fd, const char *sheet_name, size_t column_count,
+                          struct workbook **out_workbook)
 {
     struct workbook *workbook;
     enum status status;
@@ -143,7 +165,7 @@ enum status workbook_open(int fd, size_t column_count, struct workbook **out_wor
         return NO_MEMORY;
     workbook->column_count = column_count;
     (void)snprintf(workbook->path, sizeof workbook->path, "/proc/self/fd/%d", fd);
-    if ((status = make_sheet(workbook)) != OK) {
+    if ((status = make_sheet(workbook, sheet_name)) != OK) {
         workbook_free(&workbook);
         return status;
     }
@@ -151,27 +173,66 @@ enum status workbook_open(int fd, size_t column_count, struct workbook **out_wor
     return OK;
 }
 
-enum status workbook_add_row(struct workbook *workbook, const struct slice *cells)
+static enum status write_text(struct workbook *workbook, lxw_col_t column, struct slice cell)
 {
     lxw_format *format = workbook->row_count == 0 ? workbook->heading : workbook->text;
+    const char *text;
 
-    if (workbook->row_count == WORKBOOK_ROWS_MAX)
+    if (cell.size == 0)
+        return OK;
+    if ((text = escape(workbook, cell)) == NULL)
+        return NO_MEMORY;
+    return status_of(
+        worksheet_write_string(workbook->sheet, workbook->row_count, column, text, format));
+}
+
+/* Convert a date to a spreadsheet's day number.  Programs disagree on those before 1 March
+ * 1900. */
+static bool day_number(struct slice date, double *out_number)
+{
+    enum { FIRST_SAFE_DAY = 61, DAY_OF_1970 = 25569 };
+    int32_t days;
+
+    if (!date_parse(date, &days) || days + DAY_OF_1970 < FIRST_SAFE_DAY)
+        return false;
+    *out_number = days + DAY_OF_1970;
+    return true;
+}
+
+static enum status write_cell(struct workbook *workbook, lxw_col_t column,
+                              const struct workbook_cell *cell)
+{
+    lxw_format *format = workbook->date;
+    double number = cell->number;
+
+    if (cell->kind == WORKBOOK_NUMBER && cell->decimals > WORKBOOK_DECIMALS_MAX)
         return TOO_LARGE;
-    for (size_t i = 0; i < workbook->column_count; i++) {
-        const char *text;
-        enum status status;
+    if (cell->kind == WORKBOOK_NUMBER)
+        format = workbook->numbers[cell->decimals];
+    else if (cell->kind == WORKBOOK_TEXT || !day_number(cell->text, &number))
+        return write_text(workbook, column, cell->text);
+    return status_of(
+        worksheet_write_number(workbook->sheet, workbook->row_count, column, number, format));
+}
 
-        if (cells[i].size == 0)
-            continue;
-        if ((text = escape(workbook, cells[i])) == NULL)
-            return NO_MEMORY;
-        status = status_of(worksheet_write_string(workbook->sheet, workbook->row_count,
-                                                  (lxw_col_t)i, text, format));
-        if (status != OK)
-            return status;
-    }
-    workbook->row_count++;
-    return OK;
+enum status workbook_add_row(struct workbook *workbook, const struct slice *cells)
+{
+    enum status status = workbook->row_count == WORKBOOK_ROWS_MAX ? TOO_LARGE : OK;
+
+    for (size_t i = 0; status == OK && i < workbook->column_count; i++)
+        status = write_text(workbook, (lxw_col_t)i, cells[i]);
+    workbook->row_count += status == OK;
+    return status;
+}
+
+enum status workbook_add_cells(struct workbook *workbook, const struct workbook_cell *cells)
+{
+    enum status status = workbook->row_count == WORKBOOK_ROWS_MAX ? TOO_LARGE : OK;
+
+    for (size_t i = 0; status == OK && i < workbook->column_count; i++)
+        status = write_cell(workbook, (lxw_col_t)i, &cells[i]);
+    workbook->row_count += status == OK;
+    return status;
 }
 
 /* --- the file ----------------------------------------------------------------------------- */
