@@ -21,7 +21,7 @@ NAME = "<script>alert(1)</script>"
 def test_who_is_let_in():
     with Federation() as f:
         with page_of(f.hq) as page:
-            check(page.address.startswith("http://127.0.0.1:%d/?token=" % page.port), page.address)
+            check(page.address.startswith("http://127.0.0.1:%d/#/?token=" % page.port), page.address)
             ask = b"{}"
 
             def code(method="POST", path="/api/status", body=ask, **headers):
@@ -146,7 +146,7 @@ def test_personal_links():
         put = [{"op": "put", "fields": {"name": "Nora"}}]
         with page_of(fr) as page:
             link = page.address = fr.ctl("web", "invite", "Zoé D")[1].strip()
-            check(link.startswith("http://%s/?token=" % page.host), link)
+            check(link.startswith("http://%s/#/?token=" % page.host), link)
             page.enter()
             check(page.ask("page")[1]["who"] == "Zoé D", "the page knows her")
             fr.add(name="Before")
@@ -208,7 +208,8 @@ def test_menu_entry():
             for _ in range(2):
                 link = re.search('url=(http://%s/.*)"' % address, choose())
                 check(link, "the browser is given no link")
-                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(link[1]) as got:
+                query = link[1].replace("/#/", "/")  # a browser would post the token
+                with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(query) as got:
                     check(got.url == "http://%s/" % address, "the link is not taken")
             check(len(f.hq.json("web", "list")) == 1, "one link replaces the other")
             f.hq.stop()
@@ -281,10 +282,10 @@ def test_where_it_listens():
         check(code == 1 and "--origin" in err, err)
         check(refused("--listen", "7450")[0] == 2 and refused("--origin", "example.org")[0] == 2, "")
         with page_of(f.hq, "--origin", "https://members.example.org") as page:
-            check(page.address.startswith("https://members.example.org/?token="), page.address)
+            check(page.address.startswith("https://members.example.org/#/?token="), page.address)
             page.host = "members.example.org"
-            check("; Secure" in page.enter(), "the cookie is for HTTPS alone")
             origin = "https://members.example.org"
+            check("; Secure" in page.enter(Origin=origin), "the cookie is for HTTPS alone")
             check(page.request("POST", "/api/page", b"{}", Origin=origin)[0] == 200, "by the proxy")
             check(page.request("POST", "/api/page", b"{}", Origin="http://members.example.org")[0] ==
                   403, "without TLS")

@@ -346,7 +346,7 @@ WORDS = [
     (r"127\.0\.0\.1:\d+", "ADDRESS"),
     (r"/[^ \"]*chapterd-e2e-[^/ \"]+", "DIR"),
     (r"\b20\d\d-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", "TIME"),
-    (r"token=[A-Za-z0-9_-]{43}", "token=TOKEN"),
+    (r'(token=|"token":")[A-Za-z0-9_-]{43}(?![A-Za-z0-9_-])', r"\1TOKEN"),
     (r"chapterd1\.[A-Za-z0-9_-]+", "TOKEN"),
     (r"(\"(?:fetched_bytes|(?:(?:heard|fresh|since|last_seen|uptime)_)?seconds)\": ?)-?[0-9.e+-]+",
      r"\1N"),

@@ -4,6 +4,7 @@
  *
  * A part receives `page`: {chapter, name, federation, isHq, readOnly, who, query, signal}.  query holds
  * the address's parameters, and signal is aborted when the user leaves the part. */
+import { drawLocked, signIn } from "./signin.js"; /* first, to take the token out of the address */
 import { button, el, fill, fillText, replace } from "./dom.js";
 import { _, chooseLanguage, language, languages } from "./language.js";
 import { drawPause } from "./live.js";
@@ -86,6 +87,7 @@ async function begin() {
         main.focus();
     });
     try {
+        await signIn(main);
         const [about, { node }] = await Promise.all([ask("page"), ask("status", { chapter: "hq" })]);
         const page = { readOnly: about.read_only, chapter: node.chapter, name: node.name,
                        isHq: node.role === "hq", federation: node.federation, who: about.who };
@@ -101,10 +103,9 @@ async function begin() {
     } catch (error) {
         hush();
         replace(document.querySelector("footer"), drawLanguages());
-        replace(main, el("h1", {}, error.code === 401 ? _("This page is locked")
-                                                      : _("The members cannot be shown")),
-                trouble(error),
-                error.code !== 401 && button(_("Try again"), () => location.reload()));
+        replace(main, error.code === 401 ? drawLocked() : [
+            el("h1", {}, _("The members cannot be shown")), trouble(error),
+            button(_("Try again"), () => location.reload())]);
     }
 }
 
