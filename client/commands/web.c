@@ -63,12 +63,15 @@ static bool make_guard(const struct options *options, struct guard *guard, uint1
 /* Print the address with its token, on one line regardless of the terminal's width. */
 static void print_address(const struct options *options, const char *place, const char *token)
 {
-    json_auto_t *answer = json_pack("{s:s++}", "address", place, "/?token=", token);
+    char link[GUARD_LINK_SIZE];
 
+    guard_link(place, token, link);
     if (options->form == OUTPUT_JSON) {
+        json_auto_t *answer = json_pack("{s:s, s:s}", "address", link, "token", token);
+
         print_json(stdout, answer);
     } else {
-        print_escaped(stdout, json_text(answer, "address"));
+        print_escaped(stdout, link);
         putchar('\n');
     }
     (void)fflush(stdout);
@@ -76,10 +79,10 @@ static void print_address(const struct options *options, const char *place, cons
 
 /* Tell the daemon where the web UI is served, so that personal links point here.  If the daemon
  * does not answer, warn and serve the web UI anyway. */
-static void tell_daemon(const struct web *web, const char *place)
+static void tell_daemon(const struct web *web)
 {
-    json_auto_t *args =
-        json_pack("{s:s, s:b}", "address", place, "confirm", web->guard.origin[0] != '\0');
+    json_auto_t *args = json_pack("{s:s, s:b}", "address", web->address, "confirm",
+                                  web->guard.origin[0] != '\0');
     json_auto_t *result = NULL;
     struct reply reply;
 
@@ -94,7 +97,6 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
 {
     CLEANUP(http_close) struct http *http = NULL;
     char host[ADDRESS_SIZE];
-    char place[GUARD_ORIGIN_SIZE + ADDRESS_SIZE];
     struct http_settings settings = { .host = host,
                                       .anywhere = origin != NULL,
                                       .admit = web_admit,
@@ -117,10 +119,10 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
                        "restricted. Run it as a user who cannot read the daemon's files.");
     log_stream_begin(options->form == OUTPUT_JSON);
     interrupt_catch();
-    (void)snprintf(place, sizeof place, "%s%s", origin == NULL ? "http://" : "",
+    (void)snprintf(web->address, sizeof web->address, "%s%s", origin == NULL ? "http://" : "",
                    origin == NULL ? address : web->guard.origin);
-    tell_daemon(web, place);
-    print_address(options, place, web->guard.token);
+    tell_daemon(web);
+    print_address(options, web->address, web->guard.token);
     report_notice(options, "Open this address in a browser. Press Ctrl-C to stop the web UI.");
     while (!interrupted())
         http_serve(http, LOOK_MS);

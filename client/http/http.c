@@ -128,7 +128,8 @@ static bool pack(struct MHD_Connection *connection, struct http_answer *answer)
     bool smaller;
 
     if (taken == NULL || strstr(taken, "gzip") == NULL || answer->size < PACKED_SIZE_MIN ||
-        answer->file != NULL || (packed = malloc(answer->size)) == NULL)
+        answer->file != NULL || answer->may_hold_secret ||
+        (packed = malloc(answer->size)) == NULL)
         return false;
     stream.next_out = packed;
     smaller = deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, GZIP_WINDOW, MAX_MEM_LEVEL,
@@ -178,9 +179,43 @@ const char *http_argument(const struct http_request *request, const char *name)
     return MHD_lookup_connection_value(request->connection, MHD_GET_ARGUMENT_KIND, name);
 }
 
-const char *http_cookie(const struct http_request *request, const char *name)
+struct cookie_search {
+    const char *name;
+    const char *value; /* ends at ";" or at the end of its header; NULL until it is found */
+};
+
+static enum MHD_Result search_cookies(void *context, enum MHD_ValueKind kind,
+                                      const char *header, const char *text)
 {
-    return MHD_lookup_connection_value(request->connection, MHD_COOKIE_KIND, name);
+    struct cookie_search *search = context;
+    const size_t size = strlen(search->name);
+
+    (void)kind;
+    if (strcasecmp(header, "Cookie") != 0)
+        return MHD_YES;
+    for (const char *at = text; at != NULL; at = strchr(at, ';')) {
+        at += strspn(at, "; \t");
+        if (strncmp(at, search->name, size) == 0 && at[size] == '=') {
+            search->value = at + size + 1;
+            return MHD_NO;
+        }
+    }
+    return MHD_YES;
+}
+
+/* libmicrohttpd 1.0 stops parsing at the first cookie that has a comma or a space in its value.
+ * Other sites of the same domain set such cookies, so the header is parsed here. */
+void http_cookie(const struct http_request *request, const char *name, char *out_value,
+                 size_t size)
+{
+    struct cookie_search search = { .name = name };
+    size_t length;
+
+    out_value[0] = '\0';
+    (void)MHD_get_connection_values(request->connection, MHD_HEADER_KIND, search_cookies,
+                                    &search);
+    if (search.value != NULL && (length = strcspn(search.value, "; \t")) < size)
+        (void)snprintf(out_value, size, "%.*s", (int)length, search.value);
 }
 
 /* Apply the default policy: allow only GET and HEAD, with a local host name. */
@@ -272,10 +307,11 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
                                   const char *path, const char *method, const char *version,
                                   const char *upload, size_t *upload_size, void **state)
 {
-    struct http_request request = { .method = method, .path = path, .connection = connection };
+    struct http_request request = {
+        .method = method, .path = path, .version = version, .connection = connection
+    };
     struct exchange *exchange = *state;
 
-    (void)version;
     if (exchange == NULL)
         return begin(context, &request, state);
     if (*upload_size == 0)

@@ -14,16 +14,19 @@
 #include "chapterd/status.h"
 
 struct http_request {
-    const char *method; /* GET, HEAD, POST, ... */
-    const char *path;   /* from '/', without the query */
-    const char *body;   /* NULL until the whole body has arrived */
-    size_t body_size;   /* the declared size at first, then the actual size */
-    void *connection;   /* for the functions below */
+    const char *method;  /* GET, HEAD, POST, ... */
+    const char *path;    /* from '/', without the query */
+    const char *version; /* such as HTTP/1.1 */
+    const char *body;    /* NULL until the whole body has arrived */
+    size_t body_size;    /* the declared size at first, then the actual size */
+    void *connection;    /* for the functions below */
 };
-/* Get a header, a query argument or a cookie.  Return NULL if the request has none. */
+/* Get a header or a query argument.  Return NULL if the request has none. */
 const char *http_header(const struct http_request *request, const char *name);
 const char *http_argument(const struct http_request *request, const char *name);
-const char *http_cookie(const struct http_request *request, const char *name);
+/* Copy the value of a cookie.  The value is "" if the cookie is missing or does not fit. */
+void http_cookie(const struct http_request *request, const char *name, char *out_value,
+                 size_t size);
 
 struct http_answer {
     unsigned code;    /* 200, 404, ... */
@@ -33,6 +36,7 @@ struct http_answer {
     const char *const *headers; /* extra headers: names and values alternate, then NULL */
     const char *cookie;         /* the value of Set-Cookie; NULL: none */
     const char *file;           /* file name for a download; NULL: display the body */
+    bool may_hold_secret;       /* never compress: the compressed size can reveal a secret */
 };
 /* Respond with one line of plain text. */
 void http_say(struct http_answer *out, unsigned code, const char *text);

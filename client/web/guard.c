@@ -9,14 +9,21 @@
 
 #include "client/http/http.h"
 
-static void make_token(char out[GUARD_SECRET_SIZE])
+void guard_new_token(char out_token[GUARD_SECRET_SIZE], char out_secret[GUARD_SECRET_SIZE])
 {
     uint8_t bytes[32];
 
     randombytes_buf(bytes, sizeof bytes);
-    (void)sodium_bin2base64(out, GUARD_SECRET_SIZE, bytes, sizeof bytes,
+    (void)sodium_bin2base64(out_token, GUARD_SECRET_SIZE, bytes, sizeof bytes,
                             sodium_base64_VARIANT_URLSAFE_NO_PADDING);
     sodium_memzero(bytes, sizeof bytes);
+    guard_exchange(out_token, out_secret);
+}
+
+/* Scripts find the token after "/?token=", as in the links of earlier versions. */
+void guard_link(const char *address, const char *token, char out_link[GUARD_LINK_SIZE])
+{
+    (void)snprintf(out_link, GUARD_LINK_SIZE, "%s/#/?token=%s", address, token);
 }
 
 void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE])
@@ -28,7 +35,26 @@ void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE])
                             sodium_base64_VARIANT_URLSAFE_NO_PADDING);
 }
 
-/* Parse an origin: a scheme and a host, followed by at most a slash. */
+static bool is_https(const char *origin)
+{
+    return strncmp(origin, "https:", strlen("https:")) == 0;
+}
+
+static const char *default_port(const char *origin)
+{
+    return is_https(origin) ? ":443" : ":80";
+}
+
+/* Return the ":PORT" at the end of a host, or the end of the host if it has no port. */
+static const char *port_of(const char *host)
+{
+    const char *bracket = strrchr(host, ']');
+
+    return strchrnul(bracket == NULL ? host : bracket, ':');
+}
+
+/* Parse an origin: a scheme and a host, followed by at most a slash.  Leave out the scheme's
+ * default port, as browsers do. */
 static bool read_origin(const char *text, char out[GUARD_ORIGIN_SIZE])
 {
     static const char *const schemes[] = { "https://", "http://" };
@@ -45,6 +71,9 @@ static bool read_origin(const char *text, char out[GUARD_ORIGIN_SIZE])
         (size_t)(host - text) + size >= GUARD_ORIGIN_SIZE)
         return false;
     (void)snprintf(out, GUARD_ORIGIN_SIZE, "%.*s", (int)(host - text + (ptrdiff_t)size), text);
+    host = out + (host - text);
+    if (strcmp(port_of(host), default_port(out)) == 0)
+        out[port_of(host) - out] = '\0';
     return true;
 }
 
@@ -56,34 +85,39 @@ enum status guard_init(struct guard *guard, uint16_t port, const char *origin)
     guard->port = port;
     if (origin != NULL && !read_origin(origin, guard->origin))
         return INVALID;
-    make_token(guard->token);
-    guard_exchange(guard->token, guard->secret);
+    guard_new_token(guard->token, guard->secret);
     (void)snprintf(guard->cookie_name, sizeof guard->cookie_name, "chapterd-%u", port);
     return OK;
 }
 
-/* The host of the origin, with its port if it has one. */
-static const char *origin_host(const struct guard *guard)
+/* A proxy may leave out the port, as nginx's $host does. */
+bool guard_is_proxy(const struct guard *guard, const char *host)
 {
-    return guard->origin[0] == '\0' ? "" : strstr(guard->origin, "://") + 3;
-}
+    const char *own;
+    const char *port;
 
-static bool is_proxied(const struct guard *guard, const char *host)
-{
-    return guard->origin[0] != '\0' && strcasecmp(host, origin_host(guard)) == 0;
+    if (guard->origin[0] == '\0' || host == NULL)
+        return false;
+    own = strstr(guard->origin, "://") + strlen("://");
+    port = port_of(host);
+    if (port - host != port_of(own) - own || strncasecmp(host, own, (size_t)(port - host)) != 0)
+        return false;
+    own = port_of(own);
+    return port[0] == '\0' ||
+           strcmp(port, own[0] == '\0' ? default_port(guard->origin) : own) == 0;
 }
 
 bool guard_knows_host(const struct guard *guard, const char *host)
 {
-    const char *bracket = host == NULL ? NULL : strrchr(host, ']');
-    const char *colon = host == NULL ? NULL : strrchr(bracket == NULL ? host : bracket, ':');
+    const char *port;
 
     if (host == NULL)
         return false;
-    if (is_proxied(guard, host))
+    if (guard_is_proxy(guard, host))
         return true;
+    port = port_of(host);
     return http_host_is_local(host) &&
-           strtoul(colon == NULL ? "80" : colon + 1, NULL, 10) == guard->port;
+           strtoul(port[0] == '\0' ? "80" : port + 1, NULL, 10) == guard->port;
 }
 
 bool guard_knows_origin(const struct guard *guard, const char *host, const char *origin)
@@ -94,7 +128,7 @@ bool guard_knows_origin(const struct guard *guard, const char *host, const char 
         return false;
     if (guard->origin[0] != '\0' && strcmp(origin, guard->origin) == 0)
         return true;
-    return !is_proxied(guard, host) && strncmp(origin, scheme, sizeof scheme - 1) == 0 &&
+    return !guard_is_proxy(guard, host) && strncmp(origin, scheme, sizeof scheme - 1) == 0 &&
            strcasecmp(origin + sizeof scheme - 1, host) == 0;
 }
 
@@ -113,9 +147,9 @@ bool guard_is_own(const struct guard *guard, const char *secret)
 }
 
 /* A personal link outlives the server process, so its cookie lasts 30 days. */
-const char *guard_cookie(struct guard *guard, const char *host, const char *secret)
+const char *guard_cookie(struct guard *guard, const char *secret, bool is_direct)
 {
-    const bool secure = is_proxied(guard, host) && strncmp(guard->origin, "https:", 6) == 0;
+    const bool secure = is_https(guard->origin) && !is_direct;
 
     (void)snprintf(guard->cookie, sizeof guard->cookie,
                    "%s=%s; Path=/; HttpOnly; SameSite=Strict%s%s", guard->cookie_name, secret,

@@ -13,6 +13,8 @@
 struct visitor {
     char name[64]; /* "" for the user who started the server */
     bool read_only;
+    const char *address; /* where browsers reach this server, for guard_link() */
+    bool local_only;     /* only this computer can open that address */
 };
 
 /* Find the user for a cookie's secret, which may be NULL.  Return false, with the response in

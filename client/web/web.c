@@ -9,6 +9,7 @@
 #include "chapterd/version.h"
 #include "client/base/language.h"
 #include "client/export/export.h"
+#include "client/output/json.h"
 #include "client/web/calls.h"
 #include "client/web/endpoints.h"
 #include "client/web/reply.h"
@@ -118,10 +119,14 @@ static bool refuse(struct http_answer *out, unsigned code, const char *error,
 static bool is_known(const struct web *web, const struct http_request *request,
                      struct visitor *out_visitor, struct http_answer *out)
 {
+    char secret[GUARD_SECRET_SIZE];
+
     out->headers = page_headers;
-    if (!visitor_find(&web->guard, &web->options, http_cookie(request, web->guard.cookie_name),
-                      out_visitor, out))
+    http_cookie(request, web->guard.cookie_name, secret, sizeof secret);
+    if (!visitor_find(&web->guard, &web->options, secret, out_visitor, out))
         return false;
+    out_visitor->address = web->address;
+    out_visitor->local_only = http_host_is_local(strstr(web->address, "://") + strlen("://"));
     out_visitor->read_only |= web->read_only;
     return true;
 }
@@ -191,6 +196,48 @@ static void answer_file(const struct web *web, const struct http_request *reques
         memcpy(out->body, file->bytes, file->size);
 }
 
+/* Check whether the client reaches this server without the proxy.  A local Host header does not
+ * prove that, because many proxies replace it.  A POST names its origin.  A GET counts as
+ * direct only if nothing suggests a browser or a proxy.  A script on this computer then gets a
+ * cookie that it may send without TLS. */
+static bool is_direct(const struct web *web, const struct http_request *request)
+{
+    const char *origin = http_header(request, "Origin");
+    const char *accepted = http_header(request, "Accept");
+
+    if (guard_is_proxy(&web->guard, http_header(request, "Host")))
+        return false;
+    if (origin != NULL)
+        return strcmp(origin, web->guard.origin) != 0;
+    return (accepted == NULL || strstr(accepted, "text/html") == NULL) &&
+           http_header(request, "X-Forwarded-For") == NULL &&
+           strcmp(request->version, "HTTP/1.0") != 0; /* as nginx sends by default */
+}
+
+/* Exchange a token for a cookie.  Return false, with the refusal in out, if that fails. */
+static bool sign_in(struct web *web, const struct http_request *request, const char *token,
+                    struct http_answer *out)
+{
+    char secret[GUARD_SECRET_SIZE];
+    struct visitor visitor;
+
+    guard_exchange(token, secret);
+    if (!visitor_find(&web->guard, &web->options, secret, &visitor, out))
+        return false;
+    out->cookie = guard_cookie(&web->guard, secret, is_direct(web, request));
+    return true;
+}
+
+/* {token} -> {} */
+static void answer_sign_in(struct web *web, const struct http_request *request,
+                           struct http_answer *out)
+{
+    json_auto_t *args = json_loadb(request->body, request->body_size, 0, NULL);
+
+    if (sign_in(web, request, json_text(args, "token"), out))
+        reply_json(out, 200, json_object());
+}
+
 /* Exchange the token for a cookie and redirect, so that the token is not bookmarked or left
  * visible. */
 static void answer_token(struct web *web, const struct http_request *request, const char *token,
@@ -198,24 +245,19 @@ static void answer_token(struct web *web, const struct http_request *request, co
 {
     static const char *const go_on[] = { "Location", "/", "Referrer-Policy", "no-referrer",
                                          NULL };
-    char secret[GUARD_SECRET_SIZE];
-    struct http_answer refusal = { 0 };
-    struct visitor visitor;
 
-    guard_exchange(token, secret);
-    if (!visitor_find(&web->guard, &web->options, secret, &visitor, &refusal)) {
-        free(refusal.body);
-        if (refusal.code != 401) { /* the link may still be valid */
-            http_say(out, 502, _("the chapterd service is not responding"));
-            return;
-        }
-        answer_file(web, request, out);
-        out->code = 403;
+    if (sign_in(web, request, token, out)) {
+        http_say(out, 303, "redirecting to the web UI");
+        out->headers = go_on;
         return;
     }
-    http_say(out, 303, "redirecting to the web UI");
-    out->headers = go_on;
-    out->cookie = guard_cookie(&web->guard, http_header(request, "Host"), secret);
+    free(out->body);
+    if (out->code != 401) { /* the link may still be valid */
+        http_say(out, 502, _("the chapterd service is not responding"));
+        return;
+    }
+    answer_file(web, request, out);
+    out->code = 403;
 }
 
 /* --- answers of the daemon ---------------------------------------------------------------- */
@@ -264,15 +306,16 @@ static void answer_call(struct reply *reply, const struct call *call, json_t *ar
         reply_failed(reply, exit_code, NULL, out);
 }
 
-/* {} -> {who, read_only, version} */
+/* {} -> {who, read_only, version, address, local_only} */
 void endpoint_page(const struct visitor *visitor, struct reply *reply, json_t *args,
                    struct http_answer *out)
 {
     (void)reply;
     (void)args;
     reply_json(out, 200,
-               json_pack("{s:s, s:b, s:s}", "who", visitor->name, "read_only",
-                         visitor->read_only, "version", CHAPTERD_VERSION));
+               json_pack("{s:s, s:b, s:s, s:s, s:b}", "who", visitor->name, "read_only",
+                         visitor->read_only, "version", CHAPTERD_VERSION, "address",
+                         visitor->address, "local_only", visitor->local_only));
 }
 
 static void answer_json(const struct visitor *visitor, struct reply *reply,
@@ -294,6 +337,7 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
         endpoint->handle(visitor, reply, args, out);
     else
         reply_error(out, 404, "the web UI does not allow this request", "");
+    out->may_hold_secret = writes; /* such as a new link or an invitation */
     json_decref(args);
 }
 
@@ -313,6 +357,8 @@ void web_answer(void *context, const struct http_request *request, struct http_a
             answer_token(web, request, token, out);
         else
             answer_file(web, request, out);
+    } else if (name != NULL && strcmp(name, "sign-in") == 0) {
+        answer_sign_in(web, request, out);
     } else if (is_known(web, request, &visitor, out) && reply_begin(&reply, &web->options)) {
         if (visitor.name[0] != '\0')
             session_act_for(reply.session, visitor.name);

@@ -16,13 +16,16 @@ struct web {
     struct options options; /* for the sessions with the daemon */
     struct guard guard;
     struct web_files files;
+    char address[GUARD_ADDRESS_SIZE]; /* the proxy's address, or else the server's own */
     bool read_only;
 };
 
 /* web_admit() and web_answer() are the callbacks for http_settings, with a struct web as their
  * context.  They serve these routes:
  *
- *   GET /                 the web UI, and its files by name; ?token= sets the cookie
+ *   GET /                 the web UI, and its files by name
+ *   POST /api/sign-in     {token}; sets the cookie
+ *   GET /?token=TOKEN     sets the cookie, for scripts and for links of earlier versions
  *   GET /members.xlsx     the members as a spreadsheet
  *   POST /api/COMMAND     a command from calls.h, with its arguments as JSON
  *   POST /api/import      a line of JSON, {file, apply, map: [line], dates, encoding,

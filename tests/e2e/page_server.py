@@ -6,7 +6,6 @@ import http.client
 import json
 import os
 import subprocess
-from urllib.parse import urlsplit
 
 from federation import BIN, SLOW, check, die_with_parent, free_port_pair
 
@@ -41,11 +40,15 @@ class PageServer:
         finally:
             connection.close()
 
-    def enter(self):
-        """Opens the address that was printed: the browser is let in."""
-        parts = urlsplit(self.address)
-        code, headers, _ = self.request("GET", "%s?%s" % (parts.path, parts.query))
-        check(code == 303 and headers["Location"] == "/", "the address leads to %s" % code)
+    @property
+    def token(self):
+        return self.address.split("/?token=")[1]
+
+    def enter(self, **headers):
+        """Sign in with the link in self.address, as the page does.  Return Set-Cookie."""
+        body = json.dumps({"token": self.token}).encode()
+        code, headers, _ = self.request("POST", "/api/sign-in", body, **headers)
+        check(code == 200, "signing in gives %s" % code)
         self.cookie = headers["Set-Cookie"].split(";")[0]
         return headers["Set-Cookie"]
 
