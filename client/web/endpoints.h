@@ -16,7 +16,8 @@
 #define ENDPOINT_TABLE(X)                                                                      \
     X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
-    X("page", endpoint_page, ENDPOINT_SMALL, false)
+    X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
+    X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)
 
 typedef void endpoint_handler(const struct visitor *visitor, struct reply *reply, json_t *args,
                               struct http_answer *out);
