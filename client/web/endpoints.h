@@ -16,6 +16,7 @@
 #define ENDPOINT_TABLE(X)                                                                      \
     X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
+    X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
     X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)
 

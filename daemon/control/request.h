@@ -8,6 +8,7 @@
 #ifndef CHAPTERD_CONTROL_REQUEST_H
 #define CHAPTERD_CONTROL_REQUEST_H
 
+#include "daemon/control/refusal_copy.h"
 #include "daemon/io/transport.h"
 #include "daemon/members/lapse.h"
 
@@ -137,6 +138,7 @@ struct request {
     struct import *import;     /* the import that the changes belong to, or NULL */
     char error[CONTROL_TEXT_SIZE];
     char remedy[CONTROL_TEXT_SIZE];
+    struct refusal_copy refusal;
     /* State of a request that waits for a background job or a peer. */
     bool job_asked;
     bool job_done;
@@ -181,6 +183,10 @@ static inline const struct argument *request_argument(const struct request *requ
  * If a remedy starts with "chapterctl ", the client inserts its own -s option there. */
 enum status request_error(struct request *request, enum status status, const char *remedy,
                           const char *format, ...) __attribute__((format(printf, 4, 5)));
+/* Like request_error(), for an error that a user of the web UI can meet. */
+enum status request_refuse(struct request *request, struct refusal refusal, enum status status,
+                           const char *remedy, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 /* Copy the start of a client's text for use in a message, without splitting a character. */
 const char *request_quote(struct slice text, char out[CONTROL_QUOTE_SIZE]);
 /* Report an unknown chapter and suggest the closest code.  Returns NOT_FOUND. */

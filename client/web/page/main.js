@@ -8,8 +8,9 @@ import { drawLocked, signIn } from "./signin.js"; /* first, to take the token ou
 import { button, el, fill, fillText, replace } from "./dom.js";
 import { _, chooseLanguage, language, languages } from "./language.js";
 import { drawPause } from "./live.js";
-import { hush, trouble } from "./message.js";
+import { hush, hushOld, trouble } from "./message.js";
 import { currentAddress, watchAddress } from "./navigation.js";
+import { learnEffects } from "./problem.js";
 import { menuOf, routes } from "./routes.js";
 import { ask } from "./server.js";
 
@@ -92,7 +93,9 @@ async function begin() {
         const page = { readOnly: about.read_only, chapter: node.chapter, name: node.name,
                        isHq: node.role === "hq", federation: node.federation, who: about.who };
 
+        ask("effects").then(learnEffects, () => {});
         watchAddress(() => {
+            hushOld();
             show(page);
             main.focus(); /* so that a screen reader goes on here */
             scrollTo(0, 0);

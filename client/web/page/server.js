@@ -1,35 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* server.js - questions to chapterctl web, which asks the daemon. */
-import { _, language } from "./language.js";
+import { language } from "./language.js";
 import { save } from "./pieces.js";
+import { completed, effectOf, Problem } from "./problem.js";
 
-/* What went wrong, in the words of the daemon, and what may help. */
-export class Problem extends Error {
-    constructor(code, answer) {
-        super(answer.error);
-        this.code = code;
-        this.remedy = answer.remedy ?? "";
-        this.answer = answer;
-    }
-}
+export { Problem };
 
-async function post(name, body) {
-    let response;
-
-    try {
-        response = await fetch(`/api/${name}`, { method: "POST", body, headers: { "Accept-Language": language } });
-    } catch {
-        throw new Problem(0, { error: _("Cannot reach the server. Either chapterctl web has stopped or"
-          + " the network is down."),
-                               remedy: _("Check the connection. If the server has stopped, start it"
-                                 + " again and open the address that it prints.") });
-    }
-    if (response.ok) {
-        return response;
-    }
-    throw new Problem(response.status,
-                      await response.json().catch(() => ({ error: response.statusText })));
-}
+const post = (name, body, effect = effectOf(name)) => completed(
+    fetch(`/api/${name}`, { method: "POST", body, headers: { "Accept-Language": language } }), effect);
 
 export async function ask(name, args = {}) {
     return (await post(name, JSON.stringify(args))).json();
@@ -53,7 +31,7 @@ export async function* pages(name, args = {}) {
 
 /* A list of members with what was chosen for it.  The server keeps neither. */
 export function sendList(file, choices) {
-    return post("import", new Blob([JSON.stringify(choices), "\n", file]));
+    return post("import", new Blob([JSON.stringify(choices), "\n", file]), choices.apply ? "import" : "reads");
 }
 
 /* An older daemon refuses "expect" and leaves a renewed member lapsed, so look at the member. */
@@ -63,7 +41,7 @@ async function changeAtOlderDaemon({ expect, ...operation }) {
     const { expires, status } = operation.fields;
 
     if (field !== undefined) {
-        throw new Problem(422, { conflict: { field, value: member[field] ?? null } });
+        throw new Problem(422, { cause: "conflict", field, conflict: { field, value: member[field] ?? null } });
     }
     return { ...await change(operation),
              warnings: expires && !status && member.status === "lapsed" ? [{ code: "still-lapsed" }] : [] };
