@@ -147,3 +147,23 @@ enum status field_check(const struct field_rule *rule, struct slice text,
     *out_reason = objection;
     return INVALID;
 }
+
+struct refusal field_refusal(const struct field_rule *rule, struct slice text)
+{
+    if (has_control(text, strcmp(rule->name, "notes") == 0))
+        return REFUSAL("control-character");
+    if (form_objection(rule, text) == NULL)
+        return REFUSAL("too-long", .limit = rule->size_max);
+    switch (rule->form) {
+    case FIELD_COUNTRY:
+        return REFUSAL("not-a-country");
+    case FIELD_DATE:
+        return REFUSAL("not-a-date");
+    case FIELD_LANGUAGE:
+        return REFUSAL("not-a-language");
+    case FIELD_EMAIL:
+        return REFUSAL("not-an-email");
+    default:
+        return REFUSAL("invalid");
+    }
+}

@@ -15,6 +15,7 @@
 
 #include "chapterd/limits.h"
 #include "proto/mp.h"
+#include "proto/refusal.h"
 
 enum record_type {
     RECORD_MEMBER = 1,
@@ -118,6 +119,8 @@ const struct field_rule *field_rules(size_t *out_count);
 /* Validate a field's text.  Returns OK, or INVALID with a static message in *out_reason. */
 enum status field_check(const struct field_rule *rule, struct slice text,
                         const char **out_reason) MUST_CHECK;
+/* Name the cause of a failure of field_check(). */
+struct refusal field_refusal(const struct field_rule *rule, struct slice text);
 
 /* The parts of a member's federation value that the member counts need.  A malformed value or a
  * tombstone gives KIND_NONE and is not counted. */

@@ -7,6 +7,7 @@
 #define CHAPTERCTL_OPTIONS_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 enum exit_code {
@@ -25,6 +26,9 @@ enum output_form { OUTPUT_TEXT, OUTPUT_JSON, OUTPUT_CSV };
 struct listener {
     void *context;
     void (*error)(void *context, const char *error, const char *remedy);
+    /* Follows `error` if a request to the daemon failed.  code is the status code's name, and
+     * refusal is the daemon's MessagePack map, or NULL if the daemon did not answer. */
+    void (*failure)(void *context, const char *code, const void *refusal, size_t size);
     void (*notice)(void *context, const char *text);
     /* total is 0 if unknown. */
     void (*progress)(void *context, const char *label, uint64_t done, uint64_t total);

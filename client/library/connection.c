@@ -127,6 +127,14 @@ bool chapterd_answered(const struct chapterd_client *client)
     return client->answered;
 }
 
+const void *chapterd_refusal(const struct chapterd_client *client, size_t *out_size)
+{
+    if (!client->answered || client->refusal.size == 0)
+        return NULL;
+    *out_size = client->refusal.size;
+    return client->refusal.data;
+}
+
 enum chapterd_code connection_fail(struct chapterd_client *client, enum chapterd_code code,
                                    const char *error, const char *remedy)
 {
@@ -248,6 +256,7 @@ static void forget_answer(struct chapterd_client *client)
 {
     free(client->taken);
     client->taken = NULL;
+    client->refusal = SLICE_NONE;
     value_tree_clear(&client->tree);
     client->answered = false;
     client->error[0] = '\0';
@@ -431,6 +440,7 @@ static enum chapterd_code fail_refused(struct chapterd_client *client, uint64_t 
     struct slice text;
 
     client->answered = true;
+    client->refusal = result;
     if (!mp_map_get_text(result, "error", &text) ||
         !slice_copy_text(text, client->error, sizeof client->error))
         (void)snprintf(client->error, sizeof client->error, "%s",

@@ -39,6 +39,7 @@ struct chapterd_client {
     bool (*go_on)(void *context);
     void *go_on_context;
     bool answered;
+    struct slice refusal; /* points into `taken`; empty unless the daemon refused */
     char error[ERROR_SIZE];
     char remedy[ERROR_SIZE];
 };

@@ -191,7 +191,7 @@ static enum exit_code report_no_form(const struct session *session)
     return EXIT_FAILED;
 }
 
-static enum exit_code report(struct session *session, enum chapterd_code code)
+static enum exit_code report_in_words(struct session *session, enum chapterd_code code)
 {
     session->denied = code == CHAPTERD_DENIED && !chapterd_answered(session->client);
     if (chapterd_answered(session->client)) {
@@ -215,6 +215,18 @@ static enum exit_code report(struct session *session, enum chapterd_code code)
         return report_unreachable(session,
                                   code == CHAPTERD_TIMEOUT ? " (use -t to wait longer)" : "");
     }
+}
+
+static enum exit_code report(struct session *session, enum chapterd_code code)
+{
+    const struct listener *listener = session->options.listener;
+    const enum exit_code exit_code = report_in_words(session, code);
+    size_t size = 0;
+    const void *refusal = chapterd_refusal(session->client, &size);
+
+    if (listener != NULL && listener->failure != NULL && !session->options.silent)
+        listener->failure(listener->context, status_name((enum status)code), refusal, size);
+    return exit_code;
 }
 
 /* --- requests and replies -------------------------------------------------------------- */

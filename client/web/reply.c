@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "client/base/language.h"
+#include "client/session/json_mp.h"
 
 static void on_error(void *context, const char *error, const char *remedy)
 {
@@ -15,10 +16,21 @@ static void on_error(void *context, const char *error, const char *remedy)
     reply->error = json_pack("{s:s, s:s}", "error", error, "remedy", remedy);
 }
 
+/* Add the codes from which the page makes its own message. */
+static void on_failure(void *context, const char *code, const void *refusal, size_t size)
+{
+    struct reply *reply = context;
+    json_auto_t *keys = refusal == NULL ? NULL : json_mp_read(slice_of(refusal, size));
+
+    (void)json_object_set_new(reply->error, "code", json_string(code));
+    (void)json_object_update_missing(reply->error, keys);
+}
+
 bool reply_begin(struct reply *reply, const struct options *options)
 {
     memset(reply, 0, sizeof *reply);
-    reply->listener = (struct listener){ .context = reply, .error = on_error };
+    reply->listener =
+        (struct listener){ .context = reply, .error = on_error, .failure = on_failure };
     reply->options = *options;
     reply->options.listener = &reply->listener;
     return session_open(&reply->options, &reply->session) == OK;

@@ -16,7 +16,9 @@ struct reply {
     struct listener listener;
     struct options options;
     struct session *session;
-    json_t *error; /* the last error as {error, remedy}, or NULL */
+    /* The last error as {error, remedy}, or NULL.  A failed request to the daemon adds `code`,
+     * and the daemon's `cause`, `field` and `values`.  Its texts are then in English. */
+    json_t *error;
 };
 
 /* Open the session.  reply must not move afterward.  Return false if memory runs out. */

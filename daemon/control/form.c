@@ -11,14 +11,21 @@
 
 #include <stdio.h>
 
-enum status form_wrong(struct request *request, const char *name, const char *objection)
+enum status form_refuse(struct request *request, struct refusal refusal, const char *name,
+                        const char *objection)
 {
     const char *command = request->command->name;
     char remedy[CONTROL_TEXT_SIZE];
 
     (void)snprintf(remedy, sizeof remedy, "chapterctl help %.*s", (int)strcspn(command, "."),
                    command);
-    return request_error(request, USAGE, remedy, "\"%s\" %s", name, objection);
+    refusal.field = name;
+    return request_refuse(request, refusal, USAGE, remedy, "\"%s\" %s", name, objection);
+}
+
+enum status form_wrong(struct request *request, const char *name, const char *objection)
+{
+    return form_refuse(request, REFUSAL("invalid"), name, objection);
 }
 
 enum status form_currency(struct request *request, struct slice code)
@@ -27,9 +34,10 @@ enum status form_currency(struct request *request, struct slice code)
 
     if (currency_valid(code))
         return OK;
-    return request_error(request, USAGE, "use the ISO 4217 code, such as EUR, USD or JPY",
-                         "\"%s\" is not a currency code. Nothing was changed.",
-                         request_quote(code, quote));
+    return request_refuse(request, REFUSAL("not-a-currency", .field = "currency"), USAGE,
+                          "use the ISO 4217 code, such as EUR, USD or JPY",
+                          "\"%s\" is not a currency code. Nothing was changed.",
+                          request_quote(code, quote));
 }
 
 static enum status unknown(struct request *request, struct slice name, const char *const *names,
@@ -85,9 +93,11 @@ enum status form_text(struct request *request, const char *name, size_t size_max
     while (text.size != 0 && text.data[text.size - 1] == ' ')
         text.size--;
     if (text.size == 0)
-        return optional || value->size != 0 ? OK : form_wrong(request, name, "is required");
+        return optional || value->size != 0
+                   ? OK
+                   : form_refuse(request, REFUSAL("required"), name, "is required");
     if (field_check(&rule, text, &objection) != OK)
-        return form_wrong(request, name, objection);
+        return form_refuse(request, field_refusal(&rule, text), name, objection);
     *value = text;
     return OK;
 }
@@ -100,7 +110,8 @@ enum status form_date(struct request *request, const char *name, int32_t *value)
         (mp_map_get_text(ARGUMENT(request, fields)->text, name, &text) &&
          date_parse(text, value)))
         return OK;
-    return form_wrong(request, name, "must be a valid date in the format YYYY-MM-DD");
+    return form_refuse(request, REFUSAL("not-a-date"), name,
+                       "must be a valid date in the format YYYY-MM-DD");
 }
 
 enum status form_may_write(struct request *request, const char *hq_alone)
@@ -108,8 +119,8 @@ enum status form_may_write(struct request *request, const char *hq_alone)
     enum status status;
 
     if (hq_alone != NULL && !request->node->self->is_hq)
-        return request_error(request, REFUSED, "run this command at HQ", "only HQ %s",
-                             hq_alone);
+        return request_refuse(request, REFUSAL("hq-only"), REFUSED, "run this command at HQ",
+                              "only HQ %s", hq_alone);
     if ((status = server_may_write(request)) == OK)
         request->ops = 1;
     return status;
@@ -119,12 +130,13 @@ enum status form_written(struct request *request, enum status status)
 {
     if (status != TOO_LARGE)
         return status;
-    return request_error(request, status,
-                         "remove old records, or ask HQ to raise the limit: chapterctl "
-                         "chapters edit CHAPTER --records-max N --bytes-max SIZE",
-                         "this node has reached the size limit set by HQ, or the maximum of %d "
-                         "records of this kind",
-                         TYPED_RECORDS_MAX);
+    return request_refuse(
+        request, REFUSAL("chapter-full"), status,
+        "remove old records, or ask HQ to raise the limit: chapterctl "
+        "chapters edit CHAPTER --records-max N --bytes-max SIZE",
+        "this node has reached the size limit set by HQ, or the maximum of %d "
+        "records of this kind",
+        TYPED_RECORDS_MAX);
 }
 
 enum status form_remove(struct request *request, enum record_type type, const char *lister,
@@ -135,8 +147,9 @@ enum status form_remove(struct request *request, enum record_type type, const ch
     struct change record;
 
     if (!typed_records_get(node, node->feeds->own, type, id, &record))
-        return request_error(request, NOT_FOUND, lister, "%s has no %s record with that id",
-                             node->self->code, record_type_name(type));
+        return request_refuse(request, REFUSAL("gone"), NOT_FOUND, lister,
+                              "%s has no %s record with that id", node->self->code,
+                              record_type_name(type));
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);

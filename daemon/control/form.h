@@ -21,6 +21,9 @@ enum status form_text(struct request *request, const char *name, size_t size_max
 enum status form_date(struct request *request, const char *name, int32_t *value) MUST_CHECK;
 /* Set the error '"NAME" objection' and return USAGE. */
 enum status form_wrong(struct request *request, const char *name, const char *objection);
+/* Like form_wrong(), with a more precise cause than "invalid". */
+enum status form_refuse(struct request *request, struct refusal refusal, const char *name,
+                        const char *objection);
 /* Refuse a currency that is not in ISO 4217. */
 enum status form_currency(struct request *request, struct slice code) MUST_CHECK;
 

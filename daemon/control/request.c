@@ -24,17 +24,38 @@ static void end_on_character(char text[CONTROL_TEXT_SIZE])
     text[size] = '\0';
 }
 
+__attribute__((format(printf, 3, 0))) static void set_texts(struct request *request,
+                                                            const char *remedy,
+                                                            const char *format,
+                                                            va_list arguments)
+{
+    (void)vsnprintf(request->error, sizeof request->error, format, arguments);
+    (void)snprintf(request->remedy, sizeof request->remedy, "%s", remedy);
+    end_on_character(request->error);
+    end_on_character(request->remedy);
+}
+
 enum status request_error(struct request *request, enum status status, const char *remedy,
                           const char *format, ...)
 {
     va_list arguments;
 
+    request->refusal = (struct refusal_copy){ 0 };
     va_start(arguments, format);
-    (void)vsnprintf(request->error, sizeof request->error, format, arguments);
+    set_texts(request, remedy, format, arguments);
     va_end(arguments);
-    (void)snprintf(request->remedy, sizeof request->remedy, "%s", remedy);
-    end_on_character(request->error);
-    end_on_character(request->remedy);
+    return status;
+}
+
+enum status request_refuse(struct request *request, struct refusal refusal, enum status status,
+                           const char *remedy, const char *format, ...)
+{
+    va_list arguments;
+
+    request->refusal = refusal_copy_of(refusal);
+    va_start(arguments, format);
+    set_texts(request, remedy, format, arguments);
+    va_end(arguments);
     return status;
 }
 
@@ -92,16 +113,17 @@ enum status request_unknown_chapter(struct request *request, const char *code)
     const struct node *node = request->node;
     const char *codes[ORIGINS_MAX];
     const char *meant = code_of_name(node, code);
+    const struct refusal refusal = REFUSAL("no-chapter", .chapter = code);
 
     for (size_t i = 0; i < node->feeds->replica.feed_count; i++)
         codes[i] = node->feeds->list[i]->replica.feed.origin;
     if (meant == NULL)
         meant = words_nearest(code, codes, node->feeds->replica.feed_count);
     if (meant == NULL)
-        return request_error(request, NOT_FOUND, "chapterctl chapters list",
-                             "no chapter has the code %s", code);
-    return request_error(request, NOT_FOUND, "chapterctl chapters list",
-                         "no chapter has the code %s; did you mean %s?", code, meant);
+        return request_refuse(request, refusal, NOT_FOUND, "chapterctl chapters list",
+                              "no chapter has the code %s", code);
+    return request_refuse(request, refusal, NOT_FOUND, "chapterctl chapters list",
+                          "no chapter has the code %s; did you mean %s?", code, meant);
 }
 
 enum status request_feed(struct request *request, const struct argument *chapter,

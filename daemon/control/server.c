@@ -86,15 +86,18 @@ static void write_preamble(struct mp_writer *writer, const struct request *reque
 
 static void send_error(struct node *node, const struct request *request, enum status status)
 {
-    uint8_t buffer[2 * CONTROL_TEXT_SIZE + 64];
+    uint8_t buffer[2 * CONTROL_TEXT_SIZE + REFUSAL_SIZE_MAX + 64];
     struct mp_writer writer;
 
     mp_writer_init(&writer, buffer, sizeof buffer);
     write_preamble(&writer, request, status);
     const size_t map = mp_map_begin(&writer);
+    refusal_write_cause(&writer, &request->refusal);
     mp_write_key_text(&writer, "error",
                       request->error[0] != '\0' ? request->error : status_text(status));
+    refusal_write_field(&writer, &request->refusal);
     mp_write_key_text(&writer, "remedy", request->remedy);
+    refusal_write_values(&writer, &request->refusal);
     mp_map_end(&writer, map);
     turn_send(node, request->link, mp_writer_bytes(&writer));
 }
@@ -269,8 +272,9 @@ static void say_why(struct request *request, enum status status)
         (void)request_error(request, status, full_remedy(cause), "%s. %s.", full_text(cause),
                             what);
     else if (status == REFUSED)
-        (void)request_error(
-            request, status, "chapterctl status   (shows the progress of the recovery)",
+        (void)request_refuse(
+            request, REFUSAL("recovering"), status,
+            "chapterctl status   (shows the progress of the recovery)",
             "other nodes have just shown that this chapter must recover first. %s.", what);
     else
         (void)request_error(request, status, "check the daemon's log, then try again",
@@ -338,6 +342,19 @@ static enum status await_count(struct request *request)
     return AGAIN;
 }
 
+/* Name the cause of a failure of signing_ready_for(), which returned status. */
+static struct refusal why_not_signing(struct node *node, enum status status)
+{
+    if (status == AGAIN)
+        return signing_roster_missing(node) ? REFUSAL("not-joined-yet") : REFUSAL("busy");
+    if (!signing_own_key_in_force(node))
+        return REFUSAL("old-key");
+    if (standing_of(node) == STANDING_REVOKED)
+        return REFUSAL("revoked");
+    return standing_of(node) == STANDING_SUSPENDED ? REFUSAL("suspended")
+                                                   : REFUSAL("recovering");
+}
+
 enum status server_may_write(struct request *request)
 {
     return server_may_write_for(request, SIGNING_ANYTHING);
@@ -357,7 +374,8 @@ enum status server_may_write_for(struct request *request, enum signing_purpose p
         return await_count(request);
     /* Wait only during startup.  After that, HQ's roster could take a long time to arrive. */
     if (status != AGAIN || turn_now(node) >= node->self->started_ms + SIGN_WAIT_MS)
-        return request_error(request, REFUSED, remedy, "%s", error);
+        return request_refuse(request, why_not_signing(node, status), REFUSED, remedy, "%s",
+                              error);
     request->due_ms = node->self->started_ms + SIGN_WAIT_MS;
     return AGAIN;
 }

@@ -31,8 +31,8 @@ static bool field_holds(const struct write_scratch *scratch, struct slice name,
         return fields_fail(result, INVALID, name, "the expected value must be text or null");
     (void)read_text(history_field(scratch->old, name), &result->found);
     result->conflict = !slice_equal(result->found, text);
-    return !result->conflict ||
-           fields_fail(result, REFUSED, name, "does not have the expected value");
+    return !result->conflict || fields_refuse(result, REFUSAL("conflict"), REFUSED, name,
+                                              "does not have the expected value");
 }
 
 bool expected_holds(const struct write_scratch *scratch, struct slice expected,
@@ -43,8 +43,8 @@ bool expected_holds(const struct write_scratch *scratch, struct slice expected,
     size_t count;
 
     if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER)
-        return fields_fail(out_result, NOT_FOUND, SLICE_NONE,
-                           "this chapter has no member with that id");
+        return fields_refuse(out_result, REFUSAL("no-member"), NOT_FOUND, SLICE_NONE,
+                             "this chapter has no member with that id");
     mp_reader_init(&reader, expected);
     count = mp_read_map(&reader, RECORD_FIELDS_MAX);
     for (size_t i = 0; i < count; i++) {

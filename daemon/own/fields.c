@@ -39,6 +39,21 @@ bool fields_fail(struct write_result *result, enum status status, struct slice f
     return false;
 }
 
+bool fields_refuse(struct write_result *result, struct refusal refusal, enum status status,
+                   struct slice field, const char *error)
+{
+    result->refusal = refusal;
+    return fields_fail(result, status, field, error);
+}
+
+struct refusal fields_refusal(const struct write_result *result)
+{
+    struct refusal refusal = result->refusal;
+
+    refusal.field = result->field;
+    return refusal;
+}
+
 static struct write_field *find_field(struct write_scratch *scratch, struct slice name)
 {
     for (size_t i = 0; i < scratch->field_count; i++)
@@ -127,11 +142,13 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
     struct slice text;
 
     if (name.size == 0 || name.size > FIELD_NAME_MAX)
-        return fields_fail(result, INVALID, name, "a field name must be 1 to 64 bytes long");
+        return fields_refuse(result, REFUSAL("bad-field-name"), INVALID, name,
+                             "a field name must be 1 to 64 bytes long");
     if (rule != NULL && rule->form == FIELD_TIME)
-        return fields_fail(result, INVALID, name, "is set automatically and cannot be changed");
+        return fields_refuse(result, REFUSAL("automatic"), INVALID, name,
+                             "is set automatically and cannot be changed");
     if (fields_is_supplied(name))
-        return fields_fail(result, INVALID, name, "cannot be changed");
+        return fields_refuse(result, REFUSAL("automatic"), INVALID, name, "cannot be changed");
     if (is_nil(raw)) {
         if (field != NULL)
             field->dropped = field->given = true;
@@ -140,14 +157,15 @@ static bool take_new(struct write_scratch *scratch, struct slice name, struct sl
     if (!text_of(raw, &text))
         return fields_fail(result, INVALID, name, "must be text or null");
     if (rule != NULL && field_check(rule, text, &reason) != OK)
-        return fields_fail(result, INVALID, name, reason);
+        return fields_refuse(result, field_refusal(rule, text), INVALID, name, reason);
     if (rule == NULL && text.size > 4096)
-        return fields_fail(result, TOO_LARGE, name, "is longer than 4096 bytes");
+        return fields_refuse(result, REFUSAL("too-long", .limit = 4096), TOO_LARGE, name,
+                             "is longer than 4096 bytes");
     if (field == NULL) {
         /* reserve kind, status and updated */
         if (scratch->field_count >= RECORD_FIELDS_MAX - 3)
-            return fields_fail(result, TOO_LARGE, name,
-                               "cannot be added because the member has too many fields");
+            return fields_refuse(result, REFUSAL("too-many-fields"), TOO_LARGE, name,
+                                 "cannot be added because the member has too many fields");
         field = new_field(scratch, name);
     }
     field->name = name;
@@ -246,7 +264,8 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
         const struct slice raw = mp_read_raw(&reader, RECORD_SIZE_MAX);
 
         if (reader.status == TOO_LARGE && key.size != 0)
-            return fields_fail(out_result, TOO_LARGE, key, "is too long");
+            return fields_refuse(out_result, REFUSAL("member-too-large"), TOO_LARGE, key,
+                                 "is too long");
         if (reader.status != OK)
             break;
         if (!take_new(scratch, key, raw, out_result))
@@ -258,7 +277,8 @@ bool fields_merge(struct write_scratch *scratch, struct slice fields,
     add_default(scratch, "kind", slice_of(individual, sizeof individual));
     add_default(scratch, "status", slice_of(active, sizeof active));
     if (field_is(scratch, "name", &name) ? name.size == 0 : !name_was_lost)
-        return fields_fail(out_result, INVALID, slice_of_text("name"), "is required");
+        return fields_refuse(out_result, REFUSAL("required"), INVALID, slice_of_text("name"),
+                             "is required");
     give_tiers(scratch);
     return true;
 }
@@ -356,7 +376,8 @@ bool fields_pack(struct write_scratch *scratch, uint64_t now_s, bool *out_publis
             pack_tier(scratch, (enum tier)tier, scratch->values[tier], RECORD_SIZE_MAX);
 
         if (size == SIZE_MAX)
-            return fields_fail(out_result, TOO_LARGE, SLICE_NONE, too_large);
+            return fields_refuse(out_result, REFUSAL("member-too-large"), TOO_LARGE, SLICE_NONE,
+                                 too_large);
         scratch->value_size[tier] = size;
     }
     *out_published = published;

@@ -17,6 +17,7 @@ struct write_result {
     uint64_t seq;
     const char *error;              /* static message for the user if `status` is not OK */
     char field[FIELD_NAME_MAX + 1]; /* the field that the error is about, or "" */
+    struct refusal refusal;         /* the error's cause and limit, if it has a cause code */
     /* Set if `field` does not have the expected value.  `found` is its text, which stays valid
      * until the next write. */
     bool conflict;
@@ -71,6 +72,11 @@ void fields_keep(struct write_scratch *scratch, enum tier tier, struct slice val
 /* Record an error about a field, which may be empty, and return false. */
 bool fields_fail(struct write_result *result, enum status status, struct slice field,
                  const char *error);
+/* Like fields_fail(), for an error that has a cause code. */
+bool fields_refuse(struct write_result *result, struct refusal refusal, enum status status,
+                   struct slice field, const char *error);
+/* Return the cause of a failed write, with its field.  It points into `result`. */
+struct refusal fields_refusal(const struct write_result *result);
 /* Return true for the names that the daemon adds to a member in its replies. */
 bool fields_is_supplied(struct slice name);
 /* Apply `fields` on top of the old ones.  If one is invalid, returns false with the error in

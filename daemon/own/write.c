@@ -288,11 +288,12 @@ static enum status append_history(struct node *node, const uint8_t id[ID_SIZE], 
                                 mp_writer_bytes(&writer));
 }
 
-static enum status result_error(struct write_result *result, enum status status,
-                                const char *error)
+static enum status result_error(struct write_result *result, struct refusal refusal,
+                                enum status status, const char *error)
 {
     result->status = status;
     result->error = error;
+    result->refusal = refusal;
     return OK;
 }
 
@@ -305,9 +306,11 @@ static enum status apply_removal(struct node *node, const struct write_op *op, c
     enum status status;
 
     if (!scratch->exists || scratch->removed)
-        return result_error(out_result, NOT_FOUND, "this chapter has no member with that id");
+        return result_error(out_result, REFUSAL("no-member"), NOT_FOUND,
+                            "this chapter has no member with that id");
     if (scratch->type != op->type)
-        return result_error(out_result, REFUSED, "that id does not belong to a member");
+        return result_error(out_result, REFUSAL("no-member"), REFUSED,
+                            "that id does not belong to a member");
     memcpy(change.id, op->id, ID_SIZE);
     change.value[TIER_FEDERATION] = slice_of(nil, sizeof nil);
     change.value[TIER_HQ] = slice_of(nil, sizeof nil);
@@ -374,7 +377,7 @@ static enum status check_erased(struct node *node, const struct write_op *op,
         return status;
     (void)slice_copy_text(slice_of_text(field), out_result->field, sizeof out_result->field);
     return result_error(
-        out_result, REFUSED,
+        out_result, REFUSAL("matches-erased"), REFUSED,
         erased == ERASED_HERE
             ? "matches a person who was erased from this chapter; if they have rejoined or "
               "this is someone else, use chapterctl members add --again"
@@ -397,7 +400,8 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
     enum status status;
 
     if (scratch->exists && scratch->type != op->type)
-        return result_error(out_result, REFUSED, "that id does not belong to a member");
+        return result_error(out_result, REFUSAL("no-member"), REFUSED,
+                            "that id does not belong to a member");
     if (!fields_merge(scratch, op->fields, out_result))
         return OK;
     if (!op->again &&
@@ -417,7 +421,7 @@ static enum status apply_put(struct node *node, const uint8_t id[ID_SIZE],
         return OK;
     if (published && is_over_quota(node, !may_use_reserve, op->usage))
         return result_error(
-            out_result, TOO_LARGE,
+            out_result, REFUSAL("chapter-full"), TOO_LARGE,
             "this chapter has reached the size limit that HQ set; ask HQ to raise it with "
             "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE");
     if (op->trial)
@@ -474,7 +478,8 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
         memcpy(out_result->id, op->id, ID_SIZE);
     } else {
         if (op->remove)
-            return result_error(out_result, USAGE, "an id is needed to remove a member");
+            return result_error(out_result, REFUSAL("no-member"), USAGE,
+                                "an id is needed to remove a member");
         make_id(node, out_result->id);
     }
     if ((status = write_load(node, out_result->id)) != OK)
@@ -484,11 +489,12 @@ enum status write_apply(struct node *node, const struct write_op *op, const char
         (status = erased_find(node, ERASED_ID, slice_of(op->id, ID_SIZE), &erased)) != OK)
         return turn_check(node, status);
     if (erased != ERASED_NOT && !BUG(ERASED_TAKEN_BACK))
-        return result_error(out_result, op->remove ? NOT_FOUND : REFUSED,
+        return result_error(out_result, REFUSAL("erased"), op->remove ? NOT_FOUND : REFUSED,
                             "that id belonged to an erased member and cannot be reused; a "
                             "person who rejoins gets a new id");
     if (is_taken(node, op))
-        return result_error(out_result, REFUSED, "that member belongs to another chapter");
+        return result_error(out_result, REFUSAL("other-chapter"), REFUSED,
+                            "that member belongs to another chapter");
     if (op->expect.size != 0 && !expected_holds(&node->batch->scratch, op->expect, out_result))
         return OK;
     status = op->remove ? apply_removal(node, op, who, out_result)

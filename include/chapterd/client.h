@@ -92,6 +92,10 @@ const char *chapterd_remedy(const struct chapterd_client *client);
 /* Return true if the last failure was reported by the daemon.  If it was not (after a timeout,
  * for example), the daemon may still have carried out the request. */
 bool chapterd_answered(const struct chapterd_client *client);
+/* Return the MessagePack map with which the daemon refused the last request, or NULL if it did
+ * not refuse.  The map can hold a cause code (see "Errors" in CONTROL.md), and is valid until
+ * the next request. */
+const void *chapterd_refusal(const struct chapterd_client *client, size_t *out_size);
 
 /* --- Queries ------------------------------------------------------------------------------ */
 /* On success, each function returns CHAPTERD_OK and sets *out_answer.  On failure, it leaves

@@ -2,7 +2,7 @@
 /* alarms.js - Show the daemon's alarms. */
 import { el, fill } from "./dom.js";
 import { n_, number } from "./language.js";
-import { remedyOf } from "./message.js";
+import { technicalDetails } from "./message.js";
 
 const ALARMS_SHOWN = 2;
 
@@ -10,7 +10,7 @@ export function drawAlarms(alarms) {
     const sorted = [...alarms].sort((a, b) => (b.level === "critical") - (a.level === "critical"));
     const more = alarms.length - ALARMS_SHOWN;
     const list = (some) => el("ul", { class: "alarms" }, some.map((alarm) =>
-        el("li", { class: alarm.level }, el("p", { lang: "en" }, alarm.text), remedyOf(alarm.remedy))));
+        el("li", { class: alarm.level }, el("p", { lang: "en" }, alarm.text), technicalDetails([alarm.remedy]))));
 
     return alarms.length > 0 && [
         list(sorted.slice(0, ALARMS_SHOWN)),
@@ -20,3 +20,6 @@ export function drawAlarms(alarms) {
             list(sorted.slice(ALARMS_SHOWN))),
     ];
 }
+
+/* Draw the reply to "explain", or nothing if all is well. */
+export const drawExplanation = (why) => why.cause !== "none" && drawAlarms([why]);

@@ -139,7 +139,15 @@ struct op_outcome {
     uint8_t id[ID_SIZE];
     struct write_result result;
     char error[CONTROL_TEXT_SIZE];
+    enum status status; /* of the error */
+    struct refusal_copy refusal;
 };
+
+static void set_cause(struct op_outcome *out, enum status status, struct refusal refusal)
+{
+    out->status = status;
+    out->refusal = refusal_copy_of(refusal);
+}
 
 static void format_refusal(const struct write_result *result, char out[CONTROL_TEXT_SIZE])
 {
@@ -186,6 +194,7 @@ static enum status check_transferred(struct node *node, const struct write_op *o
         return status == NOT_FOUND ? OK : turn_check(node, status);
     out->has_id = true;
     memcpy(out->id, op->id, ID_SIZE);
+    set_cause(out, REFUSED, REFUSAL("transferred", .chapter = chapter));
     (void)snprintf(out->error, sizeof out->error,
                    "this member was transferred to chapter %s and is not added again. Delete "
                    "the row. If they have come back, ask that chapter to transfer them to you",
@@ -206,16 +215,17 @@ static enum status adopt_or_write(struct request *request, struct adoption *adop
         return status;
     if (verdict.refusal[0] != '\0') {
         out->result.status = REFUSED;
+        set_cause(out, REFUSED, REFUSAL("other-chapter"));
         format_error(out->error, "", verdict.refusal);
         return OK;
     }
     op.adopts = verdict.from[0] != '\0';
     if ((status = write_one(request, &op, who, &out->result)) != OK)
         return status;
-    if (out->result.status != OK)
-        format_refusal(&out->result, out->error);
-    else if (op.adopts)
-        return adoption_record(request->node, op.id, verdict.from, op.usage);
+    if (out->result.status == OK)
+        return op.adopts ? adoption_record(request->node, op.id, verdict.from, op.usage) : OK;
+    set_cause(out, out->result.status, fields_refusal(&out->result));
+    format_refusal(&out->result, out->error);
     return OK;
 }
 
@@ -236,6 +246,7 @@ static enum status apply_one(struct request *request, struct adoption *adoption,
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
     if (read.error != NULL) {
+        set_cause(out, USAGE, (struct refusal){ 0 });
         format_error(out->error, "", read.error);
         return OK;
     }
@@ -243,6 +254,7 @@ static enum status apply_one(struct request *request, struct adoption *adoption,
         node->removals->refused++;
         out->has_id = true;
         memcpy(out->id, read.op.id, ID_SIZE);
+        set_cause(out, REFUSED, REFUSAL("many-removals"));
         format_error(out->error, "",
                      "more than 10% of the members would be removed within a day; use "
                      "--confirm if this is intended");
@@ -269,15 +281,25 @@ static void write_conflict(struct mp_writer *writer, const struct write_result *
     mp_map_end(writer, map);
 }
 
+/* Write the keys of a failure from "cause" to "field". */
+static void write_failure(struct mp_writer *writer, const struct op_outcome *outcome,
+                          bool with_conflict)
+{
+    refusal_write_cause(writer, &outcome->refusal);
+    mp_write_key_text(writer, "code", status_name(outcome->status));
+    if (with_conflict)
+        write_conflict(writer, &outcome->result);
+    mp_write_key_text(writer, "error", outcome->error);
+    refusal_write_field(writer, &outcome->refusal);
+}
+
 static void write_outcome(struct mp_writer *writer, const struct op_outcome *outcome)
 {
     const bool ok = outcome->error[0] == '\0';
 
     const size_t map = mp_map_begin(writer);
-    if (outcome->result.conflict)
-        write_conflict(writer, &outcome->result);
     if (!ok)
-        mp_write_key_text(writer, "error", outcome->error);
+        write_failure(writer, outcome, outcome->result.conflict);
     mp_write_text(writer, "id");
     if (outcome->has_id)
         value_write_uuid(writer, outcome->id);
@@ -288,6 +310,8 @@ static void write_outcome(struct mp_writer *writer, const struct op_outcome *out
         mp_write_key_uint(writer, "seq", outcome->result.seq);
         consequences_write_status(writer, &outcome->result);
         consequences_write_warnings(writer, &outcome->result);
+    } else {
+        refusal_write_values(writer, &outcome->refusal);
     }
     mp_map_end(writer, map);
 }
@@ -350,7 +374,8 @@ static enum status apply_brief(struct request *request, struct mp_reader *ops, s
         failed_count++;
         const size_t map = mp_map_begin(&failed);
         mp_write_key_uint(&failed, "at", i);
-        mp_write_key_text(&failed, "error", outcome.error);
+        write_failure(&failed, &outcome, false);
+        refusal_write_values(&failed, &outcome.refusal);
         mp_map_end(&failed, map);
     }
     const size_t reply = mp_map_begin(writer);
