@@ -47,7 +47,8 @@
       "                 left\n"                                                                \
       "  --search TEXT  find members that match every word of TEXT, in any order,\n"           \
       "                 ignoring case and accents. The search covers name, e-mail,\n"          \
-      "                 city, phone and external id. A member's id also works.\n"              \
+      "                 city, phone, external id, notes and the chapter's own\n"               \
+      "                 fields. A member's id also works.\n"                                   \
       "  --expires-before DATE\n"                                                              \
       "                 list only members whose expiry date is before DATE\n"                  \
       "  --removed      list this chapter's removed and transferred members instead,\n"        \

@@ -30,7 +30,11 @@
     X("invite.revoke", "invitation", true)                                                     \
     X("log", "after", false)                                                                   \
     X("members.apply", "ops", true)                                                            \
-    X("members.find", "search chapter status days limit", false)                               \
+    X("members.facets", "chapter wait_ms", false)                                              \
+    X("members.find",                                                                          \
+      "search chapter region status kind country tag days expires_from expires_to "            \
+      "sort offset limit brief",                                                               \
+      false)                                                                                   \
     X("members.get", "id", false)                                                              \
     X("members.renew", "ids date years confirm", true)                                         \
     X("members.restore", "id", true)                                                           \

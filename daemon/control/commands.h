@@ -39,9 +39,11 @@
           TAKES(expires_before) | TAKES(like) | TAKES(limit) | TAKES(cursor) | TAKES(private), \
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
-      TAKES(chapter) | TAKES(days) | TAKES(limit) | TAKES(search) | TAKES(status) |            \
-          TAKES(wait_ms),                                                                      \
+      TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \
+          TAKES(expires_to) | TAKES(kind) | TAKES(limit) | TAKES(offset) | TAKES(region) |     \
+          TAKES(search) | TAKES(sort) | TAKES(status) | TAKES(tag) | TAKES(wait_ms),           \
       0, READS)                                                                                \
+    X("members.facets", control_members_facets, TAKES(chapter) | TAKES(wait_ms), 0, READS)     \
     X("members.get", control_members_get, TAKES(id), TAKES(id), READS)                         \
     X("members.similar", control_members_similar, TAKES(id), TAKES(id), READS)                 \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \

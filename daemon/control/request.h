@@ -59,6 +59,8 @@ enum argument_form {
     X(deep, FORM_BOOL)                                                                         \
     X(ends, FORM_TEXT)                                                                         \
     X(expires_before, FORM_DATE)                                                               \
+    X(expires_from, FORM_DATE)                                                                 \
+    X(expires_to, FORM_DATE)                                                                   \
     X(expiring, FORM_UINT)                                                                     \
     X(fields, FORM_MAP)                                                                        \
     X(file, FORM_TEXT)                                                                         \
@@ -77,6 +79,7 @@ enum argument_form {
     X(message, FORM_LIST)                                                                      \
     X(name, FORM_TEXT)                                                                         \
     X(newest, FORM_BOOL)                                                                       \
+    X(offset, FORM_UINT)                                                                       \
     X(ops, FORM_LIST)                                                                          \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \
@@ -90,7 +93,9 @@ enum argument_form {
     X(search, FORM_TEXT)                                                                       \
     X(secret, FORM_TEXT)                                                                       \
     X(since, FORM_TIME)                                                                        \
+    X(sort, FORM_TEXT)                                                                         \
     X(status, FORM_TEXT)                                                                       \
+    X(tag, FORM_TEXT)                                                                          \
     X(tier, FORM_TEXT)                                                                         \
     X(timeout_ms, FORM_UINT)                                                                   \
     X(to, FORM_CODE)                                                                           \

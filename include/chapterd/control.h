@@ -18,9 +18,10 @@
 
 #define CONTROL_VERSION 1
 #define CONTROL_SOCKET_NAME "control.sock"
-#define CONTROL_LIKE_MAX 1000     /* strings in each list of the "like" argument */
-#define CONTROL_LIKE_SIZE_MAX 512 /* bytes in each of those strings */
-#define CONTROL_RENEWALS_MAX 1000 /* members in one "members.renew" request */
+#define CONTROL_LIKE_MAX 1000      /* strings in each list of the "like" argument */
+#define CONTROL_LIKE_SIZE_MAX 512  /* bytes in each of those strings */
+#define CONTROL_FIND_IDS_MAX 20000 /* ids in one result of "members.find" */
+#define CONTROL_RENEWALS_MAX 1000  /* members in one "members.renew" request */
 
 /* The commands: X(name, summary).  Each one must also be documented in proto/CONTROL.md. */
 #define CONTROL_TABLE(X)                                                                       \
@@ -41,7 +42,8 @@
     X("roll.list", "list this chapter's members who are eligible for an election")             \
     X("roll.prove", "return the proof that a member is eligible for an election")              \
     X("members.list", "list members, one page at a time")                                      \
-    X("members.find", "search for members and return the first matches")                       \
+    X("members.find", "search, filter and sort members, and return one page")                  \
+    X("members.facets", "count the own fields, tags and countries that members have")          \
     X("members.get", "return one member")                                                      \
     X("members.similar", "list the likely duplicates of one member")                           \
     X("members.status_rule", "list how expiry dates decide the status of imported rows")       \
