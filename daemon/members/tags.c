@@ -3,10 +3,13 @@
 #include "daemon/members/tags.h"
 #include "proto/text_key.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <unicase.h>
 #include <uninorm.h>
+
+#define USUAL_SIZE_MAX 256 /* of a tag that is hashed without an allocation */
 
 static bool is_separator(uint8_t byte)
 {
@@ -73,6 +76,25 @@ int tags_compare(struct slice a, struct slice b)
         if ((order = lower(a.data[i]) - lower(b.data[i])) != 0)
             return order;
     return (a.size > b.size) - (a.size < b.size);
+}
+
+bool tags_hash(struct slice tag, uint64_t *out_hash)
+{
+    uint8_t usual[USUAL_SIZE_MAX];
+    uint8_t *folded = usual;
+    size_t size = sizeof usual;
+
+    tag = text_trim(tag);
+    if (tag.size <= size && is_ascii(tag))
+        for (size = 0; size < tag.size; size++)
+            usual[size] = (uint8_t)lower(tag.data[size]);
+    else if ((folded = u8_casefold(tag.data, tag.size, NULL, UNINORM_NFD, usual, &size)) ==
+             NULL)
+        return false;
+    *out_hash = text_key_of(slice_of(folded, size)).low;
+    if (folded != usual)
+        free(folded);
+    return true;
 }
 
 bool tags_has(struct slice list, struct slice tag)

@@ -19,6 +19,9 @@ bool tags_next(struct slice *list, struct slice *out_tag);
 bool tags_valid(struct slice tag);
 /* Order two trimmed tags without regard to case.  Returns 0 if they are the same tag. */
 int tags_compare(struct slice a, struct slice b);
+/* Hash a tag, so that equal tags are found quickly.  The hash is valid only in this process.
+ * Returns false if memory runs out. */
+bool tags_hash(struct slice tag, uint64_t *out_hash) MUST_CHECK;
 bool tags_has(struct slice list, struct slice tag);
 /* Write the list with a valid tag appended.  A list that has the tag is copied unchanged.
  * Returns false if the result exceeds `capacity`.  `out` must not overlap the list. */

@@ -100,7 +100,7 @@ static void test_list_and_find_match_alike(void **state)
                  { "4720011", 1 },
                  { "m-77", 1 },
                  { "zoe@example.fr", 1 },
-                 { "treasurer", 0 },
+                 { "treasurer", 1 },
                  { "d u r a n d d u r lyon", 1 } };
     struct hq *hq = *state;
 

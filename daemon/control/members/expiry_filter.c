@@ -11,8 +11,10 @@ void expiry_filter_read(const struct request *request, struct expiry_filter *out
     out_filter->count = 0;
 }
 
-static void count_member(struct expiry_filter *filter, const struct node_feed *feed, bool dated)
+void expiry_filter_count(struct expiry_filter *filter, const struct node_feed *feed, bool dated)
 {
+    if (feed->replica.own)
+        return;
     if (filter->count == 0 || filter->chapters[filter->count - 1].feed != feed) {
         ASSERT(filter->count < ORIGINS_MAX);
         filter->chapters[filter->count++] = (struct expiry_count){ .feed = feed };
@@ -30,8 +32,7 @@ bool expiry_filter_passes(struct expiry_filter *filter, const struct record_view
     if (!filter->wanted)
         return true;
     dated = record_view_text(member, "expires", &text) && date_parse(text, &expires);
-    if (!member->feed->replica.own)
-        count_member(filter, member->feed, dated);
+    expiry_filter_count(filter, member->feed, dated);
     return dated && expires < filter->before;
 }
 

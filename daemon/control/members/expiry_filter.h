@@ -25,6 +25,9 @@ struct expiry_filter {
 void expiry_filter_read(const struct request *request, struct expiry_filter *out_filter);
 /* Check and count one member.  The members of a chapter must come one after the other. */
 bool expiry_filter_passes(struct expiry_filter *filter, const struct record_view *member);
+/* Only count a member.  "members.find" compares the dates in its index itself. */
+void expiry_filter_count(struct expiry_filter *filter, const struct node_feed *feed,
+                         bool dated);
 /* Write the key "dates_seen", if the filter is wanted. */
 void expiry_filter_write(const struct expiry_filter *filter, struct mp_writer *writer);
 

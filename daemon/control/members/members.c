@@ -49,38 +49,43 @@ enum status members_read_status(struct request *request, enum member_status *out
     return OK;
 }
 
-static enum status read_kind_and_status(struct request *request, struct filter *filter)
+enum status members_read_kind(struct request *request, enum member_kind *out_kind)
 {
     const struct argument *kind = ARGUMENT(request, kind);
     char quote[CONTROL_QUOTE_SIZE];
 
-    if (kind->given && (filter->kind = member_kind_of(kind->text)) == KIND_NONE)
+    if (kind->given && (*out_kind = member_kind_of(kind->text)) == KIND_NONE)
         return request_error(request, USAGE, "use individual, organization or affiliate",
                              "\"%s\" is not a kind of member",
                              request_quote(kind->text, quote));
-    return members_read_status(request, &filter->status);
+    return OK;
+}
+
+enum status members_read_country(struct request *request, char out_country[2])
+{
+    const struct slice country = ARGUMENT(request, country)->text;
+    char quote[CONTROL_QUOTE_SIZE];
+
+    if (country.size != 0 && country.size != 2)
+        return request_error(request, USAGE, "use a two-letter code such as FR",
+                             "\"%s\" is not a country code", request_quote(country, quote));
+    memset(out_country, 0, 2);
+    for (size_t i = 0; i < country.size; i++)
+        out_country[i] =
+            (char)(country.data[i] >= 'a' ? country.data[i] & ~0x20 : country.data[i]);
+    return OK;
 }
 
 static enum status read_filter(struct request *request, struct filter *filter)
 {
-    const struct argument *country = ARGUMENT(request, country);
-    char quote[CONTROL_QUOTE_SIZE];
     enum status status;
 
     memset(filter, 0, sizeof *filter);
-    if ((status = read_kind_and_status(request, filter)) != OK)
+    if ((status = members_read_kind(request, &filter->kind)) != OK ||
+        (status = members_read_status(request, &filter->status)) != OK ||
+        (status = members_read_country(request, filter->country)) != OK)
         return status;
-    if (country->given) {
-        if (country->text.size != 0 && country->text.size != 2)
-            return request_error(request, USAGE, "use a two-letter code such as FR",
-                                 "\"%s\" is not a country code",
-                                 request_quote(country->text, quote));
-        filter->by_country = true;
-        for (size_t i = 0; i < country->text.size; i++)
-            filter->country[i] =
-                (char)(country->text.data[i] >= 'a' ? country->text.data[i] & ~0x20
-                                                    : country->text.data[i]);
-    }
+    filter->by_country = ARGUMENT(request, country)->given;
     expiry_filter_read(request, &filter->expiry);
     return search_query_read(request, &filter->search);
 }

@@ -28,6 +28,10 @@ enum status members_find(struct request *request, struct store_txn *txn,
 /* Read the argument "status", if given.  An unknown status sets the error and returns USAGE. */
 enum status members_read_status(struct request *request,
                                 enum member_status *out_status) MUST_CHECK;
+/* Do the same for the argument "kind". */
+enum status members_read_kind(struct request *request, enum member_kind *out_kind) MUST_CHECK;
+/* Read the argument "country" in upper case.  An empty or absent one gives "\0\0". */
+enum status members_read_country(struct request *request, char out_country[2]) MUST_CHECK;
 void members_row_as_change(const struct store_row *row, struct change *out_change);
 
 #endif

@@ -102,12 +102,23 @@ static void gather_value(struct record_view *view, struct slice value)
     }
 }
 
-static void gather(struct record_view *view)
+void record_view_gather(struct record_view *view)
 {
     view->field_count = 0;
     gather_value(view, view->change->value[TIER_FEDERATION]);
     gather_value(view, view->hq);
     gather_value(view, view->chapter);
+}
+
+bool field_view_text(const struct field_view *field, struct slice *out_text)
+{
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, field->raw);
+    if (mp_peek(&reader) != MP_STR)
+        return false;
+    *out_text = mp_read_str(&reader, RECORD_SIZE_MAX);
+    return true;
 }
 
 static struct slice in_buffer(const struct mp_writer *writer)
@@ -164,13 +175,13 @@ static void write_fields(struct record_view *view, struct mp_writer *writer)
 
 void record_view_write_member(struct record_view *view, struct mp_writer *writer)
 {
-    gather(view);
+    record_view_gather(view);
     gather_said(view);
     write_fields(view, writer);
 }
 
 void record_view_write_fields(struct record_view *view, struct mp_writer *writer)
 {
-    gather(view);
+    record_view_gather(view);
     write_fields(view, writer);
 }

@@ -40,6 +40,10 @@ struct record_view {
 enum status record_view_init(struct record_view *view, struct node *node,
                              const struct node_feed *feed, struct store_txn *txn,
                              const struct change *change, bool with_private) MUST_CHECK;
+/* Collect the stored fields in `fields`, in no particular order. */
+void record_view_gather(struct record_view *view);
+/* Get the value of a collected field.  Returns false if it is not a text. */
+bool field_view_text(const struct field_view *field, struct slice *out_text);
 /* Write the map of a member, as specified in proto/CONTROL.md. */
 void record_view_write_member(struct record_view *view, struct mp_writer *writer);
 /* Write only the stored fields, without id, chapter, seq and updated. */

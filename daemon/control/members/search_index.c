@@ -4,13 +4,14 @@
 #include "daemon/control/members/search_index.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
-#include "daemon/control/members/search_query.h"
+#include "daemon/control/request.h"
 #include "daemon/own/history.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <malloc.h>
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,29 +28,24 @@ struct reading {
 
 static enum status take_change(struct reading *reading, const struct change *change)
 {
-    char folded[SEARCH_TEXT_SIZE];
+    struct search_table *table = &reading->feed_index->table;
     struct record_view view;
-    struct slice text;
     struct search_entry *item;
-    size_t size;
     enum status status;
 
     if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION])) {
-        search_table_remove(&reading->feed_index->table, change->id);
+        const size_t before = table->count;
+
+        search_table_remove(table, change->id);
+        reading->feed_index->version += before - table->count;
         return OK;
     }
     status = record_view_init(&view, reading->node, reading->feed, reading->txn, change, true);
     if (status != OK)
         return status;
-    size = search_text_of(&view, folded);
-    if ((item = search_table_put(&reading->feed_index->table, change->id,
-                                 slice_of(folded, size))) == NULL)
-        return NO_MEMORY;
-    if (record_view_text(&view, "status", &text))
-        item->status = (uint8_t)member_status_of(text);
-    if (!record_view_text(&view, "expires", &text) || !date_parse(text, &item->expires))
-        item->expires = SEARCH_NO_DATE;
-    return OK;
+    reading->feed_index->version++;
+    item = search_entry_new(&view);
+    return item != NULL && search_table_put(table, item) ? OK : NO_MEMORY;
 }
 
 static enum status take_id(struct reading *reading, const uint8_t id[ID_SIZE])
@@ -171,6 +167,7 @@ static enum status open_feed_index(struct reading *reading, uint32_t index)
      * rows. */
     feed_index->tier[TIER_HQ].reached = feeds_mark(node, index, TIER_HQ)->seq;
     feed_index->commits_failed = node->turn->counters.commits_failed;
+    randombytes_buf(&feed_index->version, sizeof feed_index->version);
     return store_last_history(reading->txn, &feed_index->history);
 }
 
@@ -210,6 +207,33 @@ enum status search_index_update(struct node *node, uint32_t only)
     return behind ? AGAIN : OK;
 }
 
+enum status search_index_await(struct request *request, uint32_t only, bool *out_complete)
+{
+    const struct argument *wait = ARGUMENT(request, wait_ms);
+    const enum status status = search_index_update(request->node, only);
+
+    if (status != OK && status != AGAIN)
+        return request_store_error(request, status);
+    request->due_ms = turn_now(request->node);
+    if (status == AGAIN &&
+        (!wait->given || (uint64_t)(request->due_ms - request->arrived_ms) < wait->number))
+        return AGAIN;
+    *out_complete = status == OK;
+    return OK;
+}
+
+static bool has_new_rows(const struct node *node, uint32_t index)
+{
+    FOR_TIERS (tier, TIERS_BOTH) {
+        const struct indexed_tier *held = &node->search_index->feed_indexes[index]->tier[tier];
+
+        if (held->generation != 0 &&
+            held->reached < feeds_mark(node, index, (enum tier)tier)->seq)
+            return true;
+    }
+    return false;
+}
+
 bool search_index_turn(struct node *node)
 {
     struct reading reading = { .node = node, .rows_left = ROWS_PER_SLICE };
@@ -227,7 +251,7 @@ bool search_index_turn(struct node *node)
             continue;
         if (!still_holds(node, i))
             drop(search_index, i);
-        else if (search_index->feed_indexes[i]->wanted)
+        else if (search_index->feed_indexes[i]->wanted || has_new_rows(node, i))
             more |= update(&reading, i) == AGAIN; /* the next search reports any failure */
     }
     return more;

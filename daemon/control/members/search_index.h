@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* search_index.h - Keep an in-memory index for searching members.
  *
- * The index is never written to disk, so no file holds a second copy of a name.  find.c updates
- * it when someone searches, so ordinary writes are not slowed down.  The event loop calls
- * search_index_turn() to continue a large update in batches.  That call also drops the entries
- * of erased members once the store has deleted their removal markers (tombstones), even if no
- * one searches. */
+ * The index is never written to disk, so no file holds a second copy of a name.  It is built at
+ * the first search, so a node on which nobody searches does not pay for it.  From then on the
+ * event loop calls search_index_turn() to follow the feeds in batches.  Removed and erased
+ * members therefore leave the index even if nobody searches again. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_INDEX_H
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_INDEX_H
 
 #include "daemon/control/members/search_table.h"
 
 struct node;
+struct request;
 
 #define SEARCH_INDEX_IDLE_MS 3600000 /* the index is freed this long after the last search */
 
@@ -26,7 +26,8 @@ struct feed_index {
     } tier[TIERS_PUBLISHED];
     uint64_t history; /* this node's feed only: last history entry indexed */
     uint64_t commits_failed;
-    bool wanted; /* a search found it out of date */
+    uint64_t version; /* starts at random, and grows with each change of the table */
+    bool wanted;      /* an update has work left */
 };
 
 struct search_index {
@@ -38,6 +39,10 @@ struct search_index {
  * work exceeds one batch and continues in later turns.  Fails with NO_MEMORY or a store
  * error. */
 enum status search_index_update(struct node *node, uint32_t only) MUST_CHECK;
+/* Do the same for a request.  Returns AGAIN, to park the request, until the index is up to date
+ * or the argument "wait_ms" has run out.  A failure sets the request's error. */
+enum status search_index_await(struct request *request, uint32_t only,
+                               bool *out_complete) MUST_CHECK;
 /* Continue pending updates and free unused indexes.  Returns true if more work is ready. */
 bool search_index_turn(struct node *node);
 void search_index_drop_all(struct node *node);

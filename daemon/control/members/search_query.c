@@ -4,11 +4,14 @@
 
 #include "daemon/control/members/record.h"
 #include "daemon/control/request.h"
+#include "daemon/members/tags.h"
 
 #include <string.h>
 
 /* Shorter texts, such as "Ada", occur in ids by chance. */
 #define ID_PART_SIZE_MIN 8
+#define SEARCH_FIELDS 5        /* the standard fields, each of which is folded as one word */
+#define SEARCH_FIELD_SIZE 1024 /* of one of them, when it is folded */
 
 enum { FIELD_AT_NAME, FIELD_AT_EMAIL, FIELD_AT_CITY, FIELD_AT_EXTERNAL_ID };
 static const char *const searched_fields[SEARCH_FIELDS] = { "name", "email", "city",
@@ -48,15 +51,63 @@ enum status search_query_read(struct request *request, struct search_query *out_
     return OK;
 }
 
-size_t search_text_of(const struct record_view *member, char out_text[SEARCH_TEXT_SIZE])
+/* Get the text of the notes or of one of the chapter's own fields. */
+static bool read_free_text(const struct field_view *field, struct slice *out_text)
+{
+    return field->name.size != 0 &&
+           (field_rule_of(field->name) == NULL || slice_is_text(field->name, "notes")) &&
+           field_view_text(field, out_text);
+}
+
+static bool is_digit(uint8_t byte)
+{
+    return byte >= '0' && byte <= '9';
+}
+
+/* A space between digits, as in a phone number, does not end a word. */
+static bool ends_word(struct slice text, size_t at)
+{
+    return text.data[at] <= ' ' &&
+           !(text.data[at] == ' ' && at != 0 && at + 1 < text.size &&
+             is_digit(text.data[at - 1]) && is_digit(text.data[at + 1]));
+}
+
+/* Append each word with a space after it, so that "Ann" is not found in "plan next".  Returns
+ * the new length. */
+static size_t append_words(struct slice text, char out[SEARCH_TEXT_SIZE], size_t size)
+{
+    for (size_t at = 0; at < text.size && size + 1 < SEARCH_TEXT_SIZE; at++) {
+        const size_t from = at;
+
+        while (at < text.size && !ends_word(text, at))
+            at++;
+        size += fold_for_search(slice_of(text.data + from, at - from), out + size,
+                                SEARCH_TEXT_SIZE - size);
+        out[size++] = ' ';
+    }
+    return size;
+}
+
+size_t search_text_of(struct record_view *member, char out_text[SEARCH_TEXT_SIZE])
 {
     struct slice field;
+    struct slice tag;
     size_t size = 0;
 
     for (size_t i = 0; i < SEARCH_FIELDS; i++) {
         if (record_view_text(member, searched_fields[i], &field))
             size += fold_for_search(field, out_text + size, SEARCH_FIELD_SIZE);
         out_text[size++] = ' ';
+    }
+    record_view_gather(member);
+    for (size_t i = 0; i < member->field_count; i++) {
+        if (!read_free_text(&member->fields[i], &field))
+            continue;
+        if (tags_is_field(member->fields[i].name))
+            while (tags_next(&field, &tag))
+                size = append_words(tag, out_text, size);
+        else
+            size = append_words(field, out_text, size);
     }
     out_text[size] = '\0';
     return size;
@@ -115,7 +166,7 @@ static bool is_part_of_id(struct slice typed, const uint8_t id[ID_SIZE])
     return strcasestr(text, part) != NULL;
 }
 
-static bool occurs_as_typed(struct slice typed, const struct record_view *member)
+static bool occurs_as_typed(struct slice typed, struct record_view *member)
 {
     struct slice field;
 
@@ -123,11 +174,15 @@ static bool occurs_as_typed(struct slice typed, const struct record_view *member
         if (record_view_text(member, searched_fields[i], &field) &&
             memmem(field.data, field.size, typed.data, typed.size) != NULL)
             return true;
+    record_view_gather(member);
+    for (size_t i = 0; i < member->field_count; i++)
+        if (read_free_text(&member->fields[i], &field) &&
+            memmem(field.data, field.size, typed.data, typed.size) != NULL)
+            return true;
     return false;
 }
 
-bool search_query_matches_member(const struct search_query *query,
-                                 const struct record_view *member)
+bool search_query_matches_member(const struct search_query *query, struct record_view *member)
 {
     char text[SEARCH_TEXT_SIZE];
 

@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* search_query.h - Decide whether a member matches the text that somebody searches for.
  *
- * A member matches if every word occurs in the name, e-mail address, city, external id or phone
- * number.  Case, accents, punctuation and the order of the words do not matter.  The terminal
- * (members.list) and the web UI (members.find) both use this rule. */
+ * A member matches if every word occurs in the name, e-mail address, city, external id, phone
+ * number, notes or one of the chapter's own fields.  Case, accents, punctuation and the order
+ * of the words do not matter.  The terminal (members.list) and the web UI (members.find) both
+ * use this rule. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_QUERY_H
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_QUERY_H
 
 #include "proto/fold.h"
+#include "proto/record.h"
 
-#define SEARCH_FIELDS 5
-#define SEARCH_FIELD_SIZE 1024 /* of one folded field */
-#define SEARCH_TEXT_SIZE (SEARCH_FIELDS * SEARCH_FIELD_SIZE + 1)
+/* Folding triples the size of Korean text. */
+#define SEARCH_TEXT_SIZE (3 * TIERS_ALL * RECORD_SIZE_MAX)
 #define SEARCH_QUERY_SIZE_MAX 1024
 
 struct record_view;
@@ -28,8 +29,8 @@ struct search_query {
 enum status search_query_read(struct request *request,
                               struct search_query *out_query) MUST_CHECK;
 /* Fold a member's searchable fields into one text, with the name first and a space after each
- * field.  Returns its length. */
-size_t search_text_of(const struct record_view *member, char out_text[SEARCH_TEXT_SIZE]);
+ * field.  Returns its length.  Calls record_view_gather(). */
+size_t search_text_of(struct record_view *member, char out_text[SEARCH_TEXT_SIZE]);
 /* Compare two results of search_text_of().  Folding loses detail, so a likeness only makes two
  * members candidates for an exact comparison. */
 enum search_likeness {
@@ -43,7 +44,6 @@ bool search_query_matches_text(const struct search_query *query, const char *tex
 /* Match against a member's record, which allows two more kinds of query.  Eight or more
  * characters of the member's id match too.  A query of punctuation alone, such as "@", must
  * occur in a field as it was typed. */
-bool search_query_matches_member(const struct search_query *query,
-                                 const struct record_view *member);
+bool search_query_matches_member(const struct search_query *query, struct record_view *member);
 
 #endif

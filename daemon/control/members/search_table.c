@@ -7,6 +7,7 @@
 #include <string.h>
 
 #define CAPACITY_MIN 64
+#define ENTRIES_AHEAD 16 /* prefetch distance, since a scan mostly waits for memory */
 
 static struct search_entry **bucket_of(const struct search_table *table,
                                        const uint8_t id[ID_SIZE])
@@ -23,12 +24,6 @@ static void link_entry(struct search_table *table, struct search_entry *item)
 
     item->next = *bucket;
     *bucket = item;
-}
-
-static void free_entry(struct search_entry *item)
-{
-    sodium_memzero(item, offsetof(struct search_entry, text) + strlen(item->text));
-    free(item);
 }
 
 static bool grow(struct search_table *table)
@@ -52,21 +47,30 @@ static bool grow(struct search_table *table)
     return true;
 }
 
-struct search_entry *search_table_put(struct search_table *table, const uint8_t id[ID_SIZE],
-                                      struct slice text)
+bool search_table_put(struct search_table *table, struct search_entry *item)
 {
-    struct search_entry *item;
-
-    search_table_remove(table, id);
-    if ((table->count == table->capacity && !grow(table)) ||
-        (item = calloc(1, sizeof *item + text.size + 1)) == NULL)
-        return NULL;
-    memcpy(item->id, id, ID_SIZE);
-    memcpy(item->text, text.data, text.size);
+    search_table_remove(table, item->id);
+    if (table->count == table->capacity && !grow(table)) {
+        search_entry_free(item);
+        return false;
+    }
     item->place = (uint32_t)table->count;
     table->list[table->count++] = item;
     link_entry(table, item);
-    return item;
+    return true;
+}
+
+const struct search_entry *search_table_at(const struct search_table *table, size_t place)
+{
+    if (place + ENTRIES_AHEAD < table->count) {
+        const struct search_entry *soon = table->list[place + ENTRIES_AHEAD / 2];
+
+        __builtin_prefetch(table->list[place + ENTRIES_AHEAD]);
+        __builtin_prefetch(table->list[place + ENTRIES_AHEAD]->text);
+        __builtin_prefetch(soon->text + soon->values_at);
+        __builtin_prefetch(soon->text + soon->tags_at);
+    }
+    return table->list[place];
 }
 
 void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE])
@@ -84,13 +88,13 @@ void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE])
     *at = item->next;
     table->list[item->place] = table->list[--table->count];
     table->list[item->place]->place = item->place;
-    free_entry(item);
+    search_entry_free(item);
 }
 
 void search_table_done(struct search_table *table)
 {
     for (size_t i = 0; i < table->count; i++)
-        free_entry(table->list[i]);
+        search_entry_free(table->list[i]);
     free(table->list);
     free(table->buckets);
     memset(table, 0, sizeof *table);
