@@ -59,18 +59,27 @@ endforeach()
 add_custom_target(completion ALL DEPENDS ${completions})
 
 # Translations.  client/po/update keeps them in sync with the sources.
+# They are compiled into chapterctl.  The browser gets a catalog with only the web UI's texts.
 find_program(CHAPTERD_MSGFMT msgfmt REQUIRED)
 file(GLOB catalogues CONFIGURE_DEPENDS po/*.po)
+file(GLOB scripts CONFIGURE_DEPENDS web/page/*.js)
+set(translations ${PROJECT_BINARY_DIR}/generated/client/po/table.h)
+set(page_catalogs ${PROJECT_BINARY_DIR}/share/chapterd/languages)
+file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/generated/client/po ${page_catalogs})
+add_custom_command(OUTPUT ${translations}
+    COMMAND Python3::Interpreter -B ${CMAKE_CURRENT_SOURCE_DIR}/po/table.py ${catalogues}
+        > ${translations}
+    DEPENDS po/table.py ${catalogues} VERBATIM)
+target_sources(client PRIVATE ${translations})
 foreach(catalogue IN LISTS catalogues)
     get_filename_component(language ${catalogue} NAME_WE)
-    set(messages ${PROJECT_BINARY_DIR}/share/locale/${language}/LC_MESSAGES)
-    file(MAKE_DIRECTORY ${messages})
-    add_custom_command(OUTPUT ${messages}/chapterctl.mo
-        COMMAND ${CHAPTERD_MSGFMT} -o ${messages}/chapterctl.mo ${catalogue}
-        DEPENDS ${catalogue} VERBATIM)
-    target_sources(chapterctl PRIVATE ${messages}/chapterctl.mo)
-    install(FILES ${messages}/chapterctl.mo
-        DESTINATION ${CMAKE_INSTALL_LOCALEDIR}/${language}/LC_MESSAGES)
+    add_custom_command(OUTPUT ${page_catalogs}/${language}.mo
+        COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/po/update --page ${catalogue}
+            ${page_catalogs}/${language}.mo
+        DEPENDS po/update ${catalogue} ${scripts} VERBATIM)
+    target_sources(chapterctl PRIVATE ${page_catalogs}/${language}.mo)
+    install(FILES ${page_catalogs}/${language}.mo
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd/languages)
 endforeach()
 
 # The names of countries, languages and months come from Unicode's CLDR and from iso-codes.

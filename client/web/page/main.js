@@ -4,7 +4,6 @@
  *
  * A part receives `page`: {chapter, name, federation, isHq, readOnly, who, query, signal}.  query holds
  * the address's parameters, and signal is aborted when the user leaves the part. */
-import { drawLocked, signIn } from "./signin.js"; /* first, to take the token out of the address */
 import { button, el, fill, fillText, replace } from "./dom.js";
 import { _, chooseLanguage, language, languages } from "./language.js";
 import { drawPause } from "./live.js";
@@ -13,6 +12,7 @@ import { currentAddress, watchAddress } from "./navigation.js";
 import { learnEffects } from "./problem.js";
 import { menuOf, routes } from "./routes.js";
 import { ask } from "./server.js";
+import { drawLocked, signIn } from "./signin.js";
 
 const main = document.getElementById("main");
 
