@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* install_paths.h - Find data files relative to the running program.
  *
- * The translations and the web UI's files have the same relative paths in a build tree and in
- * an installation.  language.c and web/files.c use this module to locate them at startup. */
+ * The web UI's files have the same relative paths in a build tree and in an installation.
+ * web/files.c uses this module to locate them at startup. */
 #ifndef CHAPTERCTL_INSTALL_PATHS_H
 #define CHAPTERCTL_INSTALL_PATHS_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-/* Turn a path relative to the program's directory, such as "../share/locale", into a full path.
+/* Turn a path relative to the program's directory, such as "../share", into a full path.
  * Return false if the program's location is unknown or the result does not fit. */
 bool install_paths_resolve(const char *place, char *out, size_t out_size);
 

@@ -1,17 +1,71 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* language.c - Set up gettext.  The catalogs are in ../share/locale, relative to the
- * program. */
+/* language.c - Look up translations in tables that the build makes from client/po.
+ *
+ * The C library's gettext() is not used.  Since glibc 2.39 it translates only if the language's
+ * locale is installed, and many servers have no locales. */
 #include "client/base/language.h"
 
-#include <limits.h>
+#include <inttypes.h>
 #include <locale.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "client/base/install_paths.h"
+struct translation {
+    const char *english;
+    const char *forms[2]; /* only a text with a plural has the second */
+};
 
-#define DOMAIN "chapterctl"
+struct catalog {
+    const char *code;
+    size_t (*plural)(uint64_t n); /* chooses the form */
+    struct translation *texts;
+    size_t count;
+    bool is_sorted; /* at first use, because PRIu64 and the like differ between systems */
+};
+
+#include "client/po/table.h"
+
+static const struct catalog *current; /* NULL: English */
+
+static int compare(const void *a, const void *b)
+{
+    return strcmp(((const struct translation *)a)->english,
+                  ((const struct translation *)b)->english);
+}
+
+/* Check whether a name such as "fr", "fr_CA.UTF-8" or "fr-CA;q=0.9" is in a language. */
+static bool has_code(const char *name, const char *code)
+{
+    const size_t size = strcspn(name, "_-.@:,; ");
+
+    return size == strlen(code) && strncasecmp(name, code, size) == 0;
+}
+
+static struct catalog *find_catalog(const char *name)
+{
+    for (size_t i = 0; i < sizeof catalogs / sizeof catalogs[0]; i++)
+        if (has_code(name, catalogs[i].code))
+            return &catalogs[i];
+    return NULL;
+}
+
+void language_use(const char *names)
+{
+    struct catalog *catalog = NULL;
+
+    for (const char *at = names; at != NULL && catalog == NULL; at = strpbrk(at, ",:")) {
+        at += strspn(at, ",: ");
+        if (has_code(at, "en"))
+            break;
+        catalog = find_catalog(at);
+    }
+    if (catalog != NULL && !catalog->is_sorted) {
+        qsort(catalog->texts, catalog->count, sizeof catalog->texts[0], compare);
+        catalog->is_sorted = true;
+    }
+    current = catalog;
+}
 
 /* Return the requested locale, checking the variables in the same order as the C library. */
 static const char *wanted_locale(void)
@@ -27,47 +81,40 @@ static const char *wanted_locale(void)
     return "C";
 }
 
-/* Use the requested language even if its locale is not installed, as on many servers. */
-static void choose_locale(void)
-{
-    const char *wanted = wanted_locale();
-
-    if (setlocale(LC_MESSAGES, "") != NULL)
-        return;
-    if (setlocale(LC_MESSAGES, "C.UTF-8") != NULL)
-        (void)setenv("LANGUAGE", wanted, 0);
-}
-
-static void bind_catalogues(void)
-{
-    char directory[PATH_MAX];
-
-    if (!install_paths_resolve("../share/locale", directory, sizeof directory) ||
-        bindtextdomain(DOMAIN, directory) == NULL || textdomain(DOMAIN) == NULL)
-        return;
-    (void)bind_textdomain_codeset(DOMAIN, "UTF-8");
-}
-
+/* As with gettext(), LANGUAGE comes first, except in the C locale. */
 void language_begin(void)
 {
-    choose_locale();
-    bind_catalogues();
+    const char *locale = wanted_locale();
+    const char *preferred = getenv("LANGUAGE");
+
+    (void)setlocale(LC_MESSAGES, ""); /* for strerror() */
+    if (strcmp(locale, "C") != 0 && strcmp(locale, "POSIX") != 0)
+        language_use(preferred != NULL && preferred[0] != '\0' ? preferred : locale);
 }
 
-/* Incrementing this counter makes the C library look up the catalogs again (GNU gettext manual,
- * 11.2.8). */
-extern int _nl_msg_cat_cntr;
-
-void language_use(const char *code)
+static const struct translation *find_text(const char *english)
 {
-    const char *now = getenv("LANGUAGE");
+    const struct translation key = { .english = english };
 
-    if (now != NULL && strcmp(now, code) == 0)
-        return;
-    bind_catalogues();
-    (void)setlocale(LC_MESSAGES, "C.UTF-8"); /* the plain C locale disables translation */
-    (void)setenv("LANGUAGE", code, 1);
-    _nl_msg_cat_cntr++;
+    return current == NULL ? NULL
+                           : bsearch(&key, current->texts, current->count, sizeof key, compare);
+}
+
+const char *language_text(const char *text)
+{
+    const struct translation *found = find_text(text);
+
+    return found == NULL ? text : found->forms[0];
+}
+
+const char *language_plural(const char *one, const char *many, uint64_t count)
+{
+    const struct translation *found = find_text(one);
+    const char *form = found == NULL ? NULL : found->forms[current->plural(count)];
+
+    if (form != NULL)
+        return form;
+    return count == 1 ? one : many;
 }
 
 __attribute__((format(printf, 1, 0))) static char *print(const char *format, va_list arguments)

@@ -8,28 +8,32 @@
 #ifndef CHAPTERCTL_LANGUAGE_H
 #define CHAPTERCTL_LANGUAGE_H
 
-#include <libintl.h>
 #include <stdarg.h>
+#include <stdbool.h>
+#include <stdint.h>
 
-#define _(text) gettext(text)
+/* client/po/update finds the texts by these names, which are those of GNU gettext. */
+#define _(text) language_text(text)
 #define N_(text) text
+#define ngettext(one, many, count) language_plural(one, many, count)
 
 /* Start translating into the language of LANG and LANGUAGE, even if that locale is not
  * installed. */
 void language_begin(void);
-/* Switch to a language such as "fr" or "en".  The web UI uses this to serve each visitor in
- * their own language. */
-void language_use(const char *code);
+/* Switch to the first known language of a list such as "de:fr" or "fr-CA,en;q=0.8", or else to
+ * English.  Only the order matters.  names may be NULL.  The web UI uses this to serve each
+ * visitor in their own language. */
+void language_use(const char *names);
+
+/* Translate a text.  Return the text itself if it has no translation. */
+const char *language_text(const char *text) __attribute__((format_arg(1)));
+/* Translate a text, in the form for that number of things. */
+const char *language_plural(const char *one, const char *many, uint64_t count)
+    __attribute__((format_arg(1), format_arg(2)));
 
 /* Translate a format string and apply its arguments.  The caller frees the result.  Return NULL
  * if out of memory. */
 char *language_format(const char *format, va_list arguments)
     __attribute__((format(printf, 1, 0)));
-
-/* Translate a text that may be empty.  gettext("") would return the catalog's header. */
-__attribute__((format_arg(1))) static inline const char *language_text(const char *text)
-{
-    return text[0] == '\0' ? text : gettext(text);
-}
 
 #endif

@@ -3,6 +3,7 @@
  *
  * The server process has no access to the keys or the database. */
 #include <errno.h>
+#include <locale.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -40,13 +41,13 @@ static enum exit_code report_address(const struct options *options, const char *
 
 static bool load_files(const struct options *options, struct web_files *files)
 {
-    char directory[4096] = "";
-    const enum status status = web_files_load(files, directory, sizeof directory);
+    char path[PATH_MAX] = "";
+    const enum status status = web_files_load(files, path);
 
     if (status != OK)
-        report_error(options, "reinstall chapterd",
-                     "cannot load the web UI's files from %s: %s", directory,
-                     status == IO ? strerror(errno) : "index.html is missing");
+        report_error(options, "reinstall chapterd", "cannot load the web UI from %s: %s", path,
+                     status == INVALID ? "this type of file is not supported"
+                                       : strerror(errno));
     return status == OK;
 }
 
@@ -112,7 +113,7 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
         return EXIT_FAILED;
     if ((status = http_open(&settings, &http)) != OK)
         return report_address(options, address, status);
-    web_prepare(web);
+    (void)setlocale(LC_MESSAGES, "C"); /* visitors do not share the language of this terminal */
     if (!confine_to_working_files())
         report_warning(options,
                        "this kernel has no Landlock, so the server's file access cannot be "

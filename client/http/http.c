@@ -10,17 +10,22 @@
 #include <string.h>
 #include <zlib.h>
 
-#define PACKED_SIZE_MIN 1024         /* a smaller body fits in one packet anyway */
-#define GZIP_WINDOW (MAX_WBITS + 16) /* makes zlib write the gzip format */
-#define CONNECTIONS_MAX 128          /* a browser opens six */
-#define IDLE_SECONDS 15
-#define REQUEST_SIZE_MAX (16 * 1024)                /* without its body */
+#include "client/http/idle.h"
+
+#define PACKED_SIZE_MIN 512                /* a smaller body fits in one packet anyway */
+#define PACKED_WELL_SIZE_MAX (1024 * 1024) /* a larger body is compressed quickly instead */
+#define GZIP_WINDOW (MAX_WBITS + 16)       /* makes zlib write the gzip format */
+#define IDLE_MS 15000
+#define HEADERS_SIZE_MAX ((size_t)32 * 1024)
+/* The library needs this for the headers, a copy of the cookies and the answer's headers. */
+#define CONNECTION_MEMORY (4 * HEADERS_SIZE_MAX)
 #define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* for all pending requests */
 
 struct http {
     struct MHD_Daemon *daemon;
     struct http_settings settings;
     size_t bodies_size;
+    struct idle idle;
 };
 
 /* The state of a request, from its first line to its response. */
@@ -84,6 +89,28 @@ bool http_host_is_local(const char *host)
     return strchr(name, ':') == NULL && http_is_loopback(name);
 }
 
+/* --- connections -------------------------------------------------------------------------- */
+
+static void on_connection(void *context, struct MHD_Connection *connection, void **state,
+                          enum MHD_ConnectionNotificationCode code)
+{
+    struct http *http = context;
+
+    if (code == MHD_CONNECTION_NOTIFY_STARTED)
+        *state = idle_add(
+            &http->idle,
+            MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd);
+    else
+        idle_remove(*state);
+}
+
+static void note_activity(struct MHD_Connection *connection, bool is_answering)
+{
+    idle_touch(
+        MHD_get_connection_info(connection, MHD_CONNECTION_INFO_SOCKET_CONTEXT)->socket_context,
+        is_answering);
+}
+
 /* --- answers ------------------------------------------------------------------------------ */
 
 void http_say(struct http_answer *out, unsigned code, const char *text)
@@ -99,12 +126,16 @@ static bool add_headers(struct MHD_Response *response, const struct http_answer 
 {
     bool added =
         MHD_add_response_header(response, "Content-Type", answer->type) == MHD_YES &&
-        MHD_add_response_header(response, "Cache-Control", "no-store") == MHD_YES &&
+        MHD_add_response_header(response, "Cache-Control",
+                                answer->etag == NULL ? "no-store" : "no-cache") == MHD_YES &&
         MHD_add_response_header(response, "X-Content-Type-Options", "nosniff") == MHD_YES;
 
     for (size_t i = 0; added && answer->headers != NULL && answer->headers[i] != NULL; i += 2)
         added = MHD_add_response_header(response, answer->headers[i], answer->headers[i + 1]) ==
                 MHD_YES;
+    if (added && answer->etag != NULL)
+        added = MHD_add_response_header(response, "ETag", answer->etag) == MHD_YES &&
+                MHD_add_response_header(response, "Vary", "Accept-Encoding") == MHD_YES;
     if (added && answer->cookie != NULL)
         added = MHD_add_response_header(response, "Set-Cookie", answer->cookie) == MHD_YES;
     if (added && answer->file != NULL) {
@@ -116,23 +147,43 @@ static bool add_headers(struct MHD_Response *response, const struct http_answer 
     return added;
 }
 
+static bool accepts_gzip(struct MHD_Connection *connection)
+{
+    const char *at =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept-Encoding");
+
+    if (at == NULL || (at = strstr(at, "gzip")) == NULL)
+        return false;
+    at += strlen("gzip");
+    at += strspn(at, "; ");
+    return strncmp(at, "q=", 2) != 0 || strtod(at + 2, NULL) > 0;
+}
+
+/* Check whether the client already has this version of the body. */
+static bool is_unchanged(struct MHD_Connection *connection, const struct http_answer *answer)
+{
+    const char *known =
+        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "If-None-Match");
+
+    return answer->etag != NULL && known != NULL && strstr(known, answer->etag) != NULL;
+}
+
 /* Compress the body for slow connections.  Return false if it is left unchanged. */
 static bool pack(struct MHD_Connection *connection, struct http_answer *answer)
 {
-    const char *taken =
-        MHD_lookup_connection_value(connection, MHD_HEADER_KIND, "Accept-Encoding");
+    const int level =
+        answer->size > PACKED_WELL_SIZE_MAX ? Z_BEST_SPEED : Z_DEFAULT_COMPRESSION;
     z_stream stream = { .next_in = (Bytef *)answer->body,
                         .avail_in = (uInt)answer->size,
                         .avail_out = (uInt)answer->size };
     Bytef *packed;
     bool smaller;
 
-    if (taken == NULL || strstr(taken, "gzip") == NULL || answer->size < PACKED_SIZE_MIN ||
-        answer->file != NULL || answer->may_hold_secret ||
-        (packed = malloc(answer->size)) == NULL)
+    if (!accepts_gzip(connection) || answer->size < PACKED_SIZE_MIN || answer->file != NULL ||
+        answer->may_hold_secret || (packed = malloc(answer->size)) == NULL)
         return false;
     stream.next_out = packed;
-    smaller = deflateInit2(&stream, Z_BEST_SPEED, Z_DEFLATED, GZIP_WINDOW, MAX_MEM_LEVEL,
+    smaller = deflateInit2(&stream, level, Z_DEFLATED, GZIP_WINDOW, MAX_MEM_LEVEL,
                            Z_DEFAULT_STRATEGY) == Z_OK &&
               deflate(&stream, Z_FINISH) == Z_STREAM_END;
     if (smaller) {
@@ -153,7 +204,10 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
 
     if (answer->body == NULL)
         return MHD_NO;
+    if (is_unchanged(connection, answer))
+        answer->code = MHD_HTTP_NOT_MODIFIED; /* the library then leaves out the body */
     packed = pack(connection, answer);
+    note_activity(connection, true);
     response =
         MHD_create_response_from_buffer(answer->size, answer->body, MHD_RESPMEM_MUST_FREE);
     if (response == NULL) {
@@ -250,6 +304,14 @@ static bool read_size(const struct http_request *request, size_t *out_size)
     return errno == 0 && text[0] >= '0' && text[0] <= '9' && *end == '\0';
 }
 
+static bool has_large_headers(const struct http_request *request)
+{
+    const union MHD_ConnectionInfo *info =
+        MHD_get_connection_info(request->connection, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
+
+    return info != NULL && info->header_size > HEADERS_SIZE_MAX;
+}
+
 /* Handle the headers.  *state stays NULL if the request has already been answered. */
 static enum MHD_Result begin(struct http *http, struct http_request *request, void **state)
 {
@@ -258,6 +320,12 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     struct exchange *exchange;
     bool admitted;
 
+    if (has_large_headers(request)) {
+        http_say(
+            &out, MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
+            "the request's headers are too large. Delete this site's cookies and try again");
+        return send_answer(request->connection, &out);
+    }
     if (!read_size(request, &request->body_size)) {
         http_say(&out, MHD_HTTP_LENGTH_REQUIRED,
                  "the request must have a valid Content-Length header");
@@ -265,6 +333,7 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     }
     admitted = settings->admit == NULL ? admit_reader(request, &out)
                                        : settings->admit(settings->context, request, &out);
+    note_activity(request->connection, false);
     if (!admitted)
         return send_answer(request->connection, &out);
     if (settings->admit == NULL)
@@ -292,11 +361,7 @@ static enum MHD_Result finish(struct http *http, struct http_request *request,
     exchange->body[exchange->filled] = '\0';
     request->body = exchange->body;
     request->body_size = exchange->filled;
-    /* However long the handler works, the connection does not count as idle. */
-    (void)MHD_set_connection_option(request->connection, MHD_CONNECTION_OPTION_TIMEOUT, 0U);
     http->settings.handler(http->settings.context, request, &out);
-    (void)MHD_set_connection_option(request->connection, MHD_CONNECTION_OPTION_TIMEOUT,
-                                    (unsigned)IDLE_SECONDS);
     if (out.body == NULL)
         http_say(&out, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory");
     return send_answer(request->connection, &out);
@@ -316,6 +381,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
         return begin(context, &request, state);
     if (*upload_size == 0)
         return finish(context, &request, exchange);
+    note_activity(connection, false);
     if (exchange->size != 0) {
         if (*upload_size > exchange->size - exchange->filled)
             return MHD_NO;
@@ -332,8 +398,8 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
     struct http *http = context;
     struct exchange *exchange = *state;
 
-    (void)connection;
     (void)code;
+    note_activity(connection, false);
     if (exchange == NULL)
         return;
     http->bodies_size -= exchange->size;
@@ -355,13 +421,16 @@ enum status http_open(const struct http_settings *settings, struct http **out)
     if ((http = calloc(1, sizeof *http)) == NULL)
         return NO_MEMORY;
     http->settings = *settings;
+    if (settings->idle_ms == 0)
+        http->settings.idle_ms = IDLE_MS;
+    /* Without MHD_USE_ITC, the library would close the connections beyond its limit. */
     errno = 0;
     http->daemon = MHD_start_daemon(
-        address.is_v6 ? MHD_USE_IPv6 : MHD_NO_FLAG, settings->port, NULL, NULL, on_request,
-        http, MHD_OPTION_SOCK_ADDR, &address.socket.any, MHD_OPTION_CONNECTION_LIMIT,
-        (unsigned)CONNECTIONS_MAX, MHD_OPTION_CONNECTION_TIMEOUT, (unsigned)IDLE_SECONDS,
-        MHD_OPTION_CONNECTION_MEMORY_LIMIT, (size_t)REQUEST_SIZE_MAX,
-        MHD_OPTION_NOTIFY_COMPLETED, on_completed, http, MHD_OPTION_END);
+        MHD_USE_ITC | (address.is_v6 ? MHD_USE_IPv6 : MHD_NO_FLAG), settings->port, NULL, NULL,
+        on_request, http, MHD_OPTION_SOCK_ADDR, &address.socket.any,
+        MHD_OPTION_CONNECTION_LIMIT, (unsigned)IDLE_CONNECTIONS_MAX,
+        MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_MEMORY, MHD_OPTION_NOTIFY_COMPLETED,
+        on_completed, http, MHD_OPTION_NOTIFY_CONNECTION, on_connection, http, MHD_OPTION_END);
     if (http->daemon != NULL) {
         *out = http;
         return OK;
@@ -373,6 +442,7 @@ enum status http_open(const struct http_settings *settings, struct http **out)
 void http_serve(struct http *http, int milliseconds)
 {
     (void)MHD_run_wait(http->daemon, milliseconds);
+    idle_close_expired(&http->idle, http->settings.idle_ms);
 }
 
 void http_close(struct http **http)

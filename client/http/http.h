@@ -36,7 +36,8 @@ struct http_answer {
     const char *const *headers; /* extra headers: names and values alternate, then NULL */
     const char *cookie;         /* the value of Set-Cookie; NULL: none */
     const char *file;           /* file name for a download; NULL: display the body */
-    bool may_hold_secret;       /* never compress: the compressed size can reveal a secret */
+    const char *etag; /* lets browsers keep the body until this changes; NULL: never keep it */
+    bool may_hold_secret; /* never compress: the compressed size can reveal a secret */
 };
 /* Respond with one line of plain text. */
 void http_say(struct http_answer *out, unsigned code, const char *text);
@@ -53,6 +54,7 @@ struct http_settings {
     const char *host; /* an IPv4 or IPv6 address */
     uint16_t port;
     bool anywhere;         /* also allow addresses other than loopback */
+    unsigned idle_ms;      /* until a silent connection is closed; 0: the default */
     http_admission *admit; /* NULL: only GET and HEAD with a local host name */
     http_handler *handler;
     void *context;

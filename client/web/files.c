@@ -1,18 +1,16 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* files.c - Load the files of the web UI, selected by their extensions. */
+/* files.c - Load the files of the web UI: all of them, in full, or else fail. */
 #include "client/web/files.h"
 
 #include <dirent.h>
 #include <errno.h>
-#include <limits.h>
+#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <unistd.h>
+#include <sys/stat.h>
 
 #include "client/base/install_paths.h"
-
-#define FILE_SIZE_MAX ((size_t)1024 * 1024)
 
 static const struct {
     const char *ending;
@@ -34,95 +32,109 @@ static const char *type_of(const char *name)
     return NULL;
 }
 
-/* Load a file to serve under the given name.  Skip files with other extensions. */
+/* The tag is weak, because it stands for both the compressed and the plain answer. */
+static void make_etag(struct web_file *file)
+{
+    uint8_t hash[16];
+    char hex[2 * sizeof hash + 1];
+
+    (void)crypto_generichash(hash, sizeof hash, (const uint8_t *)file->bytes, file->size, NULL,
+                             0);
+    (void)snprintf(file->etag, sizeof file->etag, "W/\"%s\"",
+                   sodium_bin2hex(hex, sizeof hex, hash, sizeof hash));
+}
+
+static enum status read_stream(struct web_files *files, FILE *stream, const char *name)
+{
+    struct web_file *file;
+    struct stat state;
+
+    if (fstat(fileno(stream), &state) != 0)
+        return IO;
+    if ((file = malloc(sizeof *file + (size_t)state.st_size + 1)) == NULL)
+        return NO_MEMORY;
+    file->next = files->first;
+    files->first = file;
+    (void)snprintf(file->name, sizeof file->name, "%s", name);
+    file->type = type_of(name);
+    errno = EIO; /* in case the file's size has changed */
+    file->size = fread(file->bytes, 1, (size_t)state.st_size + 1, stream);
+    make_etag(file);
+    return ferror(stream) == 0 && file->size == (size_t)state.st_size ? OK : IO;
+}
+
 static enum status read_file(struct web_files *files, const char *path, const char *name)
 {
-    struct web_file *file = &files->list[files->count];
     FILE *stream;
+    enum status status;
 
-    if (files->count == WEB_FILES_MAX || (file->type = type_of(name)) == NULL ||
-        strlen(name) >= sizeof file->name)
-        return OK;
+    if (type_of(name) == NULL)
+        return INVALID;
     if ((stream = fopen(path, "re")) == NULL)
         return IO;
-    (void)snprintf(file->name, sizeof file->name, "%s", name);
-    if ((file->bytes = malloc(FILE_SIZE_MAX)) != NULL) {
-        char *fitting;
-
-        file->size = fread(file->bytes, 1, FILE_SIZE_MAX, stream);
-        if ((fitting = realloc(file->bytes, file->size + 1)) != NULL)
-            file->bytes = fitting;
-        files->count++;
-    }
-    return fclose(stream) != 0 ? IO : file->bytes == NULL ? NO_MEMORY : OK;
+    status = read_stream(files, stream, name);
+    return fclose(stream) == 0 ? status : IO;
 }
 
-static enum status read_page(struct web_files *files, const char *directory, const char *name)
+/* Hidden files and editors' backups are not part of the web UI. */
+static int is_wanted(const struct dirent *entry)
 {
-    char path[PATH_MAX + NAME_MAX + 2];
-
-    (void)snprintf(path, sizeof path, "%s/%s", directory, name);
-    return read_file(files, path, name);
+    return entry->d_name[0] != '.' && entry->d_name[strlen(entry->d_name) - 1] != '~';
 }
 
-/* Load a language's catalog if there is one.  Most of the system's languages have none. */
-static enum status read_catalogue(struct web_files *files, const char *directory,
-                                  const char *language)
+/* Load a directory.  out_path receives each path before it is opened. */
+static enum status read_directory(struct web_files *files, const char *place,
+                                  char out_path[PATH_MAX])
 {
-    char path[PATH_MAX + NAME_MAX + 40];
-    char name[NAME_MAX + 4];
-
-    (void)snprintf(path, sizeof path, "%s/%s/LC_MESSAGES/chapterctl.mo", directory, language);
-    (void)snprintf(name, sizeof name, "%s.mo", language);
-    return access(path, R_OK) != 0 ? OK : read_file(files, path, name);
-}
-
-static enum status read_each(struct web_files *files, const char *path,
-                             enum status (*read)(struct web_files *, const char *,
-                                                 const char *))
-{
-    DIR *directory = opendir(path);
-    const struct dirent *entry;
+    struct dirent **entries;
     enum status status = OK;
+    size_t size;
+    int count;
 
-    if (directory == NULL)
+    if (!install_paths_resolve(place, out_path, PATH_MAX - NAME_MAX - 1) ||
+        (count = scandir(out_path, &entries, is_wanted, alphasort)) < 0)
         return IO;
-    while (status == OK && (entry = readdir(directory)) != NULL)
-        if (entry->d_name[0] != '.')
-            status = read(files, path, entry->d_name);
-    (void)closedir(directory);
+    size = strlen(out_path);
+    for (int i = 0; i < count; i++) {
+        if (status == OK) {
+            (void)snprintf(out_path + size, PATH_MAX - size, "/%s", entries[i]->d_name);
+            status = read_file(files, out_path, entries[i]->d_name);
+        }
+        free(entries[i]);
+    }
+    free(entries);
     return status;
 }
 
-enum status web_files_load(struct web_files *files, char *out_directory, size_t out_size)
+enum status web_files_load(struct web_files *files, char out_path[PATH_MAX])
 {
-    char catalogues[PATH_MAX];
-    enum status status;
+    enum status status = read_directory(files, "../share/chapterd/web", out_path);
 
-    if (!install_paths_resolve("../share/chapterd/web", out_directory, out_size) ||
-        !install_paths_resolve("../share/locale", catalogues, sizeof catalogues))
-        return IO;
-    if ((status = read_each(files, out_directory, read_page)) != OK)
+    if (status != OK)
         return status;
-    if (web_files_find(files, "/") == NULL)
-        return NOT_FOUND;
-    (void)read_each(files, catalogues, read_catalogue); /* without catalogs, use English */
-    return OK;
+    if (web_files_find(files, "/") != NULL)
+        return read_directory(files, "../share/chapterd/languages", out_path);
+    (void)install_paths_resolve("../share/chapterd/web/index.html", out_path, PATH_MAX);
+    errno = ENOENT;
+    return IO;
 }
 
 const struct web_file *web_files_find(const struct web_files *files, const char *path)
 {
-    const char *name = strcmp(path, "/") == 0 ? "index.html" : path + 1;
+    const char *name = strcmp(path, "/") == 0 ? "index.html" : path + (path[0] == '/');
 
-    for (size_t i = 0; i < files->count; i++)
-        if (strcmp(files->list[i].name, name) == 0)
-            return &files->list[i];
+    for (const struct web_file *file = files->first; file != NULL; file = file->next)
+        if (strcmp(file->name, name) == 0)
+            return file;
     return NULL;
 }
 
 void web_files_done(struct web_files *files)
 {
-    for (size_t i = 0; i < files->count; i++)
-        free(files->list[i].bytes);
-    memset(files, 0, sizeof *files);
+    while (files->first != NULL) {
+        struct web_file *next = files->first->next;
+
+        free(files->first);
+        files->first = next;
+    }
 }

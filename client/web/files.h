@@ -6,30 +6,29 @@
 #ifndef CHAPTERCTL_FILES_H
 #define CHAPTERCTL_FILES_H
 
+#include <limits.h>
 #include <stddef.h>
 
 #include "chapterd/status.h"
 
-#define WEB_FILES_MAX 256
-
 struct web_file {
-    char name[64];
+    struct web_file *next;
+    char name[NAME_MAX + 1];
     const char *type;
-    char *bytes;
+    char etag[40]; /* changes with the content */
     size_t size;
+    char bytes[];
 };
 
 /* A zeroed struct is empty. */
 struct web_files {
-    size_t count;
-    struct web_file list[WEB_FILES_MAX];
+    struct web_file *first;
 };
 
-/* Load the files in ../share/chapterd/web, relative to the program, and the catalogs under
- * names such as fr.mo.  out_directory receives the directory that was searched.  Return
- * NOT_FOUND if it has no index.html, NO_MEMORY, or IO with errno. */
-enum status web_files_load(struct web_files *files, char *out_directory,
-                           size_t out_size) MUST_CHECK;
+/* Load all files of the web UI, and its catalogs such as fr.mo, from ../share/chapterd relative
+ * to the program.  On failure, out_path names the file or directory.  Return INVALID for a file
+ * of an unknown type, NO_MEMORY, or IO with errno. */
+enum status web_files_load(struct web_files *files, char out_path[PATH_MAX]) MUST_CHECK;
 /* Find the file for a request path, where "/" is index.html.  Return NULL if there is none. */
 const struct web_file *web_files_find(const struct web_files *files, const char *path);
 void web_files_done(struct web_files *files);

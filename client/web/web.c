@@ -62,50 +62,6 @@ static const char *api_name(const struct http_request *request)
                                                             : NULL;
 }
 
-/* --- languages ---------------------------------------------------------------------------- */
-
-static bool is_spoken(const struct web *web, const char *code)
-{
-    char path[8];
-
-    (void)snprintf(path, sizeof path, "/%s.mo", code);
-    return strcmp(code, "en") == 0 || web_files_find(&web->files, path) != NULL;
-}
-
-/* Choose the language in the same way as language.js.  In "fr-CA,fr;q=0.9,en;q=0.8", only the
- * order matters. */
-static void use_language(const struct web *web, const struct http_request *request)
-{
-    const char *at = http_header(request, "Accept-Language");
-
-    while (at != NULL) {
-        char code[3] = "";
-
-        at += strspn(at, " ,");
-        (void)snprintf(code, sizeof code, "%s", at);
-        if (is_spoken(web, code)) {
-            language_use(code);
-            return;
-        }
-        at = strchr(at, ',');
-    }
-    language_use("en");
-}
-
-void web_prepare(const struct web *web)
-{
-    for (size_t i = 0; i < web->files.count; i++) {
-        char code[3] = "";
-
-        (void)snprintf(code, sizeof code, "%.2s", web->files.list[i].name);
-        if (strcmp(web->files.list[i].type, "application/octet-stream") != 0)
-            continue;
-        language_use(code);
-        (void)_("is missing"); /* makes gettext load and cache the catalog */
-    }
-    language_use("en");
-}
-
 /* --- access control ----------------------------------------------------------------------- */
 
 static bool refuse(struct http_answer *out, unsigned code, const char *error,
@@ -160,7 +116,7 @@ bool web_admit(void *context, const struct http_request *request, struct http_an
 {
     const struct web *web = context;
 
-    use_language(web, request);
+    language_use(http_header(request, "Accept-Language"));
     if (!guard_knows_host(&web->guard, http_header(request, "Host")))
         return refuse(out, 403, "the server does not accept this host name",
                       "open the address that chapterctl web printed. If you use a proxy, give "
@@ -191,6 +147,7 @@ static void answer_file(const struct web *web, const struct http_request *reques
     }
     out->code = 200;
     out->type = file->type;
+    out->etag = file->etag;
     out->size = file->size;
     if ((out->body = malloc(file->size + 1)) != NULL)
         memcpy(out->body, file->bytes, file->size);
@@ -258,6 +215,7 @@ static void answer_token(struct web *web, const struct http_request *request, co
     }
     answer_file(web, request, out);
     out->code = 403;
+    out->etag = NULL; /* no cache may keep an address with a token */
 }
 
 /* --- answers of the daemon ---------------------------------------------------------------- */
@@ -351,7 +309,7 @@ void web_answer(void *context, const struct http_request *request, struct http_a
     struct visitor visitor;
     struct reply reply;
 
-    use_language(web, request);
+    language_use(http_header(request, "Accept-Language"));
     if (name == NULL && strcmp(request->path, SPREADSHEET) != 0) {
         if (token != NULL && strcmp(request->path, "/") == 0)
             answer_token(web, request, token, out);

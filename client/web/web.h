@@ -32,9 +32,7 @@ struct web {
  *                         rejects}, followed by the bytes of a member list
  *   POST /api/NAME        a request from endpoints.h
  *
- * A failure returns {error, remedy} in the browser's first supported language.  Call
- * web_prepare() once, before the sandbox removes access to files. */
-void web_prepare(const struct web *web);
+ * A failure returns {error, remedy} in the browser's first supported language. */
 bool web_admit(void *context, const struct http_request *request, struct http_answer *out);
 void web_answer(void *context, const struct http_request *request, struct http_answer *out);
 

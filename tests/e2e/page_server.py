@@ -9,9 +9,14 @@ import subprocess
 
 from federation import BIN, SLOW, check, die_with_parent, free_port_pair
 
+# Other sites of a domain set cookies like these, and browsers send them unchanged.
+FOREIGN_COOKIES = ("consent=necessary:yes,analytics:no", 'json={"a":"b c"}', "path=a\\b", "nameless")
+
 
 class PageServer:
     """What a browser would say, unless a header is given: None leaves it out."""
+
+    scheme = "http"
 
     def __init__(self, process, port):
         self.process = process
@@ -20,13 +25,16 @@ class PageServer:
         self.host = "127.0.0.1:%d" % self.port
         self.cookie = None
 
+    def connect(self):
+        return http.client.HTTPConnection("127.0.0.1", self.port, timeout=60 * SLOW)
+
     def request(self, method, path, body=None, **headers):
         """(code, headers, body)"""
         sent = {"Host": self.host, "Cookie": self.cookie}
         if method == "POST":
-            sent["Origin"] = "http://" + self.host
+            sent["Origin"] = self.scheme + "://" + self.host
         sent.update((name.replace("_", "-"), value) for name, value in headers.items())
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=60 * SLOW)
+        connection = self.connect()
         try:
             connection.putrequest(method, path, skip_host=True, skip_accept_encoding=True)
             if body is not None and "Content-Length" not in sent:
@@ -65,12 +73,12 @@ class PageServer:
 
 
 @contextlib.contextmanager
-def page_of(node, *options):
+def page_of(node, *options, port=None):
     # It may open few files, and so the sanitizers' search for leaks at its end would fail.
     working = os.path.join(node.federation.dir, "working")
     os.makedirs(working, exist_ok=True)
     environment = {**os.environ, "ASAN_OPTIONS": "detect_leaks=0", "TMPDIR": working}
-    port = free_port_pair()
+    port = port or free_port_pair()
     process = subprocess.Popen(
         [os.path.join(BIN, "chapterctl"), "-s", node.socket, "web", "--listen",
          "127.0.0.1:%d" % port, *options], stdout=subprocess.PIPE,

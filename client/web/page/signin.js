@@ -5,6 +5,7 @@
 import { button, el, replace } from "./dom.js";
 import { _ } from "./language.js";
 import { say, trouble } from "./message.js";
+import { record } from "./navigation.js";
 import { ask } from "./server.js";
 
 /* Return the token in the address, or null.  Put another address in its place, both in the address
@@ -13,7 +14,7 @@ function takeToken(replacement) {
     const [, token = null] = location.href.match(/\/\?token=([\w-]*)/) ?? [];
 
     if (token !== null) {
-        history.replaceState(null, "", replacement);
+        record(replacement, { replace: true });
     }
     return token;
 }
@@ -46,14 +47,14 @@ export async function signIn(view) {
 const refusal = () => _("It may have been canceled or copied incompletely. Open the whole link again, or"
     + " ask the person who gave it to you for a new one.");
 
-export const drawLocked = () => el("div", { class: "locked" },
+export const drawLocked = () => el("div", { class: "card locked" },
     el("h1", {}, isLinkRefused ? _("This link does not work") : _("Open your personal link to sign in")),
     isLinkRefused ? el("p", {}, refusal()) : [
         el("p", {}, _("There is no password. Open the link that you were given, in this browser.")),
         el("p", {}, _("If you have no link, or it no longer works, ask the person who manages your member"
             + " list for a new one."))],
-    el("p", { class: "hint" }, _("If chapterd is installed on this computer, you can also open"
-        + " Members (chapterd) from the applications menu.")));
+    el("p", { class: "hint" }, _("If chapterd is installed on this computer, you can also open it from"
+        + " the applications menu.")));
 
 /* Opening a link in a tab that already shows the page does not load the page again. */
 addEventListener("hashchange", (event) => {
