@@ -33,7 +33,7 @@
     X("members.facets", "chapter wait_ms", false)                                              \
     X("members.find",                                                                          \
       "search chapter region status kind country tag days expires_from expires_to "            \
-      "sort offset limit brief",                                                               \
+      "sort order offset limit brief",                                                         \
       false)                                                                                   \
     X("members.get", "id", false)                                                              \
     X("members.renew", "ids date years confirm", true)                                         \

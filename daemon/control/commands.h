@@ -40,8 +40,9 @@
       0, READS)                                                                                \
     X("members.find", control_members_find,                                                    \
       TAKES(brief) | TAKES(chapter) | TAKES(country) | TAKES(days) | TAKES(expires_from) |     \
-          TAKES(expires_to) | TAKES(kind) | TAKES(limit) | TAKES(offset) | TAKES(region) |     \
-          TAKES(search) | TAKES(sort) | TAKES(status) | TAKES(tag) | TAKES(wait_ms),           \
+          TAKES(expires_to) | TAKES(kind) | TAKES(limit) | TAKES(offset) | TAKES(order) |      \
+          TAKES(region) | TAKES(search) | TAKES(sort) | TAKES(status) | TAKES(tag) |           \
+          TAKES(wait_ms),                                                                      \
       0, READS)                                                                                \
     X("members.facets", control_members_facets, TAKES(chapter) | TAKES(wait_ms), 0, READS)     \
     X("members.get", control_members_get, TAKES(id), TAKES(id), READS)                         \

@@ -81,6 +81,7 @@ enum argument_form {
     X(newest, FORM_BOOL)                                                                       \
     X(offset, FORM_UINT)                                                                       \
     X(ops, FORM_LIST)                                                                          \
+    X(order, FORM_LIST)                                                                        \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \
     X(read_only, FORM_BOOL)                                                                    \
