@@ -7,6 +7,7 @@ CHAPTERD_SEED chooses other members and requests."""
 
 import collections
 import csv
+import itertools
 import os
 import random
 import re
@@ -22,7 +23,8 @@ STANDARD = {"id", "chapter", "seq", "updated", "name", "email", "city", "country
 REGIONS = {"hq": "", "fr": "Europe"}
 KINDS = ["individual", "organization", "affiliate"]
 STATUSES = ["active", "pending", "lapsed", "suspended", "left"]
-DATES = ["2001-05-05", "2090-12-31", "2091-01-01", "2091-01-31", "2091-02-01"]
+# None is in the past, because a background job would then change the status.
+DATES = ["2080-05-05", "2090-12-31", "2091-01-01", "2091-01-31", "2091-02-01"]
 TAGS = ["board", "Board", "bénévole", "BÉNÉVOLE", "benevole", "board 2", "Ελλάς"]
 # Own fields: each text with the value that it stands for.
 MEANINGS = {
@@ -100,10 +102,19 @@ def sort_by(members, field, descending=False):
     return sorted(filled, key=lambda member: key_of(member, field), reverse=descending) + blank
 
 
-def model(members, filters, sort):
+def model(members, filters, sort, order):
     found = [m for m in members if all(FILTERS[name](m, filters[name]) for name in filters)]
     by_name = sort_by(sorted(found, key=lambda member: member["id"]), "name")
-    return sort_by(by_name, sort.removeprefix("-"), sort.startswith("-"))
+    field, descending = sort.removeprefix("-"), sort.startswith("-")
+    keys = [key_of({field: value}, field) for value in order]
+
+    def rank(member):
+        key = key_of(member, field)
+        if key is None or key not in keys:
+            return len(keys)
+        return -keys.index(key) if descending else keys.index(key)
+
+    return sorted(sort_by(by_name, field, descending), key=rank)
 
 
 def listed(node, **filters):
@@ -158,17 +169,23 @@ def check_requests(node, members, chance):
         names = chance.sample(list(CHOICES), chance.randrange(3))
         filters = {name: chance.choice(CHOICES[name]) for name in names}
         sort = chance.choice(["", "-"]) + chance.choice(SORTS)
-        wanted = model(members, filters, sort)
+        values = {**CHOICES, **VALUES}.get(sort.removeprefix("-"), [])
+        order = chance.choices(values, k=chance.choice([0, 3])) if values else []
+        wanted = model(members, filters, sort, order)
         offset = chance.choice([0, chance.randrange(len(wanted) + 2)])
         limit = chance.choice([1, 7, 1000])
-        asked = {**filters, "sort": sort, "offset": offset, "limit": limit}
+        asked = {**filters, "sort": sort, "offset": offset, "limit": limit,
+                 **({"order": order} if order else {})}
         case = "seed %d, at %s: %s" % (SEED, node.code, asked)
         page = node.ask("members.find", **asked)
         check(page["found"] == len(wanted) and page["complete"], (case, page["found"]))
-        check(page["active"] == sum(member["status"] == "active" for member in wanted), case)
-        check(page["members"] == wanted[offset:offset + limit], case)
+        active = sum(member["status"] == "active" for member in wanted)
+        check(page["active"] == active, (case, page["active"], active))
+        pairs = list(itertools.zip_longest(page["members"], wanted[offset:offset + limit]))
+        check(all(a == b for a, b in pairs), (case, [(a, b) for a, b in pairs if a != b][:2]))
         brief = node.ask("members.find", brief=True, **asked)
-        check(brief["ids"] == [m["id"] for m in page["members"]] and "members" not in brief, case)
+        check(brief["ids"] == [member["id"] for member in page["members"]], (case, brief))
+        check("members" not in brief, case)
     for text in SEARCHES:
         check(listed(node, search=text) == [m for m in members if FILTERS["search"](m, text)], text)
 
@@ -252,7 +269,7 @@ def check_limits_through_the_web_server(page, count, facets):
     first, rest = (page.ask("members.find", brief=True, offset=at)[1] for at in (0, 20000))
     check(len(first["ids"]) == 20000 and len({*first["ids"], *rest["ids"]}) == count, "all ids")
     _, last = page.ask("members.find", sort="-name", offset=count - 2, region="",
-                       kind="individual", country="")
+                       kind="individual", country="", order=["N 7"])
     check([member["name"] for member in last["members"]] == ["N 1", "N 0"], last)
     check("cut" not in last, "a whole page")
 
@@ -285,6 +302,7 @@ def test_bad_arguments():
         for arguments, words in (
                 ({"sort": ""}, "cannot be sorted"), ({"sort": "-"}, "cannot be sorted"),
                 ({"sort": "id"}, 'sorted by "id"'), ({"sort": "x" * 65}, "cannot be sorted"),
+                ({"order": ["FR", 1]}, "1000 texts"), ({"order": ["FR"] * 1001}, "1000 texts"),
                 ({"offset": -1}, '"offset" must be a number'), ({"kind": "person"}, "not a kind"),
                 ({"country": "France"}, "not a country code"),
                 ({"region": "Mars"}, 'in the region "Mars"'),

@@ -169,6 +169,24 @@ static void test_erased_though_nobody_searches(void **state)
     assert_int_equal(entries_held(hq), 0);
 }
 
+/* The entry goes in the turn of the erasure, and the others need not be read again. */
+static void test_an_erasure_keeps_the_other_entries(void **state)
+{
+    struct hq *hq = *state;
+    char id[UUID_TEXT_SIZE];
+
+    put_many(hq, 100, NULL);
+    put_canary(hq, id);
+    (void)ask_ok(hq, "members.erase", "id", id, NULL, NULL);
+    assert_int_equal(entries_held(hq), 100);
+    for (int i = 0; i < 100 && feeds_own_mark(hq->node)->horizon == 0; i++) {
+        monotonic_ms += 250;
+        turns(hq, 1);
+    }
+    assert_int_not_equal(feeds_own_mark(hq->node)->horizon, 0);
+    assert_int_equal(entries_held(hq), 100);
+}
+
 static void test_turn_dropped(void **state)
 {
     struct hq *hq = *state;
@@ -216,6 +234,8 @@ int main(void)
                                         hq_free),
         cmocka_unit_test_setup_teardown(test_who_expires_next, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_erased_though_nobody_searches, hq_new, hq_free),
+        cmocka_unit_test_setup_teardown(test_an_erasure_keeps_the_other_entries, hq_new,
+                                        hq_free),
         cmocka_unit_test_setup_teardown(test_turn_dropped, hq_new, hq_free),
         cmocka_unit_test_setup_teardown(test_names_go_with_the_history, hq_new, hq_free),
     };

@@ -315,23 +315,28 @@ static enum status write_answer(struct search *search, struct mp_writer *writer)
     return OK;
 }
 
+static enum status answer(struct search *search, struct mp_writer *writer)
+{
+    struct request *request = search->request;
+    enum status status;
+
+    if ((status = read_search(request, search)) != OK ||
+        (status = search_index_await(request, search->only, &search->complete)) != OK)
+        return status;
+    /* Clients act on the ids, so they never get a part that could pass for the whole. */
+    if (search->brief && !search->complete)
+        search->limit = 0;
+    for (uint32_t i = 0; i < request->node->feeds->replica.feed_count; i++)
+        if (covers(search, i) && (status = scan_feed(search, i)) != OK)
+            return request_error(request, status, "try again", "the daemon is out of memory");
+    return write_answer(search, writer);
+}
+
 enum status control_members_find(struct request *request, struct mp_writer *writer)
 {
     struct search search = { .request = request, .only = NO_PEER };
-    enum status status;
+    const enum status status = answer(&search, writer);
 
-    if ((status = read_search(request, &search)) != OK ||
-        (status = search_index_await(request, search.only, &search.complete)) != OK)
-        return status;
-    /* Clients act on the ids, so they never get a part that could pass for the whole. */
-    if (search.brief && !search.complete)
-        search.limit = 0;
-    for (uint32_t i = 0; i < request->node->feeds->replica.feed_count && status == OK; i++)
-        if (covers(&search, i))
-            status = scan_feed(&search, i);
-    status = status == OK
-                 ? write_answer(&search, writer)
-                 : request_error(request, status, "try again", "the daemon is out of memory");
     search_order_done(&search.order);
     return status;
 }

@@ -10,6 +10,57 @@
 
 #define CAPACITY_MIN 1024
 #define HITS_AHEAD 16 /* prefetch distance, since sorting mostly waits for memory */
+#define RANKS_MAX 1000
+#define UNRANKED SIZE_MAX
+
+struct search_rank {
+    struct search_key key;
+    size_t rank;
+};
+
+/* --- the arguments ------------------------------------------------------------------------ */
+
+static int compare_ranks(const void *a, const void *b)
+{
+    const struct search_rank *left = a;
+    const struct search_rank *right = b;
+    const int order = strcmp(left->key.text, right->key.text);
+
+    return order != 0 ? order : (left->rank > right->rank) - (left->rank < right->rank);
+}
+
+/* A value that cannot occur keeps its empty key, which is never looked up. */
+static void make_key(const struct search_order *order, struct slice value,
+                     struct search_key *key)
+{
+    if (order->by_chapter)
+        (void)slice_copy_text(value, key->text, sizeof key->text);
+    else if (order->field.rule != NULL)
+        search_key_of_text(value, key);
+    else
+        search_key_of_own(value, key);
+}
+
+static enum status read_ranks(struct request *request, struct search_order *order)
+{
+    struct mp_reader reader;
+
+    mp_reader_init(&reader, ARGUMENT(request, order)->text);
+    const size_t count = mp_read_array(&reader, RANKS_MAX);
+
+    if ((order->ranks = calloc(count + 1, sizeof *order->ranks)) == NULL)
+        return request_error(request, NO_MEMORY, "try again", "the daemon is out of memory");
+    for (size_t i = 0; i < count; i++) {
+        make_key(order, mp_read_str(&reader, RECORD_SIZE_MAX), &order->ranks[i].key);
+        order->ranks[i].rank = i;
+    }
+    if (mp_reader_finish(&reader) != OK)
+        return request_error(request, USAGE, "list the values of the field to sort by",
+                             "\"order\" must be a list of at most %d texts", RANKS_MAX);
+    qsort(order->ranks, count, sizeof *order->ranks, compare_ranks);
+    order->rank_count = count;
+    return OK;
+}
 
 enum status search_order_read(struct request *request, const char *otherwise,
                               struct search_order *order)
@@ -29,7 +80,7 @@ enum status search_order_read(struct request *request, const char *otherwise,
     order->by_chapter = slice_is_text(name, "chapter");
     if ((order->field.rule = field_rule_of(name)) == NULL)
         order->field.name = name;
-    return OK;
+    return ARGUMENT(request, order)->given ? read_ranks(request, order) : OK;
 }
 
 /* --- collecting --------------------------------------------------------------------------- */
@@ -49,25 +100,43 @@ static bool writes_month_first(const struct search_table *table,
     return lead > 0;
 }
 
-static const char *key_of(struct search_order *order, const struct search_table *table,
-                          const struct search_entry *entry)
+/* Find the first place of a key in the argument "order". */
+static size_t rank_of(const struct search_order *order, const char *key)
 {
-    struct search_value value;
+    size_t low = 0;
+    size_t high = order->rank_count;
 
-    if (!search_entry_value(entry, &order->field, &value))
-        return "";
-    if (value.date_order != SEARCH_EITHER_FIRST)
-        return value.key;
+    while (low < high) {
+        const size_t middle = (low + high) / 2;
+
+        if (strcmp(order->ranks[middle].key.text, key) < 0)
+            low = middle + 1;
+        else
+            high = middle;
+    }
+    return low < order->rank_count && key[0] != '\0' &&
+                   strcmp(order->ranks[low].key.text, key) == 0
+               ? order->ranks[low].rank
+               : UNRANKED;
+}
+
+static const char *key_of(struct search_order *order, const struct search_table *table,
+                          const struct search_value *value)
+{
+    if (value->date_order != SEARCH_EITHER_FIRST)
+        return value->key;
     if (order->dates_of != table) {
         order->dates_of = table;
         order->month_first = writes_month_first(table, &order->field);
     }
-    return order->month_first ? value.key + strlen(value.key) + 1 : value.key;
+    return order->month_first ? value->key + strlen(value->key) + 1 : value->key;
 }
 
 enum status search_order_add(struct search_order *order, const struct node_feed *feed,
                              const struct search_table *table, const struct search_entry *entry)
 {
+    struct search_value value = { .key = feed->replica.feed.origin };
+
     if (order->count == order->capacity) {
         const size_t capacity = order->capacity == 0 ? CAPACITY_MIN : 2 * order->capacity;
         struct search_hit *hits = reallocarray(order->hits, capacity, sizeof *hits);
@@ -77,18 +146,20 @@ enum status search_order_add(struct search_order *order, const struct node_feed 
         order->hits = hits;
         order->capacity = capacity;
     }
-    order->hits[order->count++] =
-        (struct search_hit){ .key = order->by_chapter ? feed->replica.feed.origin
-                                                      : key_of(order, table, entry),
-                             .entry = entry,
-                             .feed = feed };
+    if (!order->by_chapter && !search_entry_value(entry, &order->field, &value))
+        value.key = "";
+    order->hits[order->count++] = (struct search_hit){ .rank = rank_of(order, value.key),
+                                                       .key = key_of(order, table, &value),
+                                                       .entry = entry,
+                                                       .feed = feed };
     return OK;
 }
 
 void search_order_done(struct search_order *order)
 {
     free(order->hits);
-    order->hits = NULL;
+    free(order->ranks);
+    memset(order, 0, sizeof *order);
 }
 
 /* --- sorting ------------------------------------------------------------------------------ */
@@ -101,10 +172,21 @@ static int compare_keys(const char *a, const char *b, bool descending)
     return descending ? strcmp(b, a) : strcmp(a, b);
 }
 
+/* A value without a rank follows the ranked ones in both directions. */
+static int compare_values(const struct search_hit *a, const struct search_hit *b,
+                          bool descending)
+{
+    if (a->rank == b->rank)
+        return a->rank == UNRANKED ? compare_keys(a->key, b->key, descending) : 0;
+    if (a->rank == UNRANKED || b->rank == UNRANKED)
+        return a->rank == UNRANKED ? 1 : -1;
+    return (a->rank < b->rank) != descending ? -1 : 1;
+}
+
 static bool comes_before(const struct search_hit *a, const struct search_hit *b,
                          bool descending)
 {
-    int order = compare_keys(a->key, b->key, descending);
+    int order = compare_values(a, b, descending);
 
     if (order == 0)
         order = compare_keys(search_entry_name_key(a->entry), search_entry_name_key(b->entry),

@@ -11,9 +11,11 @@
 
 struct node_feed;
 struct request;
+struct search_rank;
 
 /* A match.  It points into the index, and is valid until the index is updated. */
 struct search_hit {
+    size_t rank; /* the place of its value in the argument "order"; SIZE_MAX if it has none */
     const char *key;
     const struct search_entry *entry;
     const struct node_feed *feed;
@@ -24,6 +26,8 @@ struct search_order {
     bool by_chapter;
     struct search_field field; /* unless by_chapter */
     bool descending;
+    struct search_rank *ranks; /* the argument "order", sorted by key */
+    size_t rank_count;
     const struct search_table *dates_of; /* the table that month_first describes, or NULL */
     bool month_first;
     struct search_hit *hits;
@@ -31,8 +35,8 @@ struct search_order {
     size_t capacity;
 };
 
-/* Read the request's argument "sort", or use the field `otherwise` if it is absent.  Returns
- * USAGE, with the error set in the request, if it cannot be a field's name. */
+/* Read the request's arguments "sort" and "order".  Without "sort", use the field `otherwise`.
+ * Fails with USAGE or NO_MEMORY, and sets the request's error. */
 enum status search_order_read(struct request *request, const char *otherwise,
                               struct search_order *order) MUST_CHECK;
 /* Add an entry of a feed's table.  Call this feed by feed.  Returns OK or NO_MEMORY. */
