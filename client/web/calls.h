@@ -37,6 +37,7 @@
       false)                                                                                   \
     X("members.get", "id", false)                                                              \
     X("members.renew", "ids date years confirm", true)                                         \
+    X("members.removed", "search cursor limit", false)                                         \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id", false)                                                          \
     X("members.transfer", "id to without", true)                                               \

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* endpoints.h - List the web UI's requests that are more than one daemon command.
  *
- * Each is served at POST /api/NAME, with its arguments as a JSON object.  web.c checks access and
+ * Each is served at POST /api/NAME, with a JSON object of arguments.  web.c checks access and
  * size, and then calls the handler.  Requests that are passed on unchanged are in calls.h. */
 #ifndef CHAPTERCTL_ENDPOINTS_H
 #define CHAPTERCTL_ENDPOINTS_H
@@ -12,7 +12,7 @@
 #define ENDPOINT_SMALL ((size_t)256 * 1024)       /* bytes in a request */
 #define ENDPOINT_LARGE ((size_t)16 * 1024 * 1024) /* enough for the ids of 400,000 members */
 
-/* X(name, handler, largest request, whether it changes anything).  A row declares its handler. */
+/* X(name, handler, largest request, whether it writes).  A row declares its handler. */
 #define ENDPOINT_TABLE(X)                                                                      \
     X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \

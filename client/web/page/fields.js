@@ -21,6 +21,8 @@ const names = {
     mail: _("Accepts mailings"),
 };
 
+export const standardFields = Object.keys(names);
+
 export const kinds = {
     individual: _("Person"),
     organization: _("Organization"),
@@ -45,6 +47,9 @@ export const tiers = {
 const hidden = new Set(["id", "chapter", "seq", "updated"]);
 
 export function fieldName(field) {
+    if (field === "chapter") {
+        return _("Chapter");
+    }
     return Object.hasOwn(names, field) ? names[field] : field;
 }
 
@@ -54,6 +59,8 @@ export function fieldValue(field, value) {
         return kinds[value] ?? value;
     case "status":
         return statuses[value] ?? value;
+    case "mail":
+        return { yes: _("Yes"), no: _("No") }[value] ?? value;
     case "country":
         return country(value);
     case "joined":
@@ -63,6 +70,10 @@ export function fieldValue(field, value) {
         return String(value);
     }
 }
+
+/* Split a member's tags for display.  An imported column may be called "Tags". */
+export const tagsOf = (member) => Object.keys(member).filter((field) => field.toLowerCase() === "tags")
+    .flatMap((field) => String(member[field] ?? "").split(/[,;]/)).map((tag) => tag.trim()).filter(Boolean);
 
 export const drawStatus = (status) =>
     el("span", { class: `badge ${status}` }, fieldValue("status", status));

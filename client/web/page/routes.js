@@ -12,7 +12,7 @@ export const routes = [
     [/^chapter\/([a-z0-9-]+)$/, "chapter", "showChapter", "chapters"],
     [/^invitations$/, "invitations", "showInvitations", "chapters"],
 
-    [/^members$/, "home", "showHome", "members"],
+    [/^members$/, "members", "showMembers", "members"],
     [/^member\/([0-9a-f-]{36})$/, "member", "showMember", "members"],
     [/^member\/([0-9a-f-]{36})\/edit$/, "form", "showForm", "members", true],
     [/^add$/, "form", "showForm", "members", true],

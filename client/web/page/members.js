@@ -1,0 +1,235 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* members.js - Show the member table, which is a chapter's home page.
+ *
+ * The daemon searches, filters and sorts.  The page holds one page of rows, and the address holds the
+ * rest of the state (table_state.js). */
+import { button, el, fill, replace, update } from "./dom.js";
+import { _, n_, number } from "./language.js";
+import { follow } from "./live.js";
+import { action, trouble } from "./message.js";
+import { drawWaitingTransfers } from "./moves.js";
+import { go, record } from "./navigation.js";
+import { heading } from "./pieces.js";
+import { ask } from "./server.js";
+import { chooseColumns, columnsOf, drawHeaderCell, drawRow } from "./table_columns.js";
+import { drawFilters } from "./table_filters.js";
+import { drawNotes } from "./table_notes.js";
+import { drawPager, pageCount } from "./table_pager.js";
+import { askComplete, idsOf, pageOf, requestOf } from "./table_requests.js";
+import { Selection } from "./table_selection.js";
+import { chapterOf, FILTERS, isFiltered, pageNumber, readState, rememberState, sortOf } from "./table_state.js";
+
+const REFRESH_MS = 5000;
+
+class MemberTable {
+    #page;
+    #state;
+    #lists; /* {facets, chapters}: what the filters offer */
+    #filters;
+    #selection;
+    #results = el("div", { class: "results" });
+    #summary = el("p", { class: "count", role: "status" });
+    #loads = 0;     /* counts the requests, so that a late answer is dropped */
+    #drawn = null;  /* the answer on the screen, as JSON */
+    #position = null;
+
+    constructor(page, chapters) {
+        this.#page = page;
+        this.#state = readState(page.query);
+        this.#lists = { chapters, facets: { fields: [], tags: [], countries: [] } };
+        this.#filters = drawFilters(this.#state, page, (values) => this.#change(values));
+        this.#selection = new Selection(page, (name, members) => this.#run(name, members));
+        this.#filters.redraw(this.#state, this.#lists, true);
+        rememberState(this.#state);
+    }
+
+    draw() {
+        const exportAll = async () =>
+            this.#run("exportMembers", { ids: await idsOf(this.#request(), this.#page.signal) });
+        const choose = async () =>
+            await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field)) && this.load();
+
+        return [this.#filters.element,
+                el("div", { class: "table-bar" },
+                   el("div", { class: "summary" }, this.#summary, el("div", { class: "tools" },
+                      action(_("Columns"), choose, "quiet"), action(_("Export this list"), exportAll, "quiet"))),
+                   this.#selection.bar),
+                this.#results];
+    }
+
+    /* Load again if any member has changed.  Asking that takes far fewer bytes than the rows. */
+    async refresh() {
+        const { position } = await askComplete(
+            "members.find", { chapter: this.#chapter(), brief: true, limit: 0 }, this.#page.signal);
+
+        if (position !== this.#position) {
+            this.#position = position;
+            await this.load({ withLists: true, quietly: true });
+        }
+    }
+
+    async load({ withLists = false, quietly = false } = {}) {
+        const ticket = ++this.#loads;
+        const state = this.#state;
+        const request = this.#request();
+
+        /* Until the answer arrives, the old rows must not be taken for the new list. */
+        this.#results.classList.toggle("loading", !quietly || this.#results.classList.contains("loading"));
+        try {
+            const [reply] = await Promise.all([
+                pageOf(request, pageNumber(state), this.#page.signal), withLists && this.#loadLists()]);
+
+            if (ticket !== this.#loads) {
+                return;
+            }
+            if (pageNumber(state) > pageCount(reply.found)) {
+                await this.#change({ page: String(pageCount(reply.found)) }, { replace: true });
+                return;
+            }
+            this.#filters.redraw(state, this.#lists, false);
+            this.#drawResults(reply, request);
+        } catch (error) {
+            if (ticket !== this.#loads) {
+                return;
+            }
+            this.#position = this.#drawn = null;
+            this.#summary.replaceChildren();
+            replace(this.#results, trouble(error), this.#drawClear());
+        }
+        this.#results.classList.remove("loading");
+    }
+
+    #request() {
+        return requestOf(this.#state, this.#page, this.#lists.chapters);
+    }
+
+    #chapter() {
+        return chapterOf(this.#state, this.#page);
+    }
+
+    async #loadLists() {
+        const chapter = this.#chapter();
+        const facets = await askComplete("members.facets", { chapter }, this.#page.signal);
+
+        if (chapter === this.#chapter()) {
+            this.#lists.facets = facets;
+        }
+    }
+
+    /* Apply a change of the search, the filters, the order or the page.  Typing on makes no further
+     * entry in the browser's history.  A selection lasts across searches, so that a secretary can
+     * collect members by name, but a filter starts a new one. */
+    #change(values, { replace: inPlace = "search" in values && this.#state.search !== "" } = {}) {
+        const chapter = this.#chapter();
+
+        this.#state = { ...this.#state, page: "", ...values };
+        record(rememberState(this.#state), { replace: inPlace });
+        if (FILTERS.some((key) => key in values)) {
+            this.#selection.clear();
+        }
+        return this.load({ withLists: chapter !== this.#chapter() });
+    }
+
+    async #run(name, members) {
+        const actions = await import("./actions.js");
+        const changed = () => this.#page.signal.aborted || this.load({ withLists: true });
+
+        return actions[name]({ ...members, page: this.#page, columns: this.#columns(), changed,
+                               tags: this.#lists.facets.tags.map(({ tag }) => tag) });
+    }
+
+    #columns() {
+        return columnsOf(this.#page, sortOf(this.#state).field, this.#chapter() === undefined);
+    }
+
+    #chapterName(code) {
+        return this.#lists.chapters.find(({ chapter }) => chapter === code)?.name || code;
+    }
+
+    #drawClear() {
+        return isFiltered(this.#state) && button(_("Clear filters"), () => go("#/members"), "quiet");
+    }
+
+    #drawTable(members, columns) {
+        const sort = sortOf(this.#state);
+
+        return el("table", { class: "members", "aria-label": _("Members") },
+            el("thead", {}, el("tr", {},
+               el("td", { class: "pick" }, el("label", {},
+                  el("input", { type: "checkbox", id: "pick-all", "aria-label": _("Select all on this page") }))),
+               columns.map((field) => drawHeaderCell(field, sort, (value) => this.#change({ sort: value }))))),
+            el("tbody", {}, members.map((member) => drawRow(member, columns, (code) => this.#chapterName(code)))));
+    }
+
+    #drawResults(reply, request) {
+        const { members, found, active } = reply;
+        const columns = this.#columns();
+        const content = JSON.stringify([this.#state, columns, reply]);
+        const focused = this.#results.contains(document.activeElement) && document.activeElement.id;
+        const scrolled = this.#results.querySelector(".rows")?.scrollLeft ?? 0;
+        const turn = (page) => this.#change({ page: page === 1 ? "" : String(page) }).then(() => scrollTo(0, 0));
+
+        if (content === this.#drawn) {
+            return;
+        }
+        const table = this.#drawTable(members, columns);
+        const rows = el("div", { class: "rows" }, table);
+
+        this.#drawn = content;
+        replace(this.#summary,
+                el("strong", {}, fill(n_("{count} member", "{count} members", found), { count: number(found) })),
+                found > 0 && this.#state.status === "" && el("span", {},
+                    fill(n_("{count} active", "{count} active", active), { count: number(active) })),
+                this.#drawClear());
+        replace(this.#results, drawNotes(reply, this.#state, this.#page, (code) => this.#chapterName(code)),
+                found === 0 ? el("p", { class: "nobody" }, _("No members found.")) : rows,
+                drawPager(pageNumber(this.#state), found, turn));
+        this.#selection.attach({ table, members, found, request });
+        rows.scrollLeft = scrolled;
+        document.getElementById(focused)?.focus({ preventScroll: true });
+    }
+}
+
+function drawHeading(page) {
+    const link = (path, text, look) => el("a", { href: `#/${path}`, class: look }, text);
+
+    return heading(_("Members"),
+                   link("changes", _("Recent changes")), link("transfers", _("Transfers")),
+                   link("removed", _("Recently removed")),
+                   !page.readOnly && link("add", _("Add a member"), "button main"));
+}
+
+async function isEmpty(page) {
+    const request = { chapter: page.isHq ? undefined : page.chapter, limit: 0 };
+
+    return (await askComplete("members.find", request, page.signal)).found === 0;
+}
+
+/* Greet an empty chapter.  The table takes over when the first members arrive. */
+async function showEmpty(main, page, transfers, lookForTransfers) {
+    const welcome = el("div", {});
+    const [{ showWelcome }, removed] = await Promise.all([
+        import("./welcome.js"), ask("members.removed", { limit: 1 })]);
+
+    showWelcome(welcome, page);
+    replace(main, removed.members.length > 0 && drawHeading(page), transfers, welcome);
+    await follow(transfers, page, async () => await isEmpty(page) ? lookForTransfers() : go("#/members", { replace: true }),
+                 REFRESH_MS);
+}
+
+export async function showMembers(main, page) {
+    const [{ chapters }, empty] = await Promise.all([
+        ask("chapters.list"), !isFiltered(readState(page.query)) && isEmpty(page)]);
+    const transfers = el("div", {});
+    const lookForTransfers = async () => update(transfers, await drawWaitingTransfers(page));
+
+    main.className = "members-page";
+    if (empty) {
+        await showEmpty(main, page, transfers, lookForTransfers);
+        return;
+    }
+    const table = new MemberTable(page, chapters);
+
+    replace(main, drawHeading(page), transfers, table.draw());
+    await follow(transfers, page, () => Promise.all([table.refresh(), lookForTransfers()]), REFRESH_MS);
+}

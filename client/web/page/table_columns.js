@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* table_columns.js - Choose the member table's columns, and draw its header and its rows. */
+import { openDialog } from "./dialog.js";
+import { el, fillText } from "./dom.js";
+import { drawStatus, fieldName, fieldValue, standardFields, tagsOf } from "./fields.js";
+import { _ } from "./language.js";
+import { recall, remember } from "./preferences.js";
+
+let chosen = readChoice();
+
+function readChoice() {
+    try {
+        return JSON.parse(recall("columns")).map(String);
+    } catch {
+        return null; /* the user has not chosen any */
+    }
+}
+
+/* Headquarters does not see the chapters' cities and tags. */
+const usualOf = (page) =>
+    ["status", "expires", "email", ...page.isHq ? ["kind", "country"] : ["city", "country", "tags"]];
+
+/* The fields to show.  The column that decides the order is always among them. */
+export const columnsOf = (page, sortField, severalChapters) =>
+    [...new Set(["name", ...severalChapters ? ["chapter"] : [], ...chosen ?? usualOf(page), sortField])];
+
+/* Let the user choose among the standard fields and ownFields.  Resolve to whether they did. */
+export async function chooseColumns(page, ownFields) {
+    const shown = chosen ?? usualOf(page);
+    const own = ownFields.filter((field) => field.toLowerCase() !== "tags");
+    const offered = [...new Set([...usualOf(page), ...standardFields, ...own, ...shown])]
+        .filter((field) => field !== "name");
+    const drawChoice = (field, at) => el("label", { class: "choice" },
+        el("input", { type: "checkbox", name: at, checked: shown.includes(field) }),
+        el("bdi", {}, fieldName(field)));
+    const answer = await openDialog({
+        title: _("Columns"), confirm: _("Apply"),
+        content: el("div", { class: "side-by-side" }, offered.map(drawChoice)),
+    });
+
+    if (answer !== null) {
+        chosen = offered.filter((field, at) => at in answer.result);
+        remember("columns", JSON.stringify(chosen));
+    }
+    return answer !== null;
+}
+
+/* sort is {field, descending}.  onSort receives the new value for the address. */
+export function drawHeaderCell(field, sort, onSort) {
+    const sorted = field === sort.field;
+    const onclick = () => onSort(sorted && !sort.descending ? `-${field}` : field);
+
+    return el("th", { scope: "col", "aria-sort": sorted && (sort.descending ? "descending" : "ascending") },
+              el("button", { type: "button", id: `sort-${encodeURIComponent(field)}`, onclick },
+                 el("bdi", {}, fieldName(field))));
+}
+
+const nameOf = (member) => member.name || _("(no name)");
+
+function drawValue(member, field, chapterName) {
+    const value = Object.hasOwn(member, field) ? member[field] : null;
+
+    switch (field) {
+    case "status":
+        return value && drawStatus(value);
+    case "chapter":
+        return el("bdi", {}, chapterName(value));
+    case "tags":
+        return tagsOf(member).map((tag) => el("bdi", { class: "tag" }, tag));
+    default:
+        return value === null || value === "" ? null : el("bdi", {}, fieldValue(field, value));
+    }
+}
+
+export function drawRow(member, columns, chapterName) {
+    return el("tr", {},
+        el("td", { class: "pick" }, el("label", {}, el("input", {
+            type: "checkbox", id: `pick-${member.id}`, value: member.id,
+            "aria-label": fillText(_("Select {name}"), { name: nameOf(member) }) }))),
+        el("th", { scope: "row" },
+           el("a", { href: `#/member/${member.id}`, id: `open-${member.id}` }, el("bdi", {}, nameOf(member)))),
+        columns.slice(1).map((field) => el("td", { "data-field": field, "data-title": fieldName(field) },
+                                           drawValue(member, field, chapterName))));
+}

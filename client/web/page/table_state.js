@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* table_state.js - Keep the member table's search, filters, order and page in the address.
+ *
+ * The state is {search, status, kind, country, tag, from, to, chapter, region, sort, page}.  Each value
+ * is a text from the address, and "" stands for the default. */
+import { addressOf } from "./navigation.js";
+
+export const PAGE_SIZE = 50;
+export const FILTERS = ["status", "from", "to", "country", "tag", "kind", "chapter", "region"];
+
+let lastAddress = "#/members";
+
+/* The table as the user last saw it, for links back to it. */
+export const lastTableAddress = () => lastAddress;
+
+export function readState(query) {
+    return Object.fromEntries(["search", ...FILTERS, "sort", "page"].map((key) => [key, query.get(key) ?? ""]));
+}
+
+export function rememberState(state) {
+    lastAddress = addressOf("members", state);
+    return lastAddress;
+}
+
+export const isFiltered = (state) => ["search", ...FILTERS].some((key) => state[key] !== "");
+
+export const pageNumber = (state) => /^[1-9]\d{0,7}$/.test(state.page) ? Number(state.page) : 1;
+
+export function sortOf(state) {
+    const [, minus, field] = state.sort.match(/^(-?)(.*)$/s);
+
+    return { field: field || "name", descending: minus !== "" };
+}
+
+/* The chapter whose members are listed, or undefined for all.  A chapter starts with its own. */
+export function chapterOf(state, page) {
+    if (state.chapter === "") {
+        return page.isHq || state.region !== "" ? undefined : page.chapter;
+    }
+    return state.chapter === "all" ? undefined : state.chapter;
+}

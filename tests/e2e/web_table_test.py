@@ -1,0 +1,141 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The member table in a real browser: columns, order, filters, paging, address and selection."""
+
+from browser import browser_of, run
+from federation import Federation, check, wait_until
+
+COUNT = 1130  # more than one request of members.find can list
+MARKUP = "<a href=x>First</a>"
+
+
+def fields_of(at):
+    return {"name": "Member %04d" % at, "email": "m%d@example.org" % at, "Shelf": str(COUNT - at),
+            "country": "BE" if at % 10 == 0 else "FR", "expires": "2090-%02d-15" % (at % 12 + 1),
+            "status": "pending" if at % 100 == 0 else "active",
+            **({"tags": "board, Press"} if at < 3 else {})}
+
+
+def shows(browser, count, first):
+    """Wait until the table has settled with this many matches and this first row."""
+    browser.sees(".count strong", count)
+    browser.sees(".results:not(.loading) tbody tr:first-child th", first)
+
+
+def address(browser):
+    return browser.driver.execute_script("return location.hash")
+
+
+def check_order_and_paging(browser):
+    shows(browser, "1,131 members", MARKUP)
+    visible = browser.driver.execute_script(
+        "return [...document.querySelectorAll('tbody tr')]"
+        ".filter((row) => row.getBoundingClientRect().bottom <= innerHeight).length")
+    check(visible >= 10, "only %d rows are visible without scrolling" % visible)
+    browser.type("#page-number", "23\n")
+    shows(browser, "1,131", "Member 1099")
+    check(len(browser.all("tbody tr")) == 31, "the last page")
+    browser.press("Columns")
+    browser.press("Shelf", "dialog label")
+    browser.press("Apply")
+    browser.press("Shelf", "th button")
+    shows(browser, "1,131", "Member 1129")
+    browser.press("Shelf", "th button")
+    shows(browser, "1,131", "Member 0000")
+    browser.sees("th[aria-sort=descending]", "Shelf")
+    browser.open("members?sort=country")
+    browser.sees(".results:not(.loading) tbody tr:first-child", "Belgium")
+    browser.open("members?sort=-country")
+    browser.sees(".results:not(.loading) tbody tr:first-child", "Switzerland")  # CH is before FR
+    browser.open("members?page=999")
+    shows(browser, "1,131", "Member 1099")
+    browser.sees("th", "Shelf")
+
+
+def check_filters_in_the_address(browser):
+    browser.choose("#field-country", "BE")
+    shows(browser, "113 members", "Member 0000")
+    browser.choose("#field-expiry", "custom")
+    browser.choose("#field-from", "2090-11-15")
+    browser.choose("#field-to", "2090-11-15")
+    shows(browser, "19 members", "Member 0010")
+    browser.choose("#field-status", "pending")
+    shows(browser, "4 members", "Member 0100")
+    browser.driver.refresh()
+    shows(browser, "4 members", "Member 0100")
+    browser.press("Member 0100", "tbody a")
+    browser.sees("h1", "Member 0100")
+    browser.driver.back()
+    shows(browser, "4 members", "Member 0100")
+    browser.driver.back()
+    shows(browser, "19 members", "Member 0010")
+    check(browser.sees("#field-status").get_property("value") == "", "the filter follows Back")
+    browser.press("Clear filters")
+    shows(browser, "1,131", MARKUP)
+    browser.sees("#field-tag option", "Press")
+    browser.choose("#field-tag", "Press")
+    shows(browser, "3 members", "Member 0000")
+    browser.type("#search", "m2@")
+    shows(browser, "1 member", "Member 0002")
+    check(address(browser) == "#/members?search=m2%40&tag=Press", address(browser))
+    browser.open("members?status=nonsense")
+    browser.sees(".results [role=alert]")
+    check(not browser.all("tbody tr"), "rows are shown for a filter that was refused")
+
+
+def check_selection(browser, node):
+    browser.open("members?country=BE")
+    shows(browser, "113 members", "Member 0000")
+    browser.press("", "#pick-all")
+    browser.sees(".selection strong", "50 selected")
+    browser.press("Select all 113")
+    browser.sees(".selection", "(63 not on this page)")
+    browser.press("", "tbody input")
+    browser.press("Next")
+    browser.sees(".results:not(.loading) tbody tr:first-child:has(:checked)", "Member 0500")
+    browser.sees(".selection strong", "112 selected")
+    browser.type("#search", "member 05")
+    browser.sees(".selection", "not on this page")
+    browser.fits("members")
+    browser.choose("#field-country", "FR")
+    wait_until(lambda: not browser.all(".selection button"), 60, "a filter clears the selection")
+    browser.open("members?search=newcomer")
+    browser.sees(".nobody")
+    node.add(name="Ann Newcomer")
+    shows(browser, "1 member", "Ann Newcomer")
+
+
+def check_headquarters(browser):
+    browser.press("Members", "nav a")
+    shows(browser, "1,133 members", MARKUP)
+    browser.choose("#field-region", "Europe")
+    shows(browser, "1,132 members", MARKUP)
+    browser.press("", "#pick-all")
+    browser.sees(".selection", "Only a member's own chapter can make changes.")
+    check(not browser.all(".selection button", "Renew"), "HQ may renew a chapter's members")
+    browser.open("members?chapter=hq")
+    shows(browser, "1 member", "Direct Member")
+    browser.press("", "#pick-all")
+    browser.sees(".selection button", "Renew")
+    browser.open("members?tag=board")
+    browser.sees(".caution", "keep their tags private")
+
+
+def test_table():
+    with Federation() as f:
+        fr = f.join("fr")
+        f.hq.ctl("chapters", "edit", "fr", "--region", "Europe")
+        f.hq.add(name="Direct Member")
+        fr.add(name=MARKUP, country="CH")
+        fr.apply([{"op": "put", "fields": fields_of(at)} for at in range(COUNT)])
+        with browser_of(fr) as browser:
+            check_order_and_paging(browser)
+            check_filters_in_the_address(browser)
+            check_selection(browser, fr)
+        f.agree()
+        f.hq_has_all()
+        with browser_of(f.hq) as browser:
+            check_headquarters(browser)
+
+
+if __name__ == "__main__":
+    run(test_table)
