@@ -13,13 +13,13 @@
 #define CALL_TABLE(X)                                                                          \
     X("chapters.list", "", false)                                                              \
     X("counts", "by", false)                                                                   \
-    X("days.certificate", "date", false)                                                       \
     X("days.close", "date without", true)                                                      \
     X("days.declare", "date purpose currency rates", true)                                     \
     X("days.list", "", false)                                                                  \
     X("days.show", "date", false)                                                              \
     X("days.withdraw", "date", true)                                                           \
     X("dues", "date chapter", false)                                                           \
+    X("dues.estimate", "date chapter", false)                                                  \
     X("explain", "chapter", false)                                                             \
     X("health", "chapter", false)                                                              \
     X("import.list", "", false)                                                                \
@@ -43,8 +43,10 @@
     X("members.transfer", "id to without", true)                                               \
     X("members.who_sees", "id", false)                                                         \
     X("offices.add", "fields", true)                                                           \
-    X("offices.end", "id", true)                                                               \
-    X("offices.list", "chapter cursor", false)                                                 \
+    X("offices.edit", "id fields", true)                                                       \
+    X("offices.end", "id ends", true)                                                          \
+    X("offices.list", "chapter all cursor", false)                                             \
+    X("offices.remove", "id", true)                                                            \
     X("review.answer", "id answer", true)                                                      \
     X("review.list", "cursor", false)                                                          \
     X("status", "chapter", false)                                                              \

@@ -15,6 +15,12 @@
 /* X(name, handler, largest request, whether it writes).  A row declares its handler. */
 #define ENDPOINT_TABLE(X)                                                                      \
     X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
+    X("certificate", endpoint_certificate, ENDPOINT_SMALL, false)                              \
+    X("roll.check", endpoint_roll_check, ENDPOINT_SMALL, false)                                \
+    X("roll.export", endpoint_roll_export, ENDPOINT_SMALL, false)                              \
+    X("roll.look_up", endpoint_roll_look_up, ENDPOINT_SMALL, false)                            \
+    X("roll.quorum", endpoint_quorum, ENDPOINT_SMALL, false)                                   \
+    X("roll.summary", endpoint_roll_summary, ENDPOINT_SMALL, false)                            \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \

@@ -31,6 +31,8 @@
     X("days.close", control_days_close, TAKES(date) | TAKES(without), TAKES(date), WRITES)     \
     X("days.certificate", control_days_certificate, TAKES(date), TAKES(date), SHOWS)           \
     X("dues", control_dues, TAKES(chapter) | TAKES(date), TAKES(date), READS)                  \
+    X("dues.estimate", control_dues_estimate, TAKES(chapter) | TAKES(date), TAKES(date),       \
+      READS)                                                                                   \
     X("roll.list", control_roll_list, TAKES(cursor) | TAKES(date), TAKES(date), READS)         \
     X("roll.prove", control_roll_prove, TAKES(date) | TAKES(id), TAKES(date) | TAKES(id),      \
       READS)                                                                                   \
@@ -79,6 +81,8 @@
     X("offices.list", control_offices_list,                                                    \
       TAKES(all) | TAKES(body) | TAKES(chapter) | TAKES(cursor) | TAKES(expiring), 0, READS)   \
     X("offices.add", control_offices_add, TAKES(fields), TAKES(fields), WRITES)                \
+    X("offices.edit", control_offices_edit, TAKES(fields) | TAKES(id),                         \
+      TAKES(fields) | TAKES(id), WRITES)                                                       \
     X("offices.end", control_offices_end, TAKES(ends) | TAKES(id), TAKES(id), WRITES)          \
     X("offices.remove", control_offices_remove, TAKES(id), TAKES(id), WRITES)                  \
     X("funding", control_funding, TAKES(by), 0, READS)                                         \

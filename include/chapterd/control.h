@@ -39,6 +39,7 @@
     X("days.close", "close a count date permanently (HQ only)")                                \
     X("days.certificate", "return the certificate of a closed count date")                     \
     X("dues", "compute each chapter's dues for a closed count date")                           \
+    X("dues.estimate", "estimate the dues for a count date that is not closed")                \
     X("roll.list", "list this chapter's members who are eligible for an election")             \
     X("roll.prove", "return the proof that a member is eligible for an election")              \
     X("members.list", "list members, one page at a time")                                      \
@@ -65,6 +66,7 @@
     X("transfers.answer", "accept, refuse or withdraw a transfer")                             \
     X("offices.list", "list terms of office")                                                  \
     X("offices.add", "record a term of office")                                                \
+    X("offices.edit", "correct a term of office")                                              \
     X("offices.end", "end a term of office, immediately or after a given date")                \
     X("offices.remove", "delete a term of office")                                             \
     X("funding", "sum the federation's income by source or year")                              \

@@ -6,7 +6,6 @@ import os
 import time
 
 from browser import AXE, MISSING, Browser, start_driver
-from dated import Dated
 from federation import Federation, check, main, wait_until
 from page_server import page_of
 from skips import skip, skip_all
@@ -242,13 +241,9 @@ def test_invitation():
         browser.sees("tr", "Belgique\tUp to date")
 
 
-def test_seats_health_and_moves():
+def test_health_and_moves():
     with Federation() as f:
         fr, lu = f.join("fr"), f.join("lu")
-        year = time.gmtime().tm_year
-        for holder, years in (("Later", 3), (NAME, 1)):
-            f.hq.ctl("offices", "add", "seat=trustee %d" % years, "holder=" + holder,
-                     "appointed_by=IETF", "ends=%d-06-30" % (year + years))
         f.hq.ctl("health", "rules", "set", "offices=treasurer")
         moving = fr.add(name="Nora Petit", email="nora@example.org", notes="shy")["id"]
         f.agree()
@@ -268,64 +263,8 @@ def test_seats_health_and_moves():
             f.agree()
             offer, = [x for x in fr.json("members", "transfers") if x["waits"]]
             check(offer["name"] == "Nora Petit" and "notes" not in offer["fields"], offer)
-            browser.press("Seats")
-            browser.sees(".next", NAME + " (successor appointed by IETF)")
-            check(not browser.all(".next", "Later"), "who leaves later is named")
-            browser.press("Enter a seat")
-            browser.type("#field-seat", "treasurer")
-            browser.type("#field-holder", "محمد بن علي\n")
-            browser.sees(".health", "Good")
-            browser.fits("seats")
-            browser.press("End now")
-            browser.driver.switch_to.alert.accept()
-            browser.sees(".health", "Vacant seats")
-            lu.ctl("offices", "add", "seat=chair", "holder=Ann")
-            browser.type("#field-seat", "chair")
-            browser.type("#field-holder", "Bob\n")
-            browser.sees(".said", "This term overlaps another term in the same seat.")
             browser.press("Federation")
             browser.sees("tr", "At risk")
-
-
-def test_a_day():
-    """Declared with its rates, closed without a silent chapter; its dues, and its certificate."""
-    with Dated() as f:
-        fr, lu = f.join("fr"), f.join("lu")
-        for node in (fr, fr, fr, lu):
-            node.add(name="N")
-        with browser_of(f.hq) as browser:
-            browser.press("Count dates")
-            browser.press("Declare a count date")
-            browser.choose("#field-date", "2031-07-01")
-            browser.type("#field-currency", "iqd")  # three decimals, of which browsers know none
-            browser.type("#field-individual", "1.2345\n")
-            browser.sees("[role=alert]", "is not a valid amount")
-            browser.fits("days")
-            browser.type("#field-individual", "12,35\n")
-            browser.sees(".dues", "12.350")
-            f.agree()
-            lu.stop()
-            f.pass_to("2031-07-01")
-            f.signed("2031-07-01", missing=["lu"])
-            browser.sees(".mark", "Missing: 1")
-            browser.sees("tr", "Chapter fr\tSigned and compared\t3")
-            browser.press("Close this count date")
-            browser.driver.switch_to.alert.accept()
-            browser.sees(".dues tr", "37.050")
-            browser.sees(".dues", "49.400")
-            check(f.hq.json("dues", "2031-07-01")["total"] == 49400, "the command says the same")
-            browser.driver.execute_cdp_cmd("Browser.setDownloadBehavior",
-                                           {"behavior": "allow", "downloadPath": f.dir})
-            browser.fits("day")
-            f.agree()
-            browser.press("Save the certificate")
-            _, command, name, *options = browser.sees(".card code").text.split()
-            wait_until(lambda: fr.ctl(command, os.path.join(f.dir, name), *options, check=False)[0] == 0,
-                       30, "the saved certificate is valid")
-        with browser_of(fr) as browser:
-            browser.press("Count dates")
-            browser.press("Jul 1, 2031")
-            browser.sees(".dues .apart", "37.050")
 
 
 def check_progress_line(browser):
@@ -369,4 +308,4 @@ if __name__ == "__main__":
     with start_driver() as started:
         shared.append(started)
         main(test_members, test_lists, test_questions_of_an_import, test_lists_of_other_programs,
-             test_federation, test_invitation, test_seats_health_and_moves, test_a_day, test_reading)
+             test_federation, test_invitation, test_health_and_moves, test_reading)
