@@ -11,11 +11,8 @@
 #include "client/output/table.h"
 #include "client/session/session.h"
 #include "proto/certificate.h"
-#include "proto/date.h"
-#include "proto/tally.h"
 
 #include <errno.h>
-#include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -41,17 +38,6 @@ static bool read_fingerprint(const char *text, char out[2 * HASH_SIZE + 1])
     return digits >= FINGERPRINT_DIGITS_MIN;
 }
 
-static void check_bytes(struct slice bytes, struct checked *out)
-{
-    uint8_t hash[HASH_SIZE];
-
-    memset(out, 0, sizeof *out);
-    out->problem = certificate_check(bytes, &out->certificate);
-    crypto_hash_sha256(hash, bytes.data, bytes.size);
-    hex_format(hash, HASH_SIZE, out->sha256);
-    hex_format(out->certificate.result.federation, HASH_SIZE, out->federation);
-}
-
 /* Read and check a file.  An oversized file fails because data follows the certificate's
  * end. */
 static bool check_path(const char *path, struct checked *out)
@@ -62,7 +48,7 @@ static bool check_path(const char *path, struct checked *out)
     const bool good = file != NULL && !ferror(file);
 
     if (good)
-        check_bytes(slice_of(bytes, size), out);
+        checked_read(slice_of(bytes, size), out);
     if (file != NULL)
         (void)fclose(file);
     free(bytes);
@@ -74,7 +60,6 @@ enum exit_code certificate_check_file(const struct session *session, const char 
 {
     const struct options *options = session_options(session);
     char wanted[2 * HASH_SIZE + 1];
-    json_auto_t *status = NULL;
 
     if (fingerprint != NULL && !read_fingerprint(fingerprint, wanted)) {
         report_error(
@@ -90,9 +75,7 @@ enum exit_code certificate_check_file(const struct session *session, const char 
     if (out->problem != NULL)
         return EXIT_OK;
     if (fingerprint == NULL) {
-        status = session_look_up(session, "status", "chapter", "hq");
-        out->compared = strcmp(json_text(json_object_get(status, "node"), "federation"),
-                               out->federation) == 0;
+        checked_compare(session, out);
     } else if (!(out->compared = strncmp(out->federation, wanted, strlen(wanted)) == 0)) {
         out->problem = "it comes from a federation with a different fingerprint";
     }
@@ -109,50 +92,6 @@ void certificate_print_doubt(const struct checked *checked)
 }
 
 /* --- checking a certificate --------------------------------------------------------------- */
-
-static json_t *figures_of(const uint32_t active[KINDS])
-{
-    return json_pack("{sIsIsIsI}", "memberships", (json_int_t)kinds_sum(active), "individuals",
-                     (json_int_t)active[KIND_INDIVIDUAL - 1], "organizations",
-                     (json_int_t)active[KIND_ORGANIZATION - 1], "affiliates",
-                     (json_int_t)active[KIND_AFFILIATE - 1]);
-}
-
-static json_t *summary_of(const struct checked *checked)
-{
-    const struct certificate *certificate = &checked->certificate;
-    const struct day_result *result = &certificate->result;
-    json_auto_t *signers = json_array();
-    json_auto_t *by_hq = json_array();
-    json_auto_t *rows = json_array();
-    char date[DATE_TEXT_SIZE];
-    json_t *summary;
-
-    if (checked->problem != NULL)
-        return json_pack("{sbsssnsnsnsnsns[]}", "valid", false, "problem", checked->problem,
-                         "date", "federation", "memberships", "individuals", "chapters",
-                         "signed_by");
-    for (size_t i = 0; i < result->count; i++) {
-        const struct tally *tally = &certificate->tallies[i];
-        json_t *row = json_pack("{ssss}", "chapter", tally->code, "counted_by",
-                                certificate->by_hq[i] ? "hq" : "chapter");
-
-        (void)json_object_update_new(row, figures_of(tally->active));
-        (void)json_array_append_new(rows, row);
-        if (strcmp(tally->code, "hq") != 0)
-            (void)json_array_append_new(certificate->by_hq[i] ? by_hq : signers,
-                                        json_string(tally->code));
-    }
-    summary =
-        json_pack("{sbsnsssssssbsssIsOsOsO}", "valid", true, "problem", "date",
-                  date_format(result->terms.date, date), "name", certificate->genesis.name,
-                  "federation", checked->federation, "federation_compared", checked->compared,
-                  "sha256", checked->sha256, "chapters",
-                  (json_int_t)json_array_size(signers) + (json_int_t)json_array_size(by_hq),
-                  "signed_by", signers, "counted_by_hq", by_hq, "rows", rows);
-    (void)json_object_update_new(summary, figures_of(result->active));
-    return summary;
-}
 
 static void print_sentence(const json_t *summary)
 {
@@ -199,7 +138,7 @@ enum exit_code command_certificate(struct session *session, int argc, char **arg
         json_string_value(json_object_get(arguments.args, "federation")), &checked);
     if (code != EXIT_OK)
         return code;
-    summary = summary_of(&checked);
+    summary = checked_summary(&checked);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, summary);
     else if (checked.problem != NULL)
@@ -220,21 +159,12 @@ enum exit_code command_certificate(struct session *session, int argc, char **arg
 /* --- writing a certificate ---------------------------------------------------------------- */
 
 static enum exit_code write_file(const struct options *options, const char *path,
-                                 struct slice bytes)
+                                 struct slice bytes, const struct checked *checked)
 {
     json_auto_t *result = NULL;
-    struct checked checked;
     FILE *file;
     bool written;
 
-    check_bytes(bytes, &checked);
-    if (checked.problem != NULL) {
-        report_error(
-            options,
-            "chapterctl days show DATE   to see the figures, then report the problem to HQ",
-            "this node's data does not produce a valid certificate: %s", checked.problem);
-        return EXIT_FAILED;
-    }
     if ((file = new_file_open(options, path, 0666)) == NULL)
         return EXIT_FAILED;
     written = fwrite(bytes.data, 1, bytes.size, file) == bytes.size;
@@ -245,11 +175,11 @@ static enum exit_code write_file(const struct options *options, const char *path
         return EXIT_FAILED;
     }
     result = json_pack("{so?sIss}", "file", json_string(path), "bytes", (json_int_t)bytes.size,
-                       "sha256", checked.sha256);
+                       "sha256", checked->sha256);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, result);
     else
-        print_line("%s: %zu bytes, SHA-256 %s", path, bytes.size, checked.sha256);
+        print_line("%s: %zu bytes, SHA-256 %s", path, bytes.size, checked->sha256);
     report_notice(
         options,
         "Record this hash in the minutes. The file alone does not show when it was signed.");
@@ -262,10 +192,7 @@ enum exit_code command_counts_certificate(struct session *session, int argc, cha
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };
     json_auto_t *args = json_object();
-    json_auto_t *result = NULL;
-    const char *text;
-    uint8_t *bytes;
-    size_t size = 0;
+    CLEANUP(issued_done) struct issued issued = { .bytes = NULL };
     enum exit_code code;
 
     if (!arguments_parse(options, argc, argv, &rule, 1, 1, 1, &arguments) ||
@@ -275,17 +202,8 @@ enum exit_code command_counts_certificate(struct session *session, int argc, cha
         report_error(options, "add -o FILE", "counts certificate needs the name of a file");
         return EXIT_USAGE;
     }
-    if ((code = session_request(session, "days.certificate", args, &result)) != EXIT_OK)
+    if ((code = issued_get(session, arguments.words[0], &issued)) != EXIT_OK)
         return code;
-    if ((bytes = malloc(CERTIFICATE_SIZE_MAX)) == NULL) {
-        report_error(options, "run the command again", "out of memory");
-        return EXIT_FAILED;
-    }
-    text = json_text(result, "certificate");
-    if (sodium_base642bin(bytes, CERTIFICATE_SIZE_MAX, text, strlen(text), NULL, &size, NULL,
-                          sodium_base64_VARIANT_ORIGINAL) != 0)
-        size = 0;
-    code = write_file(options, json_text(arguments.args, "file"), slice_of(bytes, size));
-    free(bytes);
-    return code;
+    return write_file(options, json_text(arguments.args, "file"),
+                      slice_of(issued.bytes, issued.size), &issued.checked);
 }

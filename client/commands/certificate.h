@@ -7,16 +7,7 @@
 #ifndef CHAPTERCTL_CERTIFICATE_H
 #define CHAPTERCTL_CERTIFICATE_H
 
-#include "client/session/session.h"
-#include "proto/certificate.h"
-
-struct checked {
-    const char *problem; /* NULL if the certificate is valid and the fields below are set */
-    bool compared;       /* the federation matches the given fingerprint or the local node's */
-    char federation[2 * HASH_SIZE + 1];
-    char sha256[2 * HASH_SIZE + 1];
-    struct certificate certificate;
-};
+#include "client/days/checked.h"
 
 /* Check the certificate in a file.  fingerprint may be NULL.  If the file cannot be read or the
  * fingerprint is malformed, report an error and return its exit code.  Otherwise return

@@ -28,6 +28,7 @@ struct table {
     bool unused[COLUMNS_MAX];
     struct libscols_table *scols;
     struct libscols_line *line;
+    struct libscols_iter *walk; /* looking up a line by its number would take linear time */
     bool failed;
     char left_out[256]; /* titles of columns that the terminal is too narrow for */
 };
@@ -84,8 +85,10 @@ struct table *table_new_for(const struct options *options, const struct table_co
     for (size_t i = 0; i < count && i < COLUMNS_MAX; i++)
         table->unused[i] =
             (columns[i].flags & COLUMN_IF_USED) != 0 && !is_used(array, columns[i].key);
-    if ((table->scols = scols_new_table()) == NULL) {
-        free(table);
+    table->scols = scols_new_table();
+    table->walk = scols_new_iter(SCOLS_ITER_FORWARD);
+    if (table->scols == NULL || table->walk == NULL) {
+        table_free(&table);
         return NULL;
     }
     (void)scols_table_enable_colors(table->scols, options->color);
@@ -106,6 +109,7 @@ void table_free(struct table **table)
     if (*table == NULL)
         return;
     scols_unref_table((*table)->scols);
+    scols_free_iter((*table)->walk);
     free(*table);
     *table = NULL;
 }
@@ -186,18 +190,28 @@ struct fit {
     bool hidden[COLUMNS_MAX];
 };
 
-static const char *text_at(const struct table *table, size_t line, size_t column)
+static struct libscols_line *next_line(const struct table *table)
 {
-    const char *text = scols_cell_get_data(
-        scols_line_get_cell(scols_table_get_line(table->scols, line), column));
+    struct libscols_line *line = NULL;
+
+    return scols_table_next_line(table->scols, table->walk, &line) == 0 ? line : NULL;
+}
+
+static struct libscols_line *first_line(const struct table *table)
+{
+    scols_reset_iter(table->walk, SCOLS_ITER_FORWARD);
+    return next_line(table);
+}
+
+static const char *text_at(struct libscols_line *line, size_t column)
+{
+    const char *text = scols_cell_get_data(scols_line_get_cell(line, column));
 
     return text == NULL ? "" : text;
 }
 
 static void measure(const struct table *table, struct fit *fit)
 {
-    const size_t lines = scols_table_get_nlines(table->scols);
-
     memset(fit, 0, sizeof *fit);
     for (size_t i = 0; i < table->column_count && fit->count < COLUMNS_MAX; i++) {
         const struct table_column *column = &table->columns[i];
@@ -206,8 +220,9 @@ static void measure(const struct table *table, struct fit *fit)
 
         if (!is_shown(table, column))
             continue;
-        for (size_t line = 0; line < lines; line++) {
-            const size_t width = terminal_text_width(text_at(table, line, position));
+        for (struct libscols_line *line = first_line(table); line != NULL;
+             line = next_line(table)) {
+            const size_t width = terminal_text_width(text_at(line, position));
 
             if (width > widest)
                 widest = width;
@@ -289,17 +304,15 @@ static void choose(struct fit *fit, size_t width)
 
 static void cut_cells(struct table *table, const struct fit *fit, size_t column)
 {
-    const size_t lines = scols_table_get_nlines(table->scols);
-
-    for (size_t line = 0; line < lines; line++) {
-        const char *text = text_at(table, line, column);
+    for (struct libscols_line *line = first_line(table); line != NULL;
+         line = next_line(table)) {
+        const char *text = text_at(line, column);
         char *cut;
 
         if (terminal_text_width(text) <= fit->widths[column])
             continue;
         cut = terminal_cut_text(text, fit->widths[column]);
-        if (cut == NULL ||
-            scols_line_refer_data(scols_table_get_line(table->scols, line), column, cut) != 0) {
+        if (cut == NULL || scols_line_refer_data(line, column, cut) != 0) {
             free(cut);
             table->failed = true;
             return;
@@ -378,7 +391,6 @@ static bool is_negative_number(const char *text)
 static void print_csv(const struct table *table)
 {
     const size_t columns = scols_table_get_ncols(table->scols);
-    const size_t lines = scols_table_get_nlines(table->scols);
 
     for (size_t i = 0; i < columns; i++) {
         struct libscols_column *column = scols_table_get_column(table->scols, i);
@@ -388,9 +400,8 @@ static void print_csv(const struct table *table)
         table_print_csv_field(stdout, scols_cell_get_data(scols_column_get_header(column)));
     }
     fputc('\n', stdout);
-    for (size_t i = 0; i < lines; i++) {
-        struct libscols_line *line = scols_table_get_line(table->scols, i);
-
+    for (struct libscols_line *line = first_line(table); line != NULL;
+         line = next_line(table)) {
         for (size_t j = 0; j < columns; j++) {
             const char *text = scols_cell_get_data(scols_line_get_cell(line, j));
 

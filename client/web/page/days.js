@@ -1,91 +1,97 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* days.js - the days that count: those to come, those that were signed; HQ declares further ones. */
+/* days.js - List the count dates.  A chapter sees its own dues first, and headquarters declares dates. */
+import { declareDay, editDay } from "./day_dialogs.js";
+import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
+import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
-import { kinds } from "./fields.js";
-import { field, form } from "./forms.js";
+import { askDuesOf, drawDuesCard } from "./dues.js";
 import { _, date, number } from "./language.js";
 import { follow } from "./live.js";
-import { mark } from "./pieces.js";
+import { action, trouble } from "./message.js";
+import { go } from "./navigation.js";
+import { heading, mark } from "./pieces.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
 
 const LOOK_MS = 10000;
 
-const purposes = { dues: _("Dues"), election: _("Election"), report: _("Report") };
+async function drawOwnDuesOf({ date: when }, page) {
+    const day = await ask("days.show", { date: when });
+    const dues = await askDuesOf(day, page.chapter);
+    const title = fill(day.opened ? _("Dues for {date}") : _("Next dues: {date}"), { date: date(when) });
 
-export const purposeOf = (day) => purposes[day.for] ?? (day.date.endsWith("-01") ? _("Monthly count") : "");
-
-export function markDay(day) {
-    if (day.closed) {
-        return day.closed_twice ? mark("bad", _("Closed twice")) : mark("good", _("Closed"));
-    }
-    if (!day.opened) {
-        return mark("off", _("Upcoming"));
-    }
-    return day.missing.length === 0 ? mark("good", _("All have signed"))
-        : mark("warn", fill(_("Missing: {count}"), { count: number(day.missing.length) }));
+    return dues && drawDuesCard(title, dues, drawNotes(
+        noteClosedTwice(dues),
+        dues.rows[0].counted_by === "hq" &&
+            note(_("Headquarters counted the members, from the last changes that it had received.")),
+        notesOfExpired(dues.rows, dues.lapses_unknown, () => page.name), await notesOfRates(dues)));
 }
 
-/* Convert a typed amount to the currency's smallest unit. */
-async function readAmount(text, currency) {
-    const { amount, ambiguous } = await ask("amount", { text, currency });
+/* Draw the chapter's dues for the latest closed date, for a later one that is open, and for the next. */
+async function drawOwnDues(days, page) {
+    const charged = days.filter((day) => day.currency);
+    const dates = new Set([charged.findLast((day) => day.closed), charged.findLast((day) => day.opened),
+                           charged.find((day) => !day.opened)].filter(Boolean));
+    const cards = (await Promise.all([...dates].map((day) => drawOwnDuesOf(day, page).catch(trouble))))
+        .filter(Boolean);
 
-    if (amount === null) {
-        const { decimals } = await ask("currency", { currency });
-        const example = ambiguous ? text.replace(/[.,]/, "") : (1250).toFixed(decimals);
-
-        throw new Error(fillText(ambiguous
-            ? _("{text} is not a valid amount. If you mean thousands, write {example}.")
-            : _("{text} is not a valid amount. Write it like this: {example}"), { text, example }));
-    }
-    if (ambiguous && !confirm(fillText(_("The point in {text} will be read as a decimal point, not as a"
-      + " thousands separator. Continue?"), { text }))) {
-        throw new Error(_("Nothing was changed. Correct the amount and try again."));
-    }
-    return amount;
+    return cards.length === 0 ? el("p", { class: "card" }, _("No dues have been set for this chapter."))
+        : [el("div", { class: "cards" }, cards),
+           el("p", { class: "hint" }, _("Payments are not recorded here, so an amount stays after you have paid it."))];
 }
 
-/* Declare a count date, or change one, from the values of a form. */
-export async function declare({ date: day, purpose, currency: typed, ...amounts }) {
-    const currency = typed?.toUpperCase();
-    let rates;
+async function drawDates(label, days, edit) {
+    const rows = await Promise.all(days.map(async (day) =>
+        ({ ...day, terms: day.currency && await describeRates(day) })));
+    const drawEdit = (day) => {
+        const control = action(_("Edit"), () => edit(day.date), "quiet");
 
-    for (const [kind, text] of Object.entries(amounts)) {
-        rates = { ...rates, [kind]: await readAmount(text, currency) };
-    }
-    await ask("days.declare", { date: day, purpose, currency, rates });
-    location.hash = `#/day/${day}`;
-}
+        control.ariaLabel = fillText(_("Edit the count date {date}"), { date: date(day.date) });
+        return control;
+    };
 
-export const rateFields = () => [
-    field("currency", _("Currency, such as EUR"), { maxlength: 3 }),
-    Object.entries(kinds).map(([kind, text]) => field(kind, text, { inputmode: "decimal" })),
-];
-
-export const markRates = (day) => day.former_rates?.length > 0 && mark("warn", _("Rates changed"));
-
-function drawForm() {
-    return el("details", {}, el("summary", {}, _("Declare a count date")),
-        el("p", {}, _("Choose a date at least a week from now. For dues, enter the currency and the"
-          + " amount that a chapter owes for each kind of member.")),
-        form([field("date", _("Date"), { type: "date", required: true }),
-              field("purpose", _("Purpose"), {}, Object.entries(purposes)),
-              rateFields()],
-             _("Declare this count date"), declare));
+    return table(label, [
+        [_("Date"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date)), "date", (day) => day.date],
+        days.some((day) => day.for) && [_("Purpose"), (day) => [
+            purposeOf(day), day.terms && el("div", { class: "small" }, day.terms),
+            day.former_rates?.length > 0 && el("div", { class: "small" }, mark("warn", _("Rates changed")))]],
+        [_("Status"), markDay],
+        [_("Members"), (day) => day.opened && number(day.memberships), "figure"],
+        edit && [_("Actions"), (day) => !day.closed && drawEdit(day), "figure"],
+    ], rows.reverse());
 }
 
 export async function showDays(main, page) {
-    const list = el("div", {});
+    const mayChange = page.isHq && !page.readOnly;
+    const shown = el("div", {});
+    const edit = mayChange && (async (when) => {
+        await editDay(when);
+        await redraw();
+    });
+    const redraw = async () => {
+        const { days } = await ask("days.list");
+        const monthly = days.filter((day) => !day.for && isMonthly(day));
+        const declared = days.filter((day) => !monthly.includes(day));
 
-    await follow(list, page, async () => update(list, table(_("Count dates"), [
-        [_("Date"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date))],
-        [_("State"), markDay],
-        [_("Purpose"), (day) => [purposeOf(day), " ", markRates(day)]],
-        [_("Members"), (day) => day.opened && number(day.memberships), "figure"],
-    ], (await ask("days.list")).days.reverse())), LOOK_MS);
-    replace(main, el("h1", {}, _("Count dates")),
-            el("p", { class: "lead" },
-               _("At 00:00 UTC on each count date, every chapter counts its members and signs the"
-                 + " result. Dues, elections and reports are based on these counts.")),
-            list, page.isHq && !page.readOnly && drawForm());
+        update(shown, !page.isHq && [await drawOwnDues(days, page), el("h2", {}, _("Count dates"))],
+               el("p", { class: "lead" }, _("At 00:00 UTC on each count date, every chapter counts its members"
+                 + " and signs the result. Dues, elections and reports are based on these counts.")),
+               declared.length > 0 ? el("div", { class: "declared" }, await drawDates(_("Count dates"), declared, edit))
+                   : el("p", { class: "card" }, _("Headquarters has not declared a count date yet.")),
+               el("details", { class: "monthly" },
+                  el("summary", {}, fill(_("Automatic monthly counts ({count})"), { count: number(monthly.length) })),
+                  el("p", { class: "detail" }, _("Members are also counted on the first of each month. These"
+                    + " counts do not need to be closed.")),
+                  monthly.length > 0 && await drawDates(_("Monthly counts"), monthly, edit)));
+    };
+    const declare = async () => {
+        const when = await declareDay();
+
+        if (when !== undefined) {
+            go(`#/day/${when}`);
+        }
+    };
+
+    await follow(shown, page, redraw, LOOK_MS);
+    replace(main, heading(titleOfDays(page), mayChange && action(_("Declare a count date"), declare, "main")), shown);
 }

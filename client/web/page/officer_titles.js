@@ -18,7 +18,5 @@ const titles = new Map([
     ["auditor", _("Auditor")],
 ]);
 
-export const usualSeats = [...titles.keys()];
-
 /* Translate a usual seat.  Any other seat is returned as it is. */
 export const officerTitle = (seat) => titles.get(seat?.toLowerCase().replace("-", " ")) ?? seat;

@@ -1,95 +1,115 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* seats.js - who holds which seat, who leaves next, and who appoints the successor. */
+/* seats.js - Show a chapter's officers and the federation's board, with the seats that are vacant. */
 import { el, fill, fillText, replace, update } from "./dom.js";
-import { field, form } from "./forms.js";
-import { askOwnHealth, drawHealth } from "./health.js";
 import { _, date } from "./language.js";
 import { action, say } from "./message.js";
+import { officerTitle } from "./officer_titles.js";
+import { heading, mark } from "./pieces.js";
+import { editTerm, endTerm, removeTerm } from "./seat_dialogs.js";
 import { ask, pages } from "./server.js";
 import { table } from "./table.js";
 
+const DEFAULT_BODIES = ["board", "officers"];
+
 const text = (value) => value ? el("bdi", {}, value) : null;
 
-/* Who leaves next is the first. */
-export async function askSeats(chapter) {
-    const seats = [];
+/* Get a chapter's terms, in the order in which they end.  With all, include those that have ended. */
+export async function askSeats(chapter, all = false) {
+    const terms = [];
 
-    for await (const page of pages("offices.list", { chapter })) {
-        seats.push(...page.offices);
+    for await (const page of pages("offices.list", { chapter, all })) {
+        terms.push(...page.offices);
     }
-    return seats;
+    return terms;
 }
 
-export function drawNext(seats) {
-    const ends = seats.map((seat) => seat.ends).filter(Boolean).sort()[0];
+/* Get the seats that the federation requires of this chapter, and those that are held. */
+async function askRequired(page) {
+    const { health } = page.isHq ? { health: [] } : await ask("health", { chapter: page.chapter }).catch(
+        (error) => error.code === 422 ? { health: [] } : Promise.reject(error)); /* a revoked chapter */
+
+    return health[0]?.rules.find(({ rule }) => rule === "offices") ?? { wanted: [], found: [] };
+}
+
+export function drawNext(terms) {
+    const [ends] = terms.map((term) => term.ends).filter(Boolean).sort();
 
     return ends !== undefined && el("div", { class: "card next" },
         el("p", {}, el("strong", {}, fill(_("Next end of term: {day}"), { day: date(ends) }))),
-        el("ul", {}, seats.filter((seat) => seat.ends === ends).map((seat) => el("li", {},
-            seat.appointed_by ? fill(_("{name} (successor appointed by {body})"),
-                                     { name: seat.holder || seat.seat, body: seat.appointed_by })
-                              : text(seat.holder || seat.seat)))));
+        el("ul", {}, terms.filter((term) => term.ends === ends).map((term) => {
+            const name = term.holder || officerTitle(term.seat);
+
+            return el("li", {}, term.appointed_by
+                ? fill(_("{name} (successor appointed by {body})"), { name, body: term.appointed_by }) : text(name));
+        })));
 }
 
-/* more: a further column. */
-export function drawSeats(seats, more = false) {
-    return seats.length === 0 ? el("p", { class: "detail" }, _("No seat has been entered.")) : [
-        drawNext(seats),
-        table(_("Seats"), [
-            [_("Seat"), (seat) => [text(seat.seat), el("div", { class: "small" }, text(seat.body))]],
-            [_("Holder"), (seat) => text(seat.holder)],
-            [_("Appointed by"), (seat) => text(seat.appointed_by)],
-            [_("From"), (seat) => date(seat.begins), "detail"],
-            [_("Until"), (seat) => date(seat.ends), "detail"],
-            more,
-        ], seats)];
+function drawHolder(term) {
+    return term.vacant ? mark("warn", _("Vacant, but required"))
+        : [text(term.holder), term.state === "coming" && [" ", el("span", { class: "badge" }, _("Upcoming"))]];
 }
 
-function sayOverlap(office) {
-    return office.overlaps?.length > 0 && _("This term overlaps another term in the same seat. If the"
-      + " seat has only one holder at a time, check the dates of both terms.");
+function drawTerms(label, terms, actions) {
+    return el("div", { class: "terms" }, table(label, [
+        [_("Position"), (term) => [text(officerTitle(term.seat)), term.body && !DEFAULT_BODIES.includes(term.body) &&
+                                   el("div", { class: "small" }, text(term.body))]],
+        [_("Name"), drawHolder],
+        terms.some((term) => term.appointed_by) && [_("Appointed by"), (term) => text(term.appointed_by)],
+        [_("First day"), (term) => date(term.begins), "detail", (term) => term.begins],
+        [_("Last day"), (term) => date(term.ends), "detail", (term) => term.ends],
+        actions,
+    ], terms));
 }
 
-function drawEnd(seat, redraw) {
-    return el("span", { id: seat.id }, action(_("End now"), async () => {
-        if (confirm(fillText(_("End the term of {name} now?"), { name: seat.holder }))) {
-            const overlap = sayOverlap((await ask("offices.end", { id: seat.id })).office);
-
-            if (overlap) {
-                say(overlap);
-            }
-            await redraw();
-        }
-    }, "quiet"));
-}
-
-function drawForm(redraw) {
-    return el("details", {}, el("summary", {}, _("Enter a seat")), form([
-        field("seat", _("Seat"), { required: true, dir: "auto" }),
-        field("holder", _("Holder"), { required: true, dir: "auto" }),
-        field("body", _("Body"), { dir: "auto" }),
-        field("appointed_by", _("Appointed by"), { dir: "auto" }),
-        field("begins", _("From"), { type: "date" }),
-        field("ends", _("Until"), { type: "date" }),
-    ], _("Add"), async (fields) => {
-        const { office } = await ask("offices.add", { fields });
-
-        say([fill(_("{name} was added."), { name: fields.holder }), " ", sayOverlap(office)]);
-        await redraw();
-    }));
+/* Draw present and upcoming terms.  actions is a further column. */
+export function drawSeats(terms, actions = false, label = _("Officers")) {
+    return terms.length === 0 ? el("p", { class: "card" }, _("No one has been entered yet."))
+        : drawTerms(label, terms, actions);
 }
 
 export async function showSeats(main, page) {
+    const title = page.isHq ? _("Board") : _("Officers");
     const own = el("div", {});
-    const redraw = async () => {
-        const seats = await askSeats(page.chapter);
-        const health = page.isHq ? [] : await askOwnHealth(page);
+    let required = [];
 
-        update(own, drawSeats(seats, !page.readOnly && [_("Term"), (seat) => drawEnd(seat, redraw)]),
-               health.map(drawHealth));
+    const change = (label, open, look) => action(label, async () => {
+        const outcome = await open();
+
+        await redraw();
+        if (outcome?.result.office?.overlaps?.length > 0) {
+            say(_("This term overlaps another term in the same position. If the position has only one holder"
+              + " at a time, check the dates of both terms."));
+        }
+    }, look);
+    const drawActions = (term) => {
+        const controls = term.vacant
+            ? [change(_("Fill this position"), () => editTerm({ seat: term.seat }, required, page), "quiet")]
+            : [change(_("Edit"), () => editTerm(term, required, page), "quiet"),
+               term.state === "serving" && change(_("End term"), () => endTerm(term), "quiet"),
+               change(_("Remove"), () => removeTerm(term), "quiet danger")].filter(Boolean);
+
+        controls.forEach((control) => {
+            control.ariaLabel = fillText(_("{action}: {name}"),
+                                         { action: control.textContent, name: term.holder || officerTitle(term.seat) });
+        });
+        return el("span", { class: "term-actions", "data-term": JSON.stringify(term) }, controls);
+    };
+    const actions = !page.readOnly && [_("Actions"), drawActions, "figure screen-only"];
+    const redraw = async () => {
+        const [terms, { wanted, found }] = await Promise.all([askSeats(page.chapter, true), askRequired(page)]);
+        const vacant = wanted.filter((seat) => !found.includes(seat)).map((seat) => ({ seat, vacant: true }));
+        const present = terms.filter((term) => term.state !== "ended");
+        const past = terms.filter((term) => term.state === "ended").reverse();
+
+        required = wanted;
+        update(own, drawSeats([...vacant, ...present], actions, title), page.isHq && drawNext(present),
+               past.length > 0 && el("details", { class: "past-terms" }, el("summary", {}, _("Past terms")),
+                                     drawTerms(_("Past terms"), past, actions)));
     };
     const [board] = await Promise.all([page.isHq ? [] : askSeats("hq"), redraw()]);
 
-    replace(main, el("h1", {}, _("Seats")), own, !page.readOnly && drawForm(redraw),
-            board.length > 0 && [el("h2", {}, _("Seats of the federation")), drawSeats(board)]);
+    replace(main, heading(title, !page.readOnly && change(page.isHq ? _("Add a board member") : _("Add an officer"),
+                                                          () => editTerm({}, required, page), "main")),
+            own, board.length > 0 && el("section", { class: "board" }, el("h2", {}, _("Board of the federation")),
+                                        drawSeats(board, false, _("Board")), drawNext(board)));
 }

@@ -122,6 +122,15 @@ enum status day_of_request(struct request *request, enum day_stage stage,
                          text);
 }
 
+enum status day_lacks(struct request *request, enum status status, const char *code)
+{
+    if (status != NOT_FOUND)
+        return request_store_error(request, status);
+    return request_error(request, status, "chapterctl wait   (then try again, or ask HQ)",
+                         "this node does not have the figures of %s that HQ used for the count",
+                         code);
+}
+
 /* --- a chapter ---------------------------------------------------------------------------- */
 
 struct line {
@@ -526,6 +535,7 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
         write_summary(writer, &held, &sum);
         mp_map_end(writer, entry);
     }
+    day_write_limits(node, writer);
     mp_map_end(writer, map);
     return OK;
 }

@@ -17,6 +17,8 @@ enum day_stage { DAY_ANY, DAY_OPENED, DAY_CLOSED };
  * request's error and fail. */
 enum status day_of_request(struct request *request, enum day_stage stage,
                            struct ledger_day *out) MUST_CHECK;
+/* Explain why the figures of a chapter could not be read.  Return the request's error. */
+enum status day_lacks(struct request *request, enum status status, const char *code) MUST_CHECK;
 /* Write the reply of "days.show". */
 enum status day_show(struct request *request, struct mp_writer *writer) MUST_CHECK;
 /* Refuse the request unless this node is HQ and may write. */
@@ -34,6 +36,8 @@ bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot 
 /* Write the key "lapses_unknown", with the code of each participant whose index is set. */
 void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
                               const bool unknown[ORIGINS_MAX]);
+/* Write the keys "earliest" and "latest", between which a new count date can be declared. */
+void day_write_limits(struct node *node, struct mp_writer *writer);
 /* Write the key "former_rates". */
 void day_write_former_rates(struct mp_writer *writer, const struct day *day);
 void day_write_date(struct mp_writer *writer, const char *key, int32_t date);

@@ -18,17 +18,31 @@
 #include <string.h>
 
 #define AHEAD_YEARS_MAX 5 /* catches typos */
+#define AHEAD_DAYS_MAX (AHEAD_YEARS_MAX * 366)
+
+static int32_t today_of(struct node *node)
+{
+    const int32_t newest = calendar_of(node)->newest;
+    const int32_t today = today_stamp_date(node);
+
+    return today > newest ? today : newest;
+}
 
 static enum status get_today(struct request *request, int32_t *out_today)
 {
-    const int32_t newest = calendar_of(request->node)->newest;
-    const int32_t today = today_stamp_date(request->node);
-
     if (today_by_clock() == 0)
         return request_error(request, REFUSED, "set this machine's clock",
                              "this machine's clock shows a date before 2024");
-    *out_today = today > newest ? today : newest;
+    *out_today = today_of(request->node);
     return OK;
+}
+
+void day_write_limits(struct node *node, struct mp_writer *writer)
+{
+    const int32_t today = today_of(node);
+
+    day_write_date(writer, "earliest", today + DAY_NOTICE_DAYS);
+    day_write_date(writer, "latest", today + AHEAD_DAYS_MAX);
 }
 
 /* --- declaring ---------------------------------------------------------------------------- */
@@ -133,7 +147,7 @@ static enum status check_date(struct request *request, const struct ledger_day *
             request, REFUSED, "try again in a minute",
             "HQ has just recovered, and a chapter may still send back a result "
             "of this count");
-    if (date > today + AHEAD_YEARS_MAX * 366)
+    if (date > today + AHEAD_DAYS_MAX)
         return request_error(request, REFUSED, "check the year and this machine's clock",
                              "%s is more than %d years in the future", text, AHEAD_YEARS_MAX);
     if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, date) == NULL)

@@ -173,54 +173,120 @@ static enum status put(struct request *request, const struct office *office,
     return form_written(request, offices_put(request->node, office));
 }
 
-enum status control_offices_add(struct request *request, struct mp_writer *writer)
+/* Overwrite the parts of an office that the request's fields name. */
+static enum status read_fields(struct request *request, struct office *office)
 {
     static const char *const names[] = { "appointed_by", "begins", "body",
                                          "ends",         "holder", "seat" };
+    enum status status;
+
+    if ((status = form_known(request, names, sizeof names / sizeof names[0])) != OK ||
+        (status = form_text(request, "seat", SEAT_TEXT_MAX, false, &office->seat)) != OK ||
+        (status = form_text(request, "holder", HOLDER_TEXT_MAX, false, &office->holder)) !=
+            OK ||
+        (status = form_text(request, "body", SEAT_TEXT_MAX, false, &office->body)) != OK ||
+        (status = form_text(request, "appointed_by", SEAT_TEXT_MAX, true,
+                            &office->appointed_by)) != OK ||
+        (status = form_date(request, "begins", &office->begins)) != OK ||
+        (status = form_date(request, "ends", &office->ends)) != OK)
+        return status;
+    if (office->ends < office->begins)
+        return form_wrong(request, "ends",
+                          "must not be before \"begins\", which defaults to today");
+    return OK;
+}
+
+/* Read this node's office that the argument "id" names. */
+static enum status get_own(struct request *request, struct office *out)
+{
+    struct node *node = request->node;
+    struct change record;
+
+    if (typed_records_get(node, node->feeds->own, RECORD_OFFICE, ARGUMENT(request, id)->id,
+                          &record) &&
+        office_read(&record, out))
+        return OK;
+    return request_error(request, NOT_FOUND, LISTER, "%s has no term of office with that id",
+                         node->self->code);
+}
+
+enum status control_offices_add(struct request *request, struct mp_writer *writer)
+{
     struct office office = { .body = slice_of_text(request->node->self->is_hq ? "board"
                                                                               : "officers"),
                              .begins = today_stamp_date(request->node),
                              .ends = OFFICE_OPEN_END };
     enum status status;
 
-    if ((status = form_known(request, names, sizeof names / sizeof names[0])) != OK ||
-        (status = form_text(request, "seat", SEAT_TEXT_MAX, false, &office.seat)) != OK ||
-        (status = form_text(request, "holder", HOLDER_TEXT_MAX, false, &office.holder)) != OK ||
-        (status = form_text(request, "body", SEAT_TEXT_MAX, false, &office.body)) != OK ||
-        (status = form_text(request, "appointed_by", SEAT_TEXT_MAX, true,
-                            &office.appointed_by)) != OK ||
-        (status = form_date(request, "begins", &office.begins)) != OK ||
-        (status = form_date(request, "ends", &office.ends)) != OK)
-        return status;
-    if (office.ends < office.begins)
-        return form_wrong(request, "ends",
-                          "must not be before \"begins\", which defaults to today");
-    if ((status = form_may_write(request, NULL)) != OK)
+    if ((status = read_fields(request, &office)) != OK ||
+        (status = form_may_write(request, NULL)) != OK)
         return status;
     if ((status = typed_records_new_id(request->node, RECORD_OFFICE, office.id)) != OK)
         return form_written(request, status);
     return put(request, &office, writer);
 }
 
+static bool is_named(const struct request *request, const char *field)
+{
+    return mp_map_get(ARGUMENT(request, fields)->text, field).size != 0;
+}
+
+/* Read the office as the request changes it.  A field that is named replaces the old value. */
+static enum status read_edited(struct request *request, struct office *out)
+{
+    const enum status status = get_own(request, out);
+
+    if (status != OK)
+        return status;
+    if (is_named(request, "seat"))
+        out->seat = SLICE_NONE;
+    if (is_named(request, "holder"))
+        out->holder = SLICE_NONE;
+    if (is_named(request, "body"))
+        out->body = SLICE_NONE;
+    if (is_named(request, "appointed_by"))
+        out->appointed_by = SLICE_NONE;
+    if (is_named(request, "ends")) {
+        out->ends = OFFICE_OPEN_END;
+        out->left = false;
+    }
+    return read_fields(request, out);
+}
+
+/* A name that is replaced is purged like one that is removed, because it may be a mistake or
+ * belong to a member who was erased. */
+enum status control_offices_edit(struct request *request, struct mp_writer *writer)
+{
+    const bool renames = is_named(request, "holder") || is_named(request, "appointed_by");
+    struct office office = { .ends = OFFICE_OPEN_END };
+    enum status status;
+
+    if ((status = form_may_write(request, NULL)) != OK)
+        return status;
+    /* Check the fields before the purge is prepared.  Preparing writes, so read them again. */
+    if (renames &&
+        ((status = read_edited(request, &office)) != OK ||
+         (status = erase_prepare_office(request->node, ARGUMENT(request, id)->id)) != OK))
+        return status;
+    if ((status = read_edited(request, &office)) != OK ||
+        (status = put(request, &office, writer)) != OK)
+        return status;
+    return renames ? typed_records_wipe(request->node) : OK;
+}
+
 enum status control_offices_end(struct request *request, struct mp_writer *writer)
 {
     const struct argument *ends = ARGUMENT(request, ends);
-    struct node *node = request->node;
     int32_t day = today_stamp_date(request->node);
-    struct change record;
-    struct office office;
+    struct office office = { .ends = OFFICE_OPEN_END };
     enum status status;
 
     if (ends->given && !date_parse(ends->text, &day))
         return request_error(request, USAGE, "chapterctl help offices end",
                              "the last day must be a valid date in the format YYYY-MM-DD");
-    if ((status = form_may_write(request, NULL)) != OK)
+    if ((status = form_may_write(request, NULL)) != OK ||
+        (status = get_own(request, &office)) != OK)
         return status;
-    if (!typed_records_get(node, node->feeds->own, RECORD_OFFICE, ARGUMENT(request, id)->id,
-                           &record) ||
-        !office_read(&record, &office))
-        return request_error(request, NOT_FOUND, LISTER,
-                             "%s has no term of office with that id", node->self->code);
     if (day < office.begins)
         return request_error(request, REFUSED,
                              "chapterctl offices remove ID   (deletes the term instead)",

@@ -1,107 +1,23 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* day_closed.c - Handle "days.certificate" and "dues".  Both derive from a closed count date
- * and give the same result on every node. */
+/* dues.c - Handle "dues" and "dues.estimate".
+ *
+ * The dues of a closed count date are the same on every node.  An estimate applies the same
+ * rule to the best figures that this node has before the date is closed. */
 #include "daemon/control/commands.h"
 #include "daemon/control/days/day.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/request.h"
 #include "daemon/control/subtotals.h"
-#include "daemon/control/values.h"
-#include "daemon/core/feed.h"
 #include "daemon/days/ledger.h"
-#include "daemon/days/result.h"
+#include "daemon/records/census.h"
+#include "daemon/trust/counted.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
-#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
-#include "daemon/turn/turn.h"
 #include "proto/day.h"
 
-#include <sodium.h>
-#include <stdlib.h>
+#include <stdio.h>
 #include <string.h>
-
-#include "proto/certificate.h"
-
-#define ELSEWHERE_WAIT_MS 8000
-
-static enum status lacks(struct request *request, enum status status, const char *code)
-{
-    if (status != NOT_FOUND)
-        return request_store_error(request, status);
-    return request_error(request, status, "chapterctl wait   (then try again, or ask HQ)",
-                         "this node does not have the figures of %s that HQ used for the count",
-                         code);
-}
-
-/* R23.16: check whether only HQ has the result.  If HQ lost its disk now, it could close the
- * count again with different figures. */
-static bool is_at_hq_alone(const struct node *node, const struct day_result *result)
-{
-    bool alone = false;
-
-    for (size_t i = 0; i < node->roster->count && node->self->is_hq; i++) {
-        const struct roster_entry *entry = &node->roster->list[i]->entry;
-        const uint32_t peer = feeds_find_peer(node, entry->code);
-        const struct replica_claim *claim =
-            peer == NO_PEER
-                ? NULL
-                : &node->feeds->peers[peer]->claim[node->feeds->own][TIER_FEDERATION];
-
-        if (claim != NULL &&
-            feed_compare(claim->epoch, claim->seq, result->epoch, result->seq) > 0)
-            return false;
-        alone |= entry->state == CHAPTER_ENROLLED && strcmp(entry->code, "hq") != 0;
-    }
-    return alone;
-}
-
-static enum status write_base64(struct mp_writer *writer, const char *key, struct slice bytes)
-{
-    const size_t size = sodium_base64_encoded_len(bytes.size, sodium_base64_VARIANT_ORIGINAL);
-    char *text = malloc(size);
-
-    if (text == NULL)
-        return NO_MEMORY;
-    mp_write_key_text(
-        writer, key,
-        sodium_bin2base64(text, size, bytes.data, bytes.size, sodium_base64_VARIANT_ORIGINAL));
-    free(text);
-    return OK;
-}
-
-enum status control_days_certificate(struct request *request, struct mp_writer *writer)
-{
-    CLEANUP(mp_writer_done) struct mp_writer file = { 0 };
-    const char *lacking = "";
-    uint8_t hash[HASH_SIZE];
-    struct ledger_day held;
-    enum status status = day_of_request(request, DAY_CLOSED, &held);
-
-    if (status != OK)
-        return status;
-    if (is_at_hq_alone(request->node, &held.day.result)) {
-        request->due_ms = request->arrived_ms + ELSEWHERE_WAIT_MS;
-        if (turn_now(request->node) < request->due_ms)
-            return AGAIN;
-        return request_error(request, REFUSED,
-                             "chapterctl status   (try again when a chapter is connected)",
-                             "no chapter has confirmed receiving the result yet, so it would "
-                             "be lost if HQ's disk failed");
-    }
-    mp_writer_init_heap(&file, CERTIFICATE_SIZE_MAX);
-    if ((status = result_write_certificate(request->node, &held.day, &file, &lacking)) != OK)
-        return lacks(request, status, lacking);
-    crypto_hash_sha256(hash, file.data, file.size);
-    const size_t map = mp_map_begin(writer);
-    status = write_base64(writer, "certificate", mp_writer_bytes(&file));
-    mp_write_text(writer, "sha256");
-    value_write_hex(writer, hash, sizeof hash);
-    mp_map_end(writer, map);
-    return status;
-}
-
-/* --- dues --------------------------------------------------------------------------------- */
 
 static void write_amount(struct mp_writer *writer, const char *key, int64_t amount)
 {
@@ -111,14 +27,14 @@ static void write_amount(struct mp_writer *writer, const char *key, int64_t amou
 
 static void write_statement(struct mp_writer *writer, const struct node *node,
                             const struct day_terms *terms, const struct tally_record *record,
-                            bool by_hq)
+                            const char *counted_by)
 {
     const struct tally *tally = &record->tally;
 
     const size_t map = mp_map_begin(writer);
     write_amount(writer, "amount", day_dues(terms, tally->active));
     mp_write_key_text(writer, "chapter", tally->code);
-    mp_write_key_text(writer, "counted_by", by_hq ? "hq" : "chapter");
+    mp_write_key_text(writer, "counted_by", counted_by);
     mp_write_text(writer, "items");
     mp_write_array(writer, KINDS);
     for (int kind = 0; kind < KINDS; kind++) {
@@ -173,7 +89,53 @@ static bool is_billed(const struct request *request, const char *code)
     return strcmp(code, "hq") != 0 && (!chapter->given || strcmp(chapter->code, code) == 0);
 }
 
-enum status control_dues(struct request *request, struct mp_writer *writer)
+/* Fill in the chapters that would take part if the date were opened today. */
+static void assume_chapters(const struct node *node, struct day *day)
+{
+    uint32_t order[ORIGINS_MAX];
+    const size_t count = feeds_order(node, order);
+
+    day->result.count = 0;
+    for (size_t i = 0; i < count; i++)
+        if (counted_as(node, order[i]) == COUNTED_IN_TOTAL)
+            (void)snprintf(day->tallies[day->result.count++].code, CODE_SIZE, "%s",
+                           node->feeds->list[order[i]]->replica.feed.origin);
+}
+
+/* The figures from which one chapter's dues are computed. */
+struct basis {
+    struct ledger_entry entry;
+    const char *counted_by;
+    bool expired_unknown;
+};
+
+/* Use the chapter's tally.  Until the date is closed, today's members stand in for a tally that
+ * this node does not have. */
+static enum status get_basis(struct node *node, const struct ledger_day *held, size_t index,
+                             struct basis *out)
+{
+    const char *code = held->day.tallies[index].code;
+    const uint32_t feed = feeds_find(node, code);
+    struct tally *tally = &out->entry.record.tally;
+    enum ledger_slot slot = LEDGER_FIRST;
+    const enum status status =
+        held->opened || held->day.closed
+            ? ledger_get_counting(node, &held->day, index, &out->entry, &slot)
+            : NOT_FOUND;
+
+    if (status == OK) {
+        out->counted_by = ledger_is_hqs(slot) ? "hq" : "chapter";
+        out->expired_unknown = day_expired_is_unknown(&out->entry.record, slot);
+    }
+    if (status != NOT_FOUND || held->day.closed || feed == NO_PEER)
+        return status;
+    *out = (struct basis){ .counted_by = "today" };
+    memcpy(tally->code, code, CODE_SIZE);
+    return census_active(node, node->feeds->list[feed], tally->active);
+}
+
+static enum status answer(struct request *request, enum day_stage stage,
+                          struct mp_writer *writer)
 {
     CLEANUP(listing_done) struct listing rows = { 0 };
     struct subtotals regions = { .keys = { "affiliates", "amount", "chapters", "individuals",
@@ -182,33 +144,37 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     const struct day *day = &held.day;
     const struct day_terms *terms = &day->result.terms;
     bool unknown[ORIGINS_MAX] = { false };
-    struct ledger_entry entry;
-    enum ledger_slot slot;
+    struct basis basis;
+    const struct tally *tally = &basis.entry.record.tally;
     int64_t total = 0;
-    enum status status = day_of_request(request, DAY_CLOSED, &held);
+    enum status status = day_of_request(request, stage, &held);
 
     if (status != OK)
         return status;
     if (terms->currency[0] == '\0')
         return request_error(request, NOT_FOUND, "chapterctl help days declare",
                              "HQ declared no dues rates for that count date");
+    if (!held.opened && !day->closed)
+        assume_chapters(request->node, &held.day);
     listing_init(&rows);
     for (size_t i = 0; i < day->result.count; i++) {
         if (!is_billed(request, day->tallies[i].code))
             continue;
-        if ((status = ledger_get_counting(request->node, day, i, &entry, &slot)) != OK)
-            return lacks(request, status, day->tallies[i].code);
-        if (!day_dues_fit(terms, entry.record.tally.active))
-            return request_error(request, REFUSED, "ask HQ to declare another count date",
+        if ((status = get_basis(request->node, &held, i, &basis)) != OK)
+            return day_lacks(request, status, day->tallies[i].code);
+        if (!day_dues_fit(terms, tally->active))
+            return request_error(request, REFUSED,
+                                 day->closed ? "ask HQ to declare another count date"
+                                             : "ask HQ to correct the rates",
                                  "the dues of %s are too large to compute exactly",
                                  day->tallies[i].code);
-        unknown[i] = day_expired_is_unknown(&entry.record, slot);
-        write_statement(listing_add(&rows), request->node, terms, &entry.record,
-                        ledger_is_hqs(slot));
-        add_to_region(request->node, terms, &entry.record.tally, &regions);
-        total += day_dues(terms, entry.record.tally.active);
+        unknown[i] = basis.expired_unknown;
+        write_statement(listing_add(&rows), request->node, terms, &basis.entry.record,
+                        basis.counted_by);
+        add_to_region(request->node, terms, tally, &regions);
+        total += day_dues(terms, tally->active);
     }
-    if (rows.count == 0 && ARGUMENT(request, chapter)->given)
+    if (rows.count == 0 && ARGUMENT(request, chapter)->given && stage == DAY_CLOSED)
         return refuse_unbilled(request, &held);
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "closed_twice", held.closed_twice);
@@ -223,4 +189,14 @@ enum status control_dues(struct request *request, struct mp_writer *writer)
     write_amount(writer, "total", total);
     mp_map_end(writer, map);
     return OK;
+}
+
+enum status control_dues(struct request *request, struct mp_writer *writer)
+{
+    return answer(request, DAY_CLOSED, writer);
+}
+
+enum status control_dues_estimate(struct request *request, struct mp_writer *writer)
+{
+    return answer(request, DAY_ANY, writer);
 }

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* checked.c - Verify a certificate and describe what it certifies. */
+#include "client/days/checked.h"
+
+#include "client/output/json.h"
+#include "client/output/report.h"
+#include "proto/date.h"
+#include "proto/tally.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+
+void checked_read(struct slice bytes, struct checked *out)
+{
+    uint8_t hash[HASH_SIZE];
+
+    memset(out, 0, sizeof *out);
+    out->problem = certificate_check(bytes, &out->certificate);
+    crypto_hash_sha256(hash, bytes.data, bytes.size);
+    hex_format(hash, HASH_SIZE, out->sha256);
+    hex_format(out->certificate.result.federation, HASH_SIZE, out->federation);
+}
+
+void checked_compare(const struct session *session, struct checked *checked)
+{
+    json_auto_t *status = session_look_up(session, "status", "chapter", "hq");
+
+    checked->compared = strcmp(json_text(json_object_get(status, "node"), "federation"),
+                               checked->federation) == 0;
+}
+
+static json_t *figures_of(const uint32_t active[KINDS])
+{
+    return json_pack("{sIsIsIsI}", "memberships", (json_int_t)kinds_sum(active), "individuals",
+                     (json_int_t)active[KIND_INDIVIDUAL - 1], "organizations",
+                     (json_int_t)active[KIND_ORGANIZATION - 1], "affiliates",
+                     (json_int_t)active[KIND_AFFILIATE - 1]);
+}
+
+json_t *checked_summary(const struct checked *checked)
+{
+    const struct certificate *certificate = &checked->certificate;
+    const struct day_result *result = &certificate->result;
+    json_auto_t *signers = json_array();
+    json_auto_t *by_hq = json_array();
+    json_auto_t *rows = json_array();
+    char date[DATE_TEXT_SIZE];
+    json_t *summary;
+
+    if (checked->problem != NULL)
+        return json_pack("{sbsssnsnsnsnsns[]}", "valid", false, "problem", checked->problem,
+                         "date", "federation", "memberships", "individuals", "chapters",
+                         "signed_by");
+    for (size_t i = 0; i < result->count; i++) {
+        const struct tally *tally = &certificate->tallies[i];
+        json_t *row = json_pack("{ssss}", "chapter", tally->code, "counted_by",
+                                certificate->by_hq[i] ? "hq" : "chapter");
+
+        (void)json_object_update_new(row, figures_of(tally->active));
+        (void)json_array_append_new(rows, row);
+        if (strcmp(tally->code, "hq") != 0)
+            (void)json_array_append_new(certificate->by_hq[i] ? by_hq : signers,
+                                        json_string(tally->code));
+    }
+    summary =
+        json_pack("{sbsnsssssssbsssIsOsOsO}", "valid", true, "problem", "date",
+                  date_format(result->terms.date, date), "name", certificate->genesis.name,
+                  "federation", checked->federation, "federation_compared", checked->compared,
+                  "sha256", checked->sha256, "chapters",
+                  (json_int_t)json_array_size(signers) + (json_int_t)json_array_size(by_hq),
+                  "signed_by", signers, "counted_by_hq", by_hq, "rows", rows);
+    (void)json_object_update_new(summary, figures_of(result->active));
+    return summary;
+}
+
+enum exit_code issued_get(struct session *session, const char *date, struct issued *out)
+{
+    const struct options *options = session_options(session);
+    json_auto_t *args = json_pack("{ss}", "date", date);
+    const char *text;
+    enum exit_code code;
+
+    *out = (struct issued){ .bytes = malloc(CERTIFICATE_SIZE_MAX) };
+    if (out->bytes == NULL) {
+        report_error(options, "run the command again", "out of memory");
+        return EXIT_FAILED;
+    }
+    if ((code = session_request(session, "days.certificate", args, &out->reply)) != EXIT_OK)
+        return code;
+    text = json_text(out->reply, "certificate");
+    if (sodium_base642bin(out->bytes, CERTIFICATE_SIZE_MAX, text, strlen(text), NULL,
+                          &out->size, NULL, sodium_base64_VARIANT_ORIGINAL) != 0)
+        out->size = 0;
+    checked_read(slice_of(out->bytes, out->size), &out->checked);
+    if (out->checked.problem == NULL)
+        return EXIT_OK;
+    report_error(
+        options,
+        "chapterctl days show DATE   to see the figures, then report the problem to HQ",
+        "this node's data does not produce a valid certificate: %s", out->checked.problem);
+    return EXIT_FAILED;
+}
+
+void issued_done(struct issued *issued)
+{
+    json_decref(issued->reply);
+    free(issued->bytes);
+}

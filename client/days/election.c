@@ -1,0 +1,292 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* election.c - Decide who votes, read this chapter's voter roll and compute a quorum. */
+#include "client/days/election.h"
+
+#include "client/base/mailbox.h"
+#include "client/base/money.h"
+#include "client/output/json.h"
+#include "client/output/report.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define DIGITS "0123456789"
+#define FRACTION_DIGITS_MAX 6
+
+/* --- who votes ---------------------------------------------------------------------------- */
+
+/* The keys of a count date's figures. */
+static const char *const plurals[KIND_COUNT] = { [KIND_INDIVIDUAL] = "individuals",
+                                                 [KIND_ORGANIZATION] = "organizations",
+                                                 [KIND_AFFILIATE] = "affiliates" };
+
+bool electorate_read(const struct options *options, const json_t *args, struct electorate *out)
+{
+    const json_t *kinds = json_object_get(args, "kinds");
+
+    *out = (struct electorate){ .chosen = json_array_size(kinds) != 0 };
+    out->votes[KIND_INDIVIDUAL] = !out->chosen;
+    for (size_t i = 0; i < json_array_size(kinds); i++) {
+        const char *name = json_string_value(json_array_get(kinds, i));
+        const enum member_kind kind = member_kind_of(slice_of_text(name));
+
+        if (kind == KIND_NONE) {
+            report_error(
+                options, "--kind individual --kind organization",
+                "\"%s\" is not a kind of member (individual, organization or affiliate)", name);
+            return false;
+        }
+        out->votes[kind] = true;
+    }
+    return true;
+}
+
+/* Count the voters in the figures of a count date or of one chapter. */
+static uint64_t voters_in(const struct electorate *electorate, const json_t *figures)
+{
+    uint64_t count = 0;
+
+    for (int kind = KIND_INDIVIDUAL; kind < KIND_COUNT; kind++)
+        if (electorate->votes[kind])
+            count += (uint32_t)json_count(figures, plurals[kind]);
+    return count;
+}
+
+static const json_t *find_chapter(const json_t *day, const char *code)
+{
+    const json_t *chapters = json_object_get(day, "chapters");
+
+    for (size_t i = 0; i < json_array_size(chapters); i++)
+        if (strcmp(json_text(json_array_get(chapters, i), "chapter"), code) == 0)
+            return json_array_get(chapters, i);
+    return NULL;
+}
+
+/* --- the roll ----------------------------------------------------------------------------- */
+
+/* Decide whether a member gets a ballot.  `seen` holds the mailboxes that have one.  Returns
+ * REASON_COUNT if memory runs out. */
+static enum reason reason_of(const struct electorate *electorate, const json_t *member,
+                             json_t *seen)
+{
+    const enum member_kind kind = member_kind_of(slice_of_text(json_text(member, "kind")));
+    const char *email = json_text(member, "email");
+    char name[24];
+    uint64_t key;
+
+    if (kind == KIND_NONE)
+        return REMOVED;
+    if (!electorate->votes[kind])
+        return OTHER_KIND;
+    /* Belenios reads anything after a comma as a login and a weight. */
+    if (email[0] == '\0' || strchr(email, ',') != NULL)
+        return NO_ADDRESS;
+    if (!mailbox_key(slice_of_text(email), &key))
+        return REASON_COUNT;
+    (void)snprintf(name, sizeof name, "%" PRIx64, key);
+    if (json_object_get(seen, name) != NULL)
+        return SHARED_MAILBOX;
+    return json_object_set_new(seen, name, json_true()) == 0 ? BALLOT : REASON_COUNT;
+}
+
+static void add_number(struct ballots *ballots, enum reason reason, json_int_t number)
+{
+    char *end = strchr(ballots->numbers[reason], '\0');
+    const size_t left = sizeof ballots->numbers[0] - (size_t)(end - ballots->numbers[reason]);
+    const size_t before = ballots->count[reason]++;
+
+    if (before < NUMBERS_SHOWN)
+        (void)snprintf(end, left, "%s%" JSON_INTEGER_FORMAT, before == 0 ? "" : ", ", number);
+    else if (before == NUMBERS_SHOWN)
+        (void)snprintf(end, left, " and more; --json lists all");
+}
+
+/* Count the ballots, and append the members to be printed to `listed`.  For Belenios, set
+ * "left_out" in each member who gets no ballot.  Returns false if memory runs out. */
+static bool sort_members(const struct electorate *electorate, const json_t *members,
+                         bool belenios, json_t *listed, struct ballots *out)
+{
+    static const char *const names[REASON_COUNT] = { [REMOVED] = "removed",
+                                                     [OTHER_KIND] = "kind",
+                                                     [NO_ADDRESS] = "no-address",
+                                                     [SHARED_MAILBOX] = "shared-mailbox" };
+    json_auto_t *seen = json_object();
+
+    memset(out, 0, sizeof *out);
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        json_t *member = json_array_get(members, i);
+        const enum reason reason = reason_of(electorate, member, seen);
+
+        if (reason == REASON_COUNT)
+            return false;
+        add_number(out, reason, json_count(member, "number"));
+        if (reason == OTHER_KIND && electorate->chosen)
+            continue;
+        if ((belenios && reason != BALLOT &&
+             json_object_set_new(member, "left_out", json_string(names[reason])) != 0) ||
+            json_array_append(listed, member) != 0)
+            return false;
+    }
+    return true;
+}
+
+/* Get a list with this chapter's figures for the count date. */
+static enum exit_code get_own_figures(struct session *session, const char *date,
+                                      json_t *out_list)
+{
+    json_auto_t *args = json_pack("{ss}", "date", date);
+    json_auto_t *nothing = json_object();
+    json_auto_t *status = NULL;
+    json_auto_t *day = NULL;
+    enum exit_code code;
+
+    if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK ||
+        (code = session_request(session, "status", nothing, &status)) != EXIT_OK)
+        return code;
+    (void)json_array_append_new(
+        out_list, json_deep_copy(find_chapter(
+                      day, json_text(json_object_get(status, "node"), "chapter"))));
+    return EXIT_OK;
+}
+
+static enum exit_code get_places(struct session *session, const char *date, json_t *out_list)
+{
+    json_auto_t *args = json_pack("{ss}", "date", date);
+
+    for (;;) {
+        json_auto_t *page = NULL;
+        const enum exit_code code = session_request(session, "roll.list", args, &page);
+
+        if (code != EXIT_OK)
+            return code;
+        if (json_array_extend(out_list, json_object_get(page, "members")) != 0)
+            return EXIT_FAILED;
+        if (json_text(page, "cursor")[0] == '\0')
+            return EXIT_OK;
+        if (json_object_set(args, "cursor", json_object_get(page, "cursor")) != 0)
+            return EXIT_FAILED;
+    }
+}
+
+enum exit_code roll_read(struct session *session, const char *date,
+                         const struct electorate *electorate, bool belenios, struct roll *out)
+{
+    json_auto_t *all = json_array();
+    const size_t *count = out->ballots.count;
+    size_t present;
+    enum exit_code code;
+
+    *out = (struct roll){ .members = json_array(), .figures = json_array() };
+    if ((code = get_places(session, date, all)) != EXIT_OK ||
+        (code = get_own_figures(session, date, out->figures)) != EXIT_OK)
+        return code;
+    if (!sort_members(electorate, all, belenios, out->members, &out->ballots)) {
+        report_error(session_options(session), "run the command again", "out of memory");
+        return EXIT_FAILED;
+    }
+    /* The roll does not show the kind of a removed member, so only the tally tells how many
+     * were voters. */
+    out->voters = voters_in(electorate, json_array_get(out->figures, 0));
+    present = count[BALLOT] + count[NO_ADDRESS] + count[SHARED_MAILBOX];
+    out->gone = present < out->voters ? out->voters - present : 0;
+    return EXIT_OK;
+}
+
+void roll_done(struct roll *roll)
+{
+    json_decref(roll->members);
+    json_decref(roll->figures);
+}
+
+/* --- the quorum --------------------------------------------------------------------------- */
+
+static bool parse_fraction(const char *word, struct share *out)
+{
+    const size_t above = strspn(word, DIGITS);
+    const char *below = word + above + (word[above] == '/');
+
+    if (word[above] != '/' || above > FRACTION_DIGITS_MAX ||
+        strlen(below) > FRACTION_DIGITS_MAX || below[strspn(below, DIGITS)] != '\0')
+        return false;
+    *out = (struct share){ strtol(word, NULL, 10), strtol(below, NULL, 10) };
+    return true;
+}
+
+/* Parse "10%" or "33.34" into hundredths of a percent, in the same way as cents. */
+static bool parse_percent(const char *word, struct share *out)
+{
+    const size_t size = strcspn(word, "%");
+    char number[16];
+
+    out->denominator = 10000;
+    return strlen(word) <= size + 1 &&
+           slice_copy_text(slice_of(word, size), number, sizeof number) &&
+           money_parse(number, "EUR", &out->numerator);
+}
+
+bool share_read(const struct options *options, const char *word, struct share *out)
+{
+    if ((parse_fraction(word, out) || parse_percent(word, out)) && out->numerator > 0 &&
+        out->numerator <= out->denominator)
+        return true;
+    report_error(options, "use a percentage such as 10% or 12.5%, or a fraction such as 1/3",
+                 "\"%s\" is not a share above 0%% and at most 100%%", word);
+    return false;
+}
+
+static json_t *rolls_in_doubt(const json_t *day)
+{
+    const json_t *chapters = json_object_get(day, "chapters");
+    json_t *codes = json_array();
+
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
+        const json_t *chapter = json_array_get(chapters, i);
+
+        if (json_is_true(json_object_get(chapter, "roll_in_doubt")))
+            (void)json_array_append(codes, json_object_get(chapter, "chapter"));
+    }
+    return codes;
+}
+
+json_t *election_quorum(const struct electorate *electorate, const json_t *day,
+                        struct share share)
+{
+    const json_t *chapters = json_object_get(day, "chapters");
+    const json_int_t voters = (json_int_t)voters_in(electorate, day);
+    json_t *without = json_array();
+    uint64_t expired = 0;
+
+    for (size_t i = 0; i < json_array_size(chapters); i++) {
+        const json_t *chapter = json_array_get(chapters, i);
+
+        if (json_text(chapter, "roll")[0] == '\0')
+            (void)json_array_append_new(without, json_string(json_text(chapter, "chapter")));
+        if (json_text(chapter, "counted_by")[0] != '\0')
+            expired += (uint32_t)json_count(chapter, "lapses_waiting");
+    }
+    return json_pack(
+        "{sssIsIsosIsIsO?so}", "date", json_text(day, "date"), "individuals",
+        json_count(day, "individuals"), "quorum",
+        (voters * share.numerator + share.denominator - 1) / share.denominator, "without_roll",
+        without, "voters", voters, "lapses_waiting", (json_int_t)expired, "lapses_unknown",
+        json_object_get(day, "lapses_unknown"), "roll_in_doubt", rolls_in_doubt(day));
+}
+
+enum exit_code election_get_day(struct session *session, const char *date, json_t **out_day)
+{
+    json_auto_t *args = json_pack("{ss}", "date", date);
+    json_auto_t *day = NULL;
+    enum exit_code code;
+
+    if ((code = session_request(session, "days.show", args, &day)) != EXIT_OK)
+        return code;
+    if (!json_is_true(json_object_get(day, "closed"))) {
+        report_error(session_options(session), "run chapterctl days close DATE at HQ",
+                     "%s is not closed yet, so its figures may still change", date);
+        return EXIT_FAILED;
+    }
+    *out_day = json_incref(day);
+    return EXIT_OK;
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* election.h - Decide who votes, read this chapter's voter roll and compute a quorum.
+ *
+ * The `roll` commands and the web UI share this module.  The roll and the quorum take the same
+ * kinds of members as voters, so that a quorum is a share of the people who get a ballot. */
+#ifndef CHAPTERCTL_ELECTION_H
+#define CHAPTERCTL_ELECTION_H
+
+#include "client/session/session.h"
+#include "proto/record.h"
+
+#define NUMBERS_SHOWN 20
+
+struct electorate {
+    bool votes[KIND_COUNT];
+    bool chosen; /* by the user; otherwise only individuals vote */
+};
+
+/* Read the list "kinds" in args.  Report an error and return false if a kind is unknown. */
+bool electorate_read(const struct options *options, const json_t *args,
+                     struct electorate *out) MUST_CHECK;
+
+enum reason { BALLOT, REMOVED, OTHER_KIND, NO_ADDRESS, SHARED_MAILBOX, REASON_COUNT };
+
+/* The places on a roll, grouped by the reason why they get no ballot. */
+struct ballots {
+    size_t count[REASON_COUNT];
+    char numbers[REASON_COUNT][NUMBERS_SHOWN * 24];
+};
+
+struct roll {
+    json_t *members; /* as in "roll.list", without the kinds that the user did not choose */
+    json_t *figures; /* a list with this chapter's figures, as in "days.show" */
+    struct ballots ballots;
+    uint64_t voters; /* as the quorum counts them */
+    uint64_t gone;   /* voters who have been removed, erased or transferred since the count */
+};
+
+/* Read this chapter's roll.  For Belenios, set "left_out" in each member who gets no ballot.
+ * Call roll_done() even after a failure. */
+enum exit_code roll_read(struct session *session, const char *date,
+                         const struct electorate *electorate, bool belenios,
+                         struct roll *out) MUST_CHECK;
+void roll_done(struct roll *roll);
+
+struct share {
+    int64_t numerator, denominator;
+};
+
+/* Parse a percentage or a fraction.  Report an error and return false if it is neither. */
+bool share_read(const struct options *options, const char *word, struct share *out) MUST_CHECK;
+/* Get a count date as "days.show" gives it.  Report an error unless the date is closed. */
+enum exit_code election_get_day(struct session *session, const char *date,
+                                json_t **out_day) MUST_CHECK;
+/* Compute the quorum of a closed date, as `roll quorum --json` prints it. */
+json_t *election_quorum(const struct electorate *electorate, const json_t *day,
+                        struct share share);
+
+#endif

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* election.c - Serve the quorum, this chapter's voter roll and voters' proofs to the web UI.
+ *
+ * The argument "kinds" lists the kinds of members who vote, like --kind of the `roll`
+ * commands. */
+#include "client/web/endpoints.h"
+
+#include <string.h>
+
+#include "client/days/election.h"
+#include "client/days/proof.h"
+#include "client/output/json.h"
+
+static void answer(const struct reply *reply, enum exit_code code, json_t *result,
+                   struct http_answer *out)
+{
+    if (code == EXIT_OK)
+        reply_json(out, 200, json_incref(result));
+    else
+        reply_failed(reply, code, NULL, out);
+}
+
+/* {date, kinds?, share} -> the keys of `roll quorum --json`, or {quorum: null} if share is
+ * neither a percentage nor a fraction */
+void endpoint_quorum(const struct visitor *visitor, struct reply *reply, json_t *args,
+                     struct http_answer *out)
+{
+    json_auto_t *day = NULL;
+    json_auto_t *result = NULL;
+    struct electorate electorate;
+    struct share share = { 0, 1 };
+    enum exit_code code = EXIT_USAGE;
+
+    (void)visitor;
+    if (electorate_read(&reply->options, args, &electorate))
+        code = election_get_day(reply->session, json_text(args, "date"), &day);
+    if (code == EXIT_OK)
+        result = share_read(&reply->options, json_text(args, "share"), &share)
+                     ? election_quorum(&electorate, day, share)
+                     : json_pack("{sn}", "quorum");
+    answer(reply, code, result, out);
+}
+
+static enum exit_code read_roll(struct reply *reply, const json_t *args, struct roll *out)
+{
+    struct electorate electorate;
+
+    return electorate_read(&reply->options, args, &electorate)
+               ? roll_read(reply->session, json_text(args, "date"), &electorate, false, out)
+               : EXIT_USAGE;
+}
+
+/* {date, kinds?} -> {voters, gone, no_address, shared_mailbox} */
+void endpoint_roll_summary(const struct visitor *visitor, struct reply *reply, json_t *args,
+                           struct http_answer *out)
+{
+    CLEANUP(roll_done) struct roll roll = { .members = NULL };
+    const enum exit_code code = read_roll(reply, args, &roll);
+    json_auto_t *result = json_pack(
+        "{sIsIsIsI}", "voters", (json_int_t)roll.voters, "gone", (json_int_t)roll.gone,
+        "no_address", (json_int_t)roll.ballots.count[NO_ADDRESS], "shared_mailbox",
+        (json_int_t)roll.ballots.count[SHARED_MAILBOX]);
+
+    (void)visitor;
+    answer(reply, code, result, out);
+}
+
+/* {date, kinds?, titles: [5 texts], types: {kind: text}} -> the rows of `roll export` as a
+ * workbook, with titles and kinds in the reader's words */
+void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, json_t *args,
+                          struct http_answer *out)
+{
+    CLEANUP(roll_done) struct roll roll = { .members = NULL };
+    const enum exit_code code = read_roll(reply, args, &roll);
+    const json_t *types = json_object_get(args, "types");
+    json_auto_t *sheet = json_pack("{s[O?]}", "rows", json_object_get(args, "titles"));
+
+    if (code != EXIT_OK) {
+        reply_failed(reply, code, NULL, out);
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(roll.members); i++) {
+        const json_t *member = json_array_get(roll.members, i);
+        json_t *row = json_pack(
+            "[IO?O?O?O?]", json_count(member, "number"), json_object_get(member, "id"),
+            json_object_get(types, json_text(member, "kind")), json_object_get(member, "name"),
+            json_object_get(member, "email"));
+
+        if (json_array_append_new(json_object_get(sheet, "rows"), row) != 0) {
+            reply_error(out, 500, "out of memory", "");
+            return;
+        }
+    }
+    endpoint_spreadsheet(visitor, reply, sheet, out);
+}
+
+static const json_t *find_member(const json_t *members, const char *id)
+{
+    for (size_t i = 0; i < json_array_size(members) && id[0] != '\0'; i++)
+        if (strcmp(json_text(json_array_get(members, i), "id"), id) == 0)
+            return json_array_get(members, i);
+    return NULL;
+}
+
+/* {date, id} -> {number, kind, proof}, all null if the member is not on the roll.  Anyone who
+ * holds a proof can use it, so a user with read-only access gets none. */
+void endpoint_roll_look_up(const struct visitor *visitor, struct reply *reply, json_t *args,
+                           struct http_answer *out)
+{
+    CLEANUP(roll_done) struct roll roll = { .members = NULL };
+    const struct electorate unfiltered = { .chosen = false };
+    const char *date = json_text(args, "date");
+    const char *id = json_text(args, "id");
+    enum exit_code code = roll_read(reply->session, date, &unfiltered, false, &roll);
+    const json_t *member = find_member(roll.members, id);
+    json_auto_t *wanted = json_pack("{ssss}", "date", date, "id", id);
+    json_auto_t *proof = NULL;
+    json_auto_t *result = NULL;
+
+    if (code == EXIT_OK && member != NULL && !visitor->read_only)
+        code = session_request(reply->session, "roll.prove", wanted, &proof);
+    result =
+        json_pack("{sO?sO?sO?}", "number", json_object_get(member, "number"), "kind",
+                  json_object_get(member, "kind"), "proof", json_object_get(proof, "line"));
+    answer(reply, code, result, out);
+}
+
+/* {proof} -> the keys of `roll check --json` */
+void endpoint_roll_check(const struct visitor *visitor, struct reply *reply, json_t *args,
+                         struct http_answer *out)
+{
+    json_auto_t *verdict = NULL;
+    const enum exit_code code =
+        proof_check(reply->session, json_text(args, "proof"), NULL, &verdict);
+
+    (void)visitor;
+    answer(reply, code, verdict, out);
+}

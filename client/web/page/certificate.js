@@ -1,0 +1,69 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* certificate.js - Show a closed count date's certificate in a form that a board can read and print.
+ *
+ * The server verifies the signed file, and sends it together with the figures that it read from it.
+ * Only the chapters' names and the warnings come from elsewhere, and the page says so. */
+import { drawNotes, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning } from "./day_notes.js";
+import { countColumns } from "./day_terms.js";
+import { button, el, fill, replace } from "./dom.js";
+import { _, date, n_, number } from "./language.js";
+import { backLink, heading, save } from "./pieces.js";
+import { ask, chapterNames } from "./server.js";
+import { table } from "./table.js";
+
+const inGroups = (hex) => el("span", { class: "fingerprint" }, hex.match(/.{4}/g).join(" "));
+
+function drawChapters(certificate, nameOf) {
+    const signer = ({ chapter, counted_by: by }) => chapter &&
+        (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
+
+    return table(`${_("Certificate")} ${certificate.date}`, [
+        [_("Chapter"), ({ chapter }) => chapter ? [el("bdi", {}, nameOf(chapter)), ` (${chapter})`] : _("Total")],
+        [_("Signed by"), signer], ...countColumns(certificate),
+    ], certificate.rows, { total: certificate });
+}
+
+function drawCertificate(certificate, fileName, day, nameOf) {
+    const { memberships, chapters, federation } = certificate;
+    const warnings = drawNotes(noteClosedTwice(day), notesOfSigning(day, nameOf),
+                               notesOfExpired(day.chapters, day.lapses_unknown, nameOf));
+
+    return el("article", { class: "paper certificate" },
+        el("p", { class: "issuer" }, el("bdi", {}, certificate.name)),
+        el("h2", {}, _("Membership certificate")),
+        el("p", { class: "certified" }, fill(
+            n_("{name} had {count} active member at the start of {date} (00:00 UTC).",
+               "{name} had {count} active members at the start of {date} (00:00 UTC).", memberships),
+            { name: certificate.name, count: number(memberships), date: date(certificate.date) })),
+        el("p", {}, fill(_("Headquarters signed the total. Chapters that signed their own count: {signed} of"
+          + " {count}."), { signed: number(certificate.signed_by.length), count: number(chapters) }), " ",
+           noteChapters(_("Headquarters counted in place of: {names}."), certificate.counted_by_hq, nameOf)),
+        !certificate.federation_compared && drawNotes(el("span", {}, _("It could not be confirmed that this"
+          + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
+        drawChapters(certificate, nameOf),
+        el("p", { class: "hint" }, _("The certificate does not prove that each member is a real person, that"
+          + " no one is counted twice, or when it was signed. It names chapters by their codes, and their"
+          + " present names were added here.")),
+        warnings && [el("h3", {}, _("Notes that are not part of the signed file")), warnings],
+        el("section", { class: "checking" }, el("h3", {}, _("How to check this certificate")),
+           el("p", {}, _("Only the signed file is proof. Anyone who has it can check its signatures with this"
+             + " command, after getting the federation's fingerprint from a source that they trust:")),
+           el("p", {}, el("code", {}, `chapterctl certificate ${fileName} --federation ${federation}`)),
+           el("dl", { class: "facts" },
+              el("div", {}, el("dt", {}, _("Fingerprint of the federation")), el("dd", {}, inGroups(federation))),
+              el("div", {}, el("dt", {}, _("SHA-256 of the file, for the minutes")),
+                 el("dd", {}, inGroups(certificate.sha256))))));
+}
+
+export async function showCertificate(main, page, when) {
+    const [certificate, day, nameOf] = await Promise.all([
+        ask("certificate", { date: when }), ask("days.show", { date: when }), chapterNames()]);
+    const fileName = `${certificate.date}.certificate`;
+    const bytes = Uint8Array.from(atob(certificate.file), (byte) => byte.charCodeAt(0));
+
+    replace(main, el("div", { class: "paper-tools screen-only" }, backLink(`#/day/${when}`, date(when)),
+                     heading(_("Certificate"),
+                             button(_("Download the signed file"), () => save(fileName, new Blob([bytes]))),
+                             button(_("Print"), () => print(), "main"))),
+            drawCertificate(certificate, fileName, day, nameOf));
+}

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_notes.js - Word the facts that a reader of a count date's figures must know.
+ *
+ * These are the warnings that the CLI prints with the same figures.  Each function returns a list
+ * of notes for drawNotes(). */
+import { describeRates } from "./day_terms.js";
+import { el, fill } from "./dom.js";
+import { _, date, n_, number, time } from "./language.js";
+
+export function drawNotes(...lists) {
+    const notes = lists.flat().filter(Boolean);
+
+    return notes.length > 0 && el("ul", { class: "day-notes" }, notes.map((item) => el("li", {}, item)));
+}
+
+/* Make one note.  It is an element, so that lists of notes can be joined. */
+export const note = (text, values = {}) => el("span", {}, fill(text, values));
+
+export const noteChapters = (text, codes, nameOf) =>
+    codes?.length > 0 && note(text, { names: codes.map(nameOf).join(", ") });
+
+/* rows have the figures of chapters.  unknown lists the chapters that do not tell. */
+export function notesOfExpired(rows, unknown, nameOf) {
+    return [
+        ...rows.filter((row) => row.counted_by && row.lapses_waiting > 0).map((row) => el("span", {}, fill(
+            n_("{name}: the count includes {count} membership that had expired before the count date.",
+               "{name}: the count includes {count} memberships that had expired before the count date.",
+               row.lapses_waiting),
+            { name: nameOf(row.chapter), count: number(row.lapses_waiting) }),
+        row.counted_by === "hq" && [" ", _("This is based on the last changes that headquarters received.")])),
+        noteChapters(_("{names}: it is not known whether the count includes expired memberships."),
+                     unknown, nameOf),
+    ];
+}
+
+export const notesOfRates = (day) => Promise.all([...day.former_rates ?? []].reverse().map(async (former) =>
+    note(_("Headquarters changed the rates on {date}. Former rates: {rates}"),
+         { date: date(former.until.slice(0, 10)), rates: await describeRates(former) })));
+
+export const noteClosedTwice = (day) => day.closed_twice &&
+    note(_("Headquarters signed two results for this date. These figures are from the first. Others may"
+      + " see the second, so compare the figures with headquarters."));
+
+/* Name the chapters whose own count is in doubt. */
+export function notesOfSigning(day, nameOf) {
+    const codes = (rows) => rows.map((row) => row.chapter);
+    const signed = day.chapters.filter((row) => row.counted_by === "chapter");
+    const late = signed.filter((row) => row.at && !row.at.startsWith(`${day.date}T00`) && row.chapter !== "hq");
+
+    return [
+        noteChapters(_("{names}: two different counts were signed. The first that reached headquarters"
+          + " is used."), codes(day.chapters.filter((row) => row.signed_two)), nameOf),
+        noteChapters(_("{names}: by the chapter's clock, the date had not begun when it was counted. If"
+          + " the clock at headquarters was ahead, another count date is needed."),
+                     codes(signed.filter((row) => !row.at)), nameOf),
+        ...late.map((row) => note(_("{name} counted late, so its figures include changes up to {time}."),
+                                  { name: nameOf(row.chapter), time: time(row.at) })),
+    ];
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* day_terms.js - Describe a count date's purpose, state and rates, for all pages about count dates. */
+import { moneyOf } from "./amounts.js";
+import { fillText } from "./dom.js";
+import { _, n_, number } from "./language.js";
+import { mark } from "./pieces.js";
+
+export const purposes = { dues: _("Dues"), election: _("Election"), report: _("Report") };
+
+/* The types of members: the daemon's word, the key of their number, and their title. */
+export const types = [
+    { kind: "individual", key: "individuals", title: _("Individuals"), per: _("{amount} per person") },
+    { kind: "organization", key: "organizations", title: _("Organizations"),
+      per: _("{amount} per organization") },
+    { kind: "affiliate", key: "affiliates", title: _("Affiliates"), per: _("{amount} per affiliate") },
+];
+
+export const titleOfDays = (page) => page.isHq ? _("Dues and elections") : _("Dues");
+
+export const isMonthly = (day) => day.date.endsWith("-01");
+
+export function purposeOf(day) {
+    if (day.currency && day.for && day.for !== "dues") {
+        return fillText(_("{purpose}, with dues"), { purpose: purposes[day.for] });
+    }
+    return purposes[day.for] ?? (isMonthly(day) ? _("Monthly count") : _("Count date"));
+}
+
+export function markDay(day) {
+    const missing = day.missing.length;
+
+    if (day.closed) {
+        return day.closed_twice ? mark("bad", _("Closed twice")) : mark("good", _("Closed"));
+    }
+    if (!day.opened) {
+        return mark("off", _("Upcoming"));
+    }
+    return missing === 0 ? mark("good", _("Open, all have signed")) : mark("warn", fillText(
+        n_("Open, {count} chapter missing", "Open, {count} chapters missing", missing),
+        { count: number(missing) }));
+}
+
+/* Resolve to a text such as "€12.50 per person, €300.00 per organization". */
+export async function describeRates({ currency, rates }) {
+    if (!currency) {
+        return _("No dues");
+    }
+    const { format } = await moneyOf(currency);
+    const charged = types.filter(({ kind }) => rates[kind] !== 0);
+
+    return (charged.length > 0 ? charged : types.slice(0, 1))
+        .map(({ kind, per }) => fillText(per, { amount: format(rates[kind]) })).join(", ");
+}
+
+/* Make the columns for the numbers of members.  Types that nobody has are left out. */
+export function countColumns(total) {
+    const used = types.filter(({ key }) => total[key] > 0);
+    const column = (title, key) =>
+        [title, (row) => typeof row[key] === "number" && number(row[key]), "figure", (row) => row[key]];
+
+    return [...used.length > 1 ? used.map(({ title, key }) => column(title, key)) : [],
+            column(_("Members"), "memberships")];
+}

@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dues.js - Draw the dues of one chapter or of all chapters.  The daemon computes every amount. */
+import { moneyOf } from "./amounts.js";
+import { types } from "./day_terms.js";
+import { el, fill, fillText } from "./dom.js";
+import { _, number } from "./language.js";
+import { drawRegions, regionColumn } from "./regions.js";
+import { ask } from "./server.js";
+import { table } from "./table.js";
+
+/* Get the dues of all chapters, or of one.  Until the date is closed, they are an estimate. */
+export async function askDues(day, chapter) {
+    const dues = await ask(day.closed ? "dues" : "dues.estimate", { date: day.date, chapter });
+
+    return { ...dues, money: await moneyOf(dues.currency),
+             state: day.closed ? "final" : day.opened ? "provisional" : "estimate" };
+}
+
+/* Like askDues() for one chapter, but resolve to null if it was not billed.  day is from days.show. */
+export async function askDuesOf(day, chapter) {
+    const takesPart = day.missing.includes(chapter) || day.chapters.some((row) => row.chapter === chapter);
+    const dues = (takesPart || !day.closed) && await askDues(day, chapter);
+
+    return dues && dues.rows.length > 0 ? dues : null;
+}
+
+const states = { final: _("Final"), provisional: _("Provisional"), estimate: _("Estimate") };
+
+export const markDues = ({ state }) => el("span", { class: `badge dues-${state}` }, states[state]);
+
+export const explainState = ({ state }) => ({
+    final: _("Headquarters has closed this count date. The figures and the rates are final."),
+    provisional: _("Headquarters has not closed this count date. The figures and the rates may still change."),
+    estimate: _("This estimate uses today's active members. Those who join, lapse or leave before the count"
+      + " date will change it."),
+})[state];
+
+const itemOf = (row, kind) => row.items.find((item) => item.kind === kind);
+
+/* Draw a chapter's members by type, times the rate. */
+export function drawItems({ money }, row) {
+    const items = types.map(({ kind, title }) => ({ title, ...itemOf(row, kind) }))
+        .filter((item) => item.count > 0 || item.rate !== 0);
+    const count = items.reduce((sum, item) => sum + item.count, 0);
+
+    return el("div", { class: "items" }, table(fillText(_("Dues of {name}"), { name: row.name || row.chapter }), [
+        [_("Type"), (item) => item.title],
+        [_("Members"), (item) => number(item.count), "figure"],
+        [_("Rate"), (item) => "rate" in item && `×\u00a0${money.format(item.rate)}`, "figure"],
+        [_("Amount"), (item) => money.format(item.amount), "figure"],
+    ], items, { total: { title: _("Total"), count, amount: row.amount }, download: false }));
+}
+
+export const drawOwed = ({ money }, { amount }) => el("p", { class: "owed" },
+    el("span", {}, amount < 0 ? _("Headquarters owes the chapter") : _("The chapter owes")), " ",
+    el("strong", {}, money.format(Math.abs(amount))));
+
+/* Draw one chapter's dues in a card.  title is the content of its heading. */
+export function drawDuesCard(title, dues, notes = false) {
+    const [row] = dues.rows;
+
+    return el("section", { class: `card dues ${dues.state}` },
+        el("div", { class: "apart" }, el("h2", {}, title), markDues(dues)),
+        drawOwed(dues, row), drawItems(dues, row), el("p", { class: "hint" }, explainState(dues)), notes,
+        el("p", { class: "screen-only" },
+           el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` }, _("View statement"))));
+}
+
+/* Draw the dues of all chapters.  day is from days.show. */
+export function drawAllDues(day, dues) {
+    const { money, rows, currency } = dues;
+    const name = (text) => `${text} ${dues.date} (${states[dues.state]})`;
+    const countOf = (row, kind) => row.items ? itemOf(row, kind).count
+        : rows.reduce((sum, one) => sum + itemOf(one, kind).count, 0);
+    const shown = types.filter(({ kind }) => day.rates[kind] !== 0 || countOf({}, kind) > 0);
+    const amount = [`${_("Amount")} (${currency})`, (row) => money.format(row.amount), "figure",
+                    (row) => money.raw(row.amount)];
+    const unbilled = day.chapters.find((row) => row.chapter === "hq")?.memberships;
+
+    return el("section", { class: "dues" },
+        el("div", { class: "heading" }, el("h2", {}, _("Dues"), " ", markDues(dues)), rows.length > 0 &&
+           el("a", { class: "button", href: `#/day/${dues.date}/statements` }, _("All statements"))),
+        el("p", { class: "detail" }, explainState(dues), " ",
+           unbilled > 0 && [fill(_("Direct members of headquarters ({count}) are not billed."),
+                                 { count: number(unbilled) }), " "],
+           rows.some((row) => row.amount < 0) && _("A negative amount is owed by headquarters to the chapter.")),
+        table(name(_("Dues")), [
+            [_("Chapter"), (row) => row.chapter === undefined ? _("Total")
+                : el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` },
+                     el("bdi", {}, row.name || row.chapter))],
+            regionColumn(rows),
+            ...shown.map(({ kind, title }) => [`${title} × ${money.format(day.rates[kind])}`,
+                (row) => number(countOf(row, kind)), "figure", (row) => countOf(row, kind)]),
+            amount,
+        ], rows, { total: { amount: dues.total } }),
+        drawRegions(`${_("Dues by region")}${day.closed ? "" : ` (${states[dues.state]})`}`, dues.regions,
+                    [[_("Chapters"), (row) => number(row.chapters), "figure"], amount]));
+}

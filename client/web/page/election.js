@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* election.js - Show an election's voters and quorum, this chapter's voter roll, and voters' proofs.
+ *
+ * One choice of who votes applies to all parts, so that they agree. */
+import { drawNotes, note, noteChapters } from "./day_notes.js";
+import { types } from "./day_terms.js";
+import { button, el, fill, replace } from "./dom.js";
+import { kinds } from "./fields.js";
+import { field, markField, unmarkFields } from "./forms.js";
+import { _, date, n_, number } from "./language.js";
+import { memberSearch } from "./member_search.js";
+import { action, trouble } from "./message.js";
+import { figures, save } from "./pieces.js";
+import { ask, download } from "./server.js";
+
+/* Return a function that fills place with the result of draw().  Only its latest call counts, and the
+ * former result is dimmed meanwhile. */
+function refresher(place, draw) {
+    let newest = 0;
+
+    return async () => {
+        const turn = ++newest;
+
+        place.setAttribute("aria-busy", "true");
+        const drawn = await draw(() => turn === newest).catch(trouble);
+
+        if (turn === newest) {
+            replace(place, drawn);
+            place.removeAttribute("aria-busy");
+        }
+    };
+}
+
+const drawVerdict = (good, ...text) => el("p", { class: `verdict ${good ? "good" : "bad"}` }, text);
+
+const sayOtherType = (kind) => fill(_("The type of member ({type}) is not one of those that vote."),
+                                    { type: kinds[kind] });
+
+function quorumPart({ day, nameOf, voting }) {
+    const result = el("div", { role: "status" });
+    const share = field("share", _("Quorum in your bylaws"),
+                        { hint: _("A percentage such as 10%, or a fraction such as 2/3") });
+    const input = share.querySelector("input");
+    const compute = (text) => ask("roll.quorum", { date: day.date, kinds: voting(), share: text });
+    const refresh = refresher(result, async (isNewest) => {
+        const text = input.value.trim().replace(/\s*(%|\/)\s*/g, "$1");
+        const wanted = text === "" ? { quorum: null } : await compute(text);
+        const all = wanted.quorum === null ? await compute("100%") : wanted;
+
+        if (isNewest()) {
+            unmarkFields(share);
+            if (text !== "" && wanted.quorum === null) {
+                markField(input, _("Enter a share above 0% and at most 100%."));
+            }
+        }
+        return [figures([_("Voters in the federation"), all.voters], [_("Quorum"), wanted.quorum]),
+                el("p", { class: "hint" }, _("The quorum is rounded up. A member of two chapters is counted twice.")),
+                drawNotes(noteChapters(_("{names}: included in these figures, but without a voter roll. These"
+                  + " members cannot get proofs."), all.without_roll, nameOf),
+                          noteChapters(_("{names}: the voter roll may have been lost in a recovery after the"
+                            + " count. Only the chapter itself can tell."), all.roll_in_doubt, nameOf))];
+    });
+
+    input.addEventListener("input", refresh);
+    return { refresh, drawn: [share, result] };
+}
+
+function lookUpPart({ day, page, voting }) {
+    const result = el("div", { role: "status" });
+    let member = null;
+
+    const refresh = refresher(result, async () => {
+        if (member === null) {
+            return null;
+        }
+        const { id, name } = member;
+        const place = await ask("roll.look_up", { date: day.date, id });
+        const saveProof = () => save(`proof-${day.date}-${page.chapter}-${place.number}.txt`,
+                                     new Blob([place.proof, "\n"]));
+
+        if (place.number === null) {
+            return drawVerdict(false, fill(_("{name} may not vote here: not an active member of this chapter"
+              + " when the count date began."), { name }), " ",
+                               _("For someone who was transferred here since then, ask the former chapter."));
+        }
+        if (!voting().includes(place.kind)) {
+            return drawVerdict(false, fill(_("{name} may not vote."), { name }), " ", sayOtherType(place.kind));
+        }
+        return [drawVerdict(true, fill(_("{name} may vote, as number {number} on the roll."),
+                                       { name, number: place.number })),
+                place.proof && [button(_("Download the proof"), saveProof), el("p", { class: "hint" },
+                    _("Anyone who holds the proof can use it. Give it only to this member."))]];
+    });
+    const choose = (chosen) => {
+        member = chosen;
+        refresh();
+    };
+
+    return { refresh, drawn: [
+        memberSearch("voter", _("Look up a member"), { type: "search", oninput: () => choose(null) }, {
+            chapter: page.chapter, choose,
+            none: _("No present member matches."),
+        }), result] };
+}
+
+function rollPart({ day, page, voting }) {
+    const result = el("div", {});
+    const count = (text, value) => value > 0 && note(text, { count: number(value) });
+    const saveRoll = () => download("roll.export", {
+        date: day.date, kinds: voting(), types: kinds,
+        titles: [_("Number on the roll"), _("ID"), _("Type"), _("Name"), _("E-mail")],
+    }, `${_("Voter roll")} ${page.chapter} ${day.date}.xlsx`);
+    const refresh = refresher(result, async () => {
+        const roll = await ask("roll.summary", { date: day.date, kinds: voting() });
+
+        return [
+            el("div", { class: "apart" }, figures([_("Voters on this roll"), roll.voters]),
+               action(_("Download the roll"), saveRoll)),
+            drawNotes(
+                count(n_("{count} voter was removed, erased or transferred since the count, and is listed only"
+                  + " by number.", "{count} voters were removed, erased or transferred since the count, and are"
+                  + " listed only by number.", roll.gone), roll.gone),
+                count(n_("{count} voter has no usable e-mail address.",
+                         "{count} voters have no usable e-mail address.", roll.no_address), roll.no_address),
+                count(n_("{count} voter has the same e-mail address as another voter.",
+                         "{count} voters have the same e-mail address as another voter.", roll.shared_mailbox),
+                      roll.shared_mailbox))];
+    });
+
+    return { refresh, drawn: result };
+}
+
+function checkPart({ day, nameOf, voting }) {
+    const result = el("div", { role: "status" });
+    const drawn = field("proof", _("Check a voter's proof"),
+                        { hint: _("Paste the proof of a member of any chapter."), spellcheck: "false" });
+    const input = drawn.querySelector("input");
+    const refresh = refresher(result, async () => {
+        const proof = input.value.trim();
+
+        if (proof === "") {
+            return null;
+        }
+        const verdict = await ask("roll.check", { proof });
+
+        if (!verdict.valid) {
+            return drawVerdict(false, _("This proof is not valid. Ask the member's chapter for it again."));
+        }
+        if (verdict.date !== day.date) {
+            return drawVerdict(false, fill(_("This proof is for another election, on {date}."),
+                                           { date: date(verdict.date) }));
+        }
+        return voting().includes(verdict.kind)
+            ? drawVerdict(true, fill(_("Valid: number {number} on the roll of {name}. Record the chapter and the"
+              + " number, and accept them only once."), { number: verdict.number, name: nameOf(verdict.chapter) }))
+            : drawVerdict(false, sayOtherType(verdict.kind));
+    });
+
+    input.addEventListener("input", refresh);
+    return { refresh, drawn: [drawn, result] };
+}
+
+export const hasRoll = (day, page) => day.chapters.some((row) => row.chapter === page.chapter && row.roll);
+
+function explainRoll(day, page) {
+    if (day.groups?.some((row) => row.chapter === page.chapter)) {
+        return _("An interest group has no voter roll. Its members vote through their chapters.");
+    }
+    if (!hasRoll(day, page)) {
+        return _("This chapter has no signed voter roll for this date.");
+    }
+    return page.isHq ? _("This roll has only the direct members of headquarters. Each chapter keeps its own.")
+        : _("The members who were active when the count date began, with their present names and addresses.");
+}
+
+/* Draw the election of a count date that has begun. */
+export async function drawElection(day, page, nameOf) {
+    const boxes = types.map(({ kind }) => el("input", { type: "checkbox", value: kind, checked: kind === "individual" }));
+    const voting = () => boxes.filter((box) => box.checked).map((box) => box.value);
+    const election = { day, page, nameOf, voting };
+    const quorum = day.closed && quorumPart(election);
+    const own = hasRoll(day, page) ? [rollPart(election), lookUpPart(election)] : [];
+    const check = checkPart(election);
+    const refresh = () => Promise.all([quorum, ...own, check].map((part) => part && part.refresh()));
+    const onchange = ({ target }) => {
+        target.checked ||= voting().length === 0;
+        refresh();
+    };
+
+    await refresh();
+    return el("section", { class: "election" },
+        el("fieldset", { onchange }, el("legend", {}, _("Who votes")),
+           boxes.map((box, at) => el("label", { class: "choice" }, box, types[at].title))),
+        el("div", { class: "cards" },
+           el("section", { class: "card quorum" }, el("h2", {}, _("Quorum")),
+              quorum ? quorum.drawn : el("p", { class: "detail" },
+                                         _("The quorum can be computed once headquarters has closed this date.")),
+              el("div", { class: "screen-only proof" }, check.drawn)),
+           el("section", { class: "card roll" }, el("h2", {}, _("Voter roll")),
+              el("p", { class: "hint" }, explainRoll(day, page)), own[0]?.drawn,
+              el("div", { class: "screen-only" }, own[1]?.drawn))));
+}

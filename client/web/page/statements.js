@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* statements.js - Show the dues statement of one chapter, or of all, for printing on a page each. */
+import { drawNotes, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
+import { button, el, fill, replace } from "./dom.js";
+import { askDues, askDuesOf, drawItems, drawOwed, explainState, markDues } from "./dues.js";
+import { _, date } from "./language.js";
+import { backLink, heading } from "./pieces.js";
+import { ask, chapterNames } from "./server.js";
+
+const sources = {
+    chapter: _("Counted and signed by the chapter"),
+    hq: _("Counted by headquarters, from the last changes that it had received"),
+    today: _("Active members today"),
+};
+
+function drawStatement(dues, row, nameOf, notes) {
+    const fact = (title, value) => el("div", {}, el("dt", {}, title), el("dd", {}, value));
+    const unknown = dues.lapses_unknown?.filter((code) => code === row.chapter);
+
+    return el("article", { class: "paper statement" },
+        el("p", { class: "issuer" }, el("bdi", {}, nameOf("hq"))),
+        el("div", { class: "apart" }, el("h2", {}, _("Dues statement")), markDues(dues)),
+        el("dl", { class: "facts" },
+           fact(_("Chapter"), [el("bdi", {}, nameOf(row.chapter)), ` (${row.chapter})`]),
+           fact(_("Count date"), fill(_("{date}, at 00:00 UTC"), { date: date(dues.date) })),
+           fact(_("Members"), sources[row.counted_by])),
+        drawItems(dues, row), drawOwed(dues, row), el("p", {}, explainState(dues)),
+        drawNotes(noteClosedTwice(dues), notesOfExpired([row], unknown, nameOf),
+                  notes.map((note) => note.cloneNode(true))));
+}
+
+export async function showStatements(main, page, when, chapter) {
+    const [day, nameOf] = await Promise.all([ask("days.show", { date: when }), chapterNames()]);
+    const dues = day.currency && await (chapter ? askDuesOf(day, chapter) : askDues(day));
+    const notes = await notesOfRates(dues ?? day);
+    const rows = dues?.rows ?? [];
+
+    replace(main, el("div", { class: "paper-tools screen-only" }, backLink(`#/day/${when}`, date(when)),
+                     heading(chapter ? _("Dues statement") : _("Dues statements"),
+                             rows.length > 0 && button(_("Print"), () => print(), "main"))),
+            rows.length === 0 && el("p", {}, _("No dues are owed for this count date.")),
+            rows.map((row) => drawStatement(dues, row, nameOf, notes)));
+}

@@ -1,0 +1,305 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Test count dates, dues statements, certificates, elections and officers in a real browser."""
+
+import csv
+import hashlib
+import io
+import os
+import re
+import zipfile
+from xml.etree import ElementTree
+
+from browser import browser_of, run
+from dated import Dated
+from days_test import equal, fill
+from federation import Federation, check
+from page_server import page_of
+
+VOTE, JULY, NEXT_YEAR = "2031-06-28", "2031-07-01", "2032-07-01"
+DIALOG_BUTTON = "dialog button:enabled"
+SHEET = "{http://schemas.openxmlformats.org/spreadsheetml/2006/main}"
+
+
+def rows_of(workbook):
+    """Read a workbook.  Numbers become floats, and empty cells become empty texts."""
+    with zipfile.ZipFile(io.BytesIO(workbook)) as package:
+        root = ElementTree.fromstring(package.read("xl/worksheets/sheet1.xml"))
+    check(root.find(".//" + SHEET + "f") is None, "the workbook has a formula")
+    rows = []
+    for row in root.iter(SHEET + "row"):
+        rows.append([""] * len(rows[0] if rows else row))
+        for cell in row:
+            text = "".join(cell.itertext())
+            column = ord(cell.get("r")[0]) - ord("A")
+            rows[-1][column] = text if cell.get("t") or not text else float(text)
+    return rows
+
+
+def count_pages(browser):
+    return len(re.findall(rb"/Type\s*/Page\b", browser.printed()))
+
+
+def paper_text(browser):
+    """Return the text that is visible in print."""
+    browser.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"media": "print"})
+    text = browser.driver.execute_script("return document.body.innerText")
+    browser.driver.execute_cdp_cmd("Emulation.setEmulatedMedia", {"media": ""})
+    return text
+
+
+def declare_and_withdraw(f, browser):
+    browser.press("Dues and elections")
+    check(not browser.all(".declared tr", "Jul 1, 2031"), "a monthly count counts as declared")
+    browser.press("Declare a count date")
+    picker = browser.sees("#field-date")
+    for limit, beyond in (("min", "2031-06-26"), ("max", "2036-06-24")):
+        f.hq.ctl("days", "declare", picker.get_attribute(limit), "--for", "report")
+        f.hq.ctl("days", "withdraw", picker.get_attribute(limit))
+        equal(f.hq.ctl("days", "declare", beyond, "--for", "report", check=False)[0], 1)
+    equal([picker.get_attribute("min"), picker.get_attribute("max")], ["2031-06-27", "2036-06-23"])
+    browser.choose("#field-date", VOTE)
+    browser.choose("#field-purpose", "report")
+    browser.press("Declare", DIALOG_BUTTON)
+    browser.sees("#field-date-error", "already declared")
+    equal(f.hq.json("days", "show", VOTE)["for"], "election")
+    browser.choose("#field-date", JULY)
+    browser.choose("#field-purpose", "dues")
+    browser.type("#field-currency", "iqd")  # three decimals, of which browsers know none
+    browser.sees("label[for=field-individual]", "IQD")
+    browser.type("#field-individual", "1.2345\n")
+    browser.sees("#field-individual-error", "is not a valid amount")
+    browser.fits("day-declare")
+    browser.type("#field-individual", "25.000\n")
+    browser.sees("#field-individual-error", "If you mean thousands")
+    browser.type("#field-individual", "12,35\n")
+    browser.sees(".day-summary", "12.350")
+    browser.sees(".dues h2", "Estimate")
+    browser.sees(".dues tfoot", "259.350")
+    browser.open("day/" + VOTE)
+    browser.press("Withdraw this count date")
+    browser.press("Withdraw", DIALOG_BUTTON)
+    browser.sees("h1", "Dues and elections")
+    equal(f.hq.json("days", "list")[0]["date"], JULY)
+
+
+def edit_and_close(f, browser):
+    browser.sees(".declared tr", "chapter missing")
+    browser.fits("days")
+    browser.press("Jul 1, 2031")
+    browser.sees(".day-notes", "includes 20 memberships that had expired")
+    browser.sees(".day-notes", "Chapter lu: it is not known whether")
+    browser.sees(".counts tr", "Its count has not arrived")
+    browser.press("Edit", ".heading button")
+    equal(browser.sees("#field-individual").get_property("value"), "12.350")
+    browser.type("#field-currency", "eur")
+    browser.type("#field-organization", "-0.10")
+    browser.type("#field-individual", "12.50\n")
+    browser.sees(".day-notes", "12.350")
+    browser.sees(".regions tr", "<b>West\t1\t22")
+    browser.sees(".groups tr", "youth\t7")
+    browser.press("All statements")
+    browser.sees(".statement")
+    equal(paper_text(browser).count("Provisional"), 2)
+    browser.open("day/" + JULY)
+    browser.press("Close this count date")
+    browser.sees("dialog", "Chapter lu: no valid signed count")
+    f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=5")
+    browser.press("Close permanently")
+    browser.sees("dialog [role=alert]", "have just changed")
+    equal(f.hq.json("days", "show", JULY)["closed"], False)
+    browser.press("Cancel")
+    browser.press("Close this count date")
+    browser.press("Close permanently")
+    browser.sees(".dues h2", "Final")
+    browser.fits("day")
+
+
+def check_statements(f, browser):
+    _, workbook = browser.download(lambda: browser.press("Download", ".dues button"))
+    equal(rows_of(workbook)[1:], [["Chapter fr", "<b>West", 20, 2, 99.8],
+                                  ["Chapter lu", "", 1, 0, 5],
+                                  ["Total", "", 21, 2, 104.8]])
+    equal(f.hq.json("dues", JULY)["total"], 10480)
+    browser.press("All statements")
+    browser.sees(".statement tr", "Individuals\t20\t×\xa0€5.00\t€100.00")
+    browser.fits("statements")
+    equal(count_pages(browser), 2)
+    text = paper_text(browser)
+    check(text.count("Final") == 2 and "Provisional" not in text, text)
+    check(not re.search("Print|Overview|Download|chapterd", text), "controls are on paper: " + text)
+    check(text.count("had expired") == 1 and "Counted by headquarters" in text, text)
+
+
+def check_certificate(f, browser):
+    browser.open("day/%s/certificate" % JULY)
+    browser.sees(".certified", "Testing Society had 23 active members")
+    browser.sees(".certificate p", "1 of 2. Headquarters counted in place of: Chapter lu.")
+    browser.sees(".certificate tr", "Chapter lu (lu)\tHeadquarters\t1")
+    browser.fits("certificate")
+    equal(count_pages(browser), 1)
+    name, signed = browser.download(lambda: browser.press("Download the signed file"))
+    _, command, named, *options = browser.sees(".checking code").text.split()
+    equal(named, name)
+    with open(os.path.join(f.dir, name), "wb") as file:
+        file.write(signed)
+    verdict = f.nodes["fr"].json(command, os.path.join(f.dir, name), *options)
+    equal([verdict["memberships"], verdict["federation_compared"]], [23, True])
+    equal([x.text.replace(" ", "") for x in browser.all(".fingerprint")],
+          [verdict["federation"], hashlib.sha256(signed).hexdigest()])
+
+
+def test_dues():
+    with Dated() as f:
+        fr = f.join("fr")
+        fill(fr, 20, expires="2031-06-30")
+        fill(fr, 2, kind="organization")
+        fill(fr, 1, status="lapsed")
+        fill(f.join("lu"), 1)
+        fill(f.join("youth", token=f.invite("youth", "--type", "group")), 7)
+        f.hq.ctl("chapters", "edit", "fr", "--region", "<b>West")
+        f.hq.ctl("days", "declare", VOTE, "--for", "election")
+        f.agree()
+        f.nodes["lu"].stop()
+        with browser_of(f.hq) as browser:
+            declare_and_withdraw(f, browser)
+            f.pass_to(JULY)
+            f.signed(JULY, missing=["lu"])
+            f.hq.ctl("days", "declare", NEXT_YEAR, "--currency", "EUR", "--rate", "individual=6")
+            browser.open("days?again")
+            edit_and_close(f, browser)
+            check_statements(f, browser)
+            f.agree()
+            check_certificate(f, browser)
+        fr.add(name="Joined later")
+        equal(f.nodes["youth"].ask("dues.estimate", date=NEXT_YEAR, chapter="youth")["rows"], [])
+        with browser_of(fr) as browser:
+            browser.press("Dues", "#menu a")
+            browser.sees(".dues.final .owed", "€99.80")
+            browser.sees(".dues.final", "20 memberships that had expired")
+            browser.sees(".dues.estimate .owed", "€126.00")
+            check(not browser.all("main button", "Declare"), "a chapter can declare a date")
+            browser.fits("dues")
+            browser.press("View statement")
+            browser.sees(".statement", "Testing Society")
+            equal(count_pages(browser), 1)
+
+
+def look_up(browser, name, verdict):
+    browser.type("#field-voter", name)
+    browser.press(name, ".matches button")
+    browser.sees(".roll .verdict", verdict)
+
+
+def test_election():
+    with Dated() as f:
+        fr = f.join("fr")
+        gone, *_ = fill(fr, 300)  # more than one page of the roll
+        ann = fr.add(name="=Ann Abel", email="ann@example.org")["id"]
+        fr.add(name="Bob Abel", email="ANN@example.org")
+        fr.add(name="Acme", kind="organization")
+        fill(f.hq, 2)
+        f.hq.ctl("days", "declare", VOTE, "--for", "election")
+        f.hq.ctl("days", "declare", JULY, "--for", "election")
+        f.agree()
+        f.pass_to(JULY)
+        f.signed(VOTE)
+        f.signed(JULY)
+        f.hq.ctl("days", "close", VOTE)
+        f.agree()
+        fr.add(name="Too Late")
+        fr.apply([{"op": "remove", "id": gone}])
+        with browser_of(fr) as browser:
+            browser.open("day/" + VOTE)
+            browser.type("#field-share", "3/2")
+            browser.sees("#field-share-error")
+            browser.type("#field-share", "2/3")
+            equal(f.hq.json("roll", "quorum", VOTE, "2/3")["quorum"], 203)
+            browser.sees(".quorum .figures", "304\nQuorum\n203")
+            for warning in ("1 voter was removed", "299 voters have no", "1 voter has the same"):
+                browser.sees(".roll .day-notes", warning)
+            _, workbook = browser.download(lambda: browser.press("Download the roll"))
+            exported = fr.json("roll", "export", VOTE, "--kind", "individual")
+            equal([row[:2] + row[3:] for row in rows_of(workbook)[1:]],
+                  [[x.get(key) or "" for key in ("number", "id", "name", "email")]
+                   for x in exported])
+            printed = fr.ctl("roll", "export", VOTE, "--kind", "individual")[1]
+            equal(len(list(csv.reader(io.StringIO(printed)))), 303)
+            look_up(browser, "Too Late", "not an active member")
+            look_up(browser, "Acme", "Acme may not vote")
+            browser.press("Organizations", ".election label")
+            browser.sees(".roll .verdict", "Acme may vote")
+            browser.sees(".quorum .figures", "305\nQuorum\n204")
+            look_up(browser, "Ann Abel", "Ann Abel may vote")
+            _, proof = browser.download(lambda: browser.press("Download the proof"))
+            equal(proof.decode(), fr.ctl("roll", "prove", VOTE, ann)[1])
+            browser.choose("#field-proof", proof.decode())
+            browser.sees(".proof .verdict", "Valid: number")
+            browser.fits("election")
+            browser.choose("#field-proof", fr.ctl("roll", "prove", JULY, ann)[1])
+            browser.sees(".proof .verdict", "for another election")
+            browser.choose("#field-proof", proof.decode()[:-9])
+            browser.sees(".proof .verdict", "not valid")
+        with page_of(fr, "--read-only") as page:
+            page.enter()
+            _, place = page.ask("roll.look_up", date=VOTE, id=ann)
+            check(place["number"] and place["proof"] is None, place)
+            equal(page.ask("roll.quorum", date=JULY, share="10%")[0], 422)
+
+
+def test_officers():
+    with Federation() as f:
+        fr = f.join("fr")
+        fr.add(name="Agnès Gagné", email="agnes@example.org")
+        f.hq.ctl("offices", "add", "seat=trustee", "holder=<b>Tom", "appointed_by=IETF",
+                 "ends=2099-06-30")
+        f.hq.ctl("health", "rules", "set", "offices=chair,treasurer")
+        f.agree()
+        with browser_of(fr) as browser:
+            browser.speak("fr")
+            browser.open("seats")
+            browser.sees(".board .next", "<b>Tom")
+            equal(len(browser.all(".terms .mark.warn")), 2)
+            browser.press("", ".heading button")
+            browser.sees("#field-seat").send_keys("Trés")
+            browser.type("#field-holder", "agnes")
+            browser.sees(".matches button")
+            browser.fits("officer")
+            browser.press("Agnès Gagné", ".matches button")
+            browser.choose("#field-ends", "2098-12-31")
+            browser.press("", "dialog button.main")
+            browser.sees(".terms tr", "Agnès Gagné")
+            equal(len(browser.all(".terms .mark.warn")), 1)
+            term, = fr.ask("offices.list", chapter="fr")["offices"]
+            equal(term["seat"], "treasurer")
+            browser.fits("officers")
+
+            browser.speak("en")
+            browser.open("seats")
+            browser.press("Edit", ".terms button")
+            browser.type("#field-holder", "x" * 500 + "\n")
+            browser.sees("dialog [role=alert]")
+            equal(fr.ask("offices.list", chapter="fr")["offices"], [term])
+            fr.ask("offices.edit", id=term["id"], fields={"appointed_by": "Assembly"})
+            browser.choose("#field-ends", "")
+            browser.type("#field-holder", "محمد بن علي\n")
+            browser.sees(".terms tr", "محمد بن علي")
+            equal(fr.ask("offices.list", chapter="fr")["offices"],
+                  [{**term, "holder": "محمد بن علي", "ends": None, "appointed_by": "Assembly"}])
+
+            browser.press("Add an officer")
+            browser.choose("#field-seat", "*")
+            browser.type("#field-other", "Treasurer")
+            browser.type("#field-holder", "Bob\n")
+            browser.sees(".said", "overlaps another term")
+            browser.press("", "[aria-label*=Remove][aria-label*=Bob]")
+            browser.press("Remove the entry")
+            browser.press("", "[aria-label*='End term'][aria-label*='محمد']")
+            browser.press("End the term")
+            browser.sees(".past-terms")
+            equal(len(browser.all(".terms .mark.warn")), 2)
+            left, = fr.ask("offices.list", chapter="fr", all=True)["offices"]
+            equal(left["state"], "ended")
+
+
+if __name__ == "__main__":
+    run(test_dues, test_election, test_officers)
