@@ -11,7 +11,7 @@ MARKUP = "<a href=x>First</a>"
 def fields_of(at):
     return {"name": "Member %04d" % at, "email": "m%d@example.org" % at, "Shelf": str(COUNT - at),
             "country": "BE" if at % 10 == 0 else "FR", "expires": "2090-%02d-15" % (at % 12 + 1),
-            "status": "pending" if at % 100 == 0 else "active",
+            "status": "pending" if at % 50 == 0 else "active",
             **({"tags": "board, Press"} if at < 3 else {})}
 
 
@@ -59,13 +59,13 @@ def check_filters_in_the_address(browser):
     browser.choose("#field-to", "2090-11-15")
     shows(browser, "19 members", "Member 0010")
     browser.choose("#field-status", "pending")
-    shows(browser, "4 members", "Member 0100")
+    shows(browser, "3 members", "Member 0250")
     browser.driver.refresh()
-    shows(browser, "4 members", "Member 0100")
-    browser.press("Member 0100", "tbody a")
-    browser.sees("h1", "Member 0100")
+    shows(browser, "3 members", "Member 0250")
+    browser.press("Member 0250", "tbody a")
+    browser.sees("h1", "Member 0250")
     browser.driver.back()
-    shows(browser, "4 members", "Member 0100")
+    shows(browser, "3 members", "Member 0250")
     browser.driver.back()
     shows(browser, "19 members", "Member 0010")
     check(browser.sees("#field-status").get_property("value") == "", "the filter follows Back")
