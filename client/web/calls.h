@@ -38,6 +38,7 @@
     X("members.get", "id", false)                                                              \
     X("members.renew", "ids date years confirm", true)                                         \
     X("members.removed", "search cursor limit", false)                                         \
+    X("members.lapse", "confirm", true)                                                        \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id", false)                                                          \
     X("members.transfer", "id to without", true)                                               \

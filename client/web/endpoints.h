@@ -23,6 +23,7 @@
     X("roll.summary", endpoint_roll_summary, ENDPOINT_SMALL, false)                            \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
+    X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
     X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)
 

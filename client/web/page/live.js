@@ -11,6 +11,9 @@ const pause = el("input", { type: "checkbox" });
 /* For who reads slowly, or pays for the line. */
 export const drawPause = () => el("label", { class: "choice" }, pause, _("Pause updates"));
 
+export const isPaused = () => pause.checked;
+export const onPause = (listener) => pause.addEventListener("change", listener);
+
 /* Calls look now, and again until the part is left.  A failure stands before place for as long as
  * it lasts: what is shown is old then. */
 export async function follow(place, page, look, everyMs = LOOK_MS) {
@@ -25,7 +28,7 @@ export async function follow(place, page, look, everyMs = LOOK_MS) {
             if (error !== null && !problems.isConnected) {
                 place.before(problems);
             }
-            update(problems, trouble(error));
+            update(problems, !error?.isOutage && trouble(error)); /* the banner reports an outage */
         }
         setTimeout(again, everyMs);
     };

@@ -13,6 +13,7 @@ import { learnEffects } from "./problem.js";
 import { menuOf, routes } from "./routes.js";
 import { ask } from "./server.js";
 import { drawLocked, signIn } from "./signin.js";
+import { reloadWhenBack, startSync } from "./sync.js";
 
 const main = document.getElementById("main");
 
@@ -71,6 +72,7 @@ async function show(page) {
                                                        ...here.match(address).slice(1));
         }
     } catch (error) {
+        view.className = "not-shown";
         replace(view, el("h1", {}, _("Something went wrong")), trouble(error),
                 button(_("Try again"), () => location.reload()));
     }
@@ -89,11 +91,11 @@ async function begin() {
     });
     try {
         await signIn(main);
-        const [about, { node }] = await Promise.all([ask("page"), ask("status", { chapter: "hq" })]);
+        const [about, { node }] = await Promise.all([ask("page"), ask("status", { chapter: "hq" }),
+                                                     ask("effects").then(learnEffects)]);
         const page = { readOnly: about.read_only, chapter: node.chapter, name: node.name,
                        isHq: node.role === "hq", federation: node.federation, who: about.who };
 
-        ask("effects").then(learnEffects, () => {});
         watchAddress(() => {
             hushOld();
             show(page);
@@ -102,9 +104,13 @@ async function begin() {
         });
         drawHeader(page);
         drawFooter(about);
+        startSync(page, () => main.querySelector(".not-shown") && show(page));
         await show(page);
     } catch (error) {
         hush();
+        if (error.isOutage) {
+            reloadWhenBack();
+        }
         replace(document.querySelector("footer"), drawLanguages());
         replace(main, error.code === 401 ? drawLocked() : [
             el("h1", {}, _("The members cannot be shown")), trouble(error),

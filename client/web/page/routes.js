@@ -24,6 +24,8 @@ export const routes = [
     [/^day\/(\d{4}-\d\d-\d\d)\/statements(?:\/([a-z0-9-]+))?$/, "statements", "showStatements", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)\/certificate$/, "certificate", "showCertificate", "days"],
 
+    [/^status$/, "status", "showStatus", null],
+
     [/^seats$/, "seats", "showSeats", "seats"],
 ];
 
