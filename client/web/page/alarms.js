@@ -1,25 +1,85 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* alarms.js - Show the daemon's alarms. */
+/* alarms.js - Show the daemon's alarms, notices and explanations in the reader's language. */
+import { alarmTexts, unknownAlarm } from "./alarm_texts.js";
 import { el, fill } from "./dom.js";
-import { n_, number } from "./language.js";
+import { explanationTexts } from "./explanation_texts.js";
+import { _, date, number } from "./language.js";
 import { technicalDetails } from "./message.js";
+import { officerTitle } from "./officer_titles.js";
 
-const ALARMS_SHOWN = 2;
+const LINES_MAX = 5; /* for alarms with the same code */
 
-export function drawAlarms(alarms) {
-    const sorted = [...alarms].sort((a, b) => (b.level === "critical") - (a.level === "critical"));
-    const more = alarms.length - ALARMS_SHOWN;
-    const list = (some) => el("ul", { class: "alarms" }, some.map((alarm) =>
-        el("li", { class: alarm.level }, el("p", { lang: "en" }, alarm.text), technicalDetails([alarm.remedy]))));
+const tones = { blocking: "bad", connection: "warn", urgent: "warn", reminders: "warn", information: "info" };
 
-    return alarms.length > 0 && [
-        list(sorted.slice(0, ALARMS_SHOWN)),
-        more > 0 && el("details", {},
-            el("summary", {}, fill(n_("One more notice", "{count} more notices", more),
-                                   { count: number(more) })),
-            list(sorted.slice(ALARMS_SHOWN))),
-    ];
+/* [codes, address, text] of the page on which the reader can act. */
+const links = [
+    [["backup-due", "roll-unsaved", "live-copy"], "#/settings", _("Make a backup")],
+    [["approval-waiting"], "#/invitations", _("Show invitations")],
+    [["transfers-waiting", "transfers-refused", "transfers-unanswered", "counted-twice", "counted-nowhere"],
+     "#/transfers", _("Show transfers")],
+    [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
+    [["amounts-lost"], "#/funding", _("Show funding")],
+];
+
+function drawLink(code) {
+    const [, href, text] = links.find(([codes]) => codes.includes(code)) ?? [];
+
+    return href !== undefined && [" ", el("a", { href }, text)];
 }
 
+function sayAlarm(text, { code, values: { chapter, name, count = 0, date: day } = {} }) {
+    const shown = code?.startsWith("term-") ? officerTitle(name) : name || chapter;
+
+    return fill(typeof text === "function" ? text(count) : text, { name: shown, count: number(count), date: date(day) });
+}
+
+/* Group alarms by code, the most important first, as {code, kind, tone, lines, details}.
+ *
+ * A lost connection is often only the effect of another problem, and "your changes are saved" can
+ * contradict that problem.  Such an alarm adds nothing but its technical details to the root cause. */
+export function problemsOf(alarms) {
+    const about = ({ code }) => alarmTexts.get(code) ?? unknownAlarm;
+    const problems = [];
+
+    for (const alarm of [...alarms].sort((a, b) => about(a).rank - about(b).rank)) {
+        const { kind, text } = about(alarm);
+        const isEffect = kind === "connection" && problems.length > 0;
+
+        if (!isEffect && (problems.length === 0 || problems.at(-1).code !== alarm.code)) {
+            problems.push({ code: alarm.code, kind, tone: tones[kind], lines: [], details: [] });
+        }
+        const problem = isEffect ? problems[0] : problems.at(-1);
+
+        if (!isEffect && (problem.lines.length === 0 || alarm.values?.name || alarm.values?.date)) {
+            problem.lines.push([sayAlarm(text, alarm), problem.lines.length === 0 && drawLink(alarm.code)]);
+        }
+        problem.details.push(...[alarm.text, alarm.remedy].filter(Boolean));
+    }
+    return problems;
+}
+
+function drawLines(lines) {
+    const draw = (some) => some.map((line) => el("p", {}, line));
+
+    return [draw(lines.slice(0, LINES_MAX)), lines.length > LINES_MAX && el("details", { class: "technical" },
+        el("summary", {}, _("Show all")), draw(lines.slice(LINES_MAX)))];
+}
+
+/* toolsOf(code) can add buttons to a problem. */
+export const drawProblems = (problems, toolsOf = () => null) => problems.length > 0 && el("ul", { class: "alarms" },
+    problems.map(({ code, tone, lines, details }) =>
+        el("li", { class: tone }, drawLines(lines), toolsOf(code), technicalDetails(details))));
+
+export const drawAlarms = (alarms) => drawProblems(problemsOf(alarms));
+
 /* Draw the reply to "explain", or nothing if all is well. */
-export const drawExplanation = (why) => why.cause !== "none" && drawAlarms([why]);
+export function drawExplanation({ cause, cause_detail: detail = cause, own, name, chapter, dissolved, text, remedy }) {
+    if (detail === "none") {
+        return false;
+    }
+    const [tone, ofOther, ownCode] = explanationTexts.get(detail) ?? ["warn", unknownAlarm.text];
+    const code = own && dissolved ? "dissolved" : own && chapter === "hq" && detail === "recovering" ? "hq-recovering" : ownCode;
+    const words = (own && code) || !ofOther ? alarmTexts.get(code).text : ofOther;
+
+    return drawProblems([{ tone, lines: [fill(words, { name: name || chapter })], details: [text, remedy].filter(Boolean) }]);
+}

@@ -16,6 +16,9 @@ export function learnEffects(known) {
     Object.entries(known).forEach(([name, effect]) => effects.set(name, effect));
 }
 
+/* Sends "change" after a request that may have changed data, and "outage" if the server is silent. */
+export const requests = new EventTarget();
+
 /* Assume the worst of a request that is not known yet. */
 export const effectOf = (name) => effects.get(name) ?? "steps";
 
@@ -88,6 +91,7 @@ function describe(code, answer, effect) {
  *   status   the name of the daemon's status code, such as "NOT_FOUND"
  *   cause    the daemon's cause code, such as "not-an-email", with its `values`
  *   field    the field or argument that was refused
+ *   isOutage whether the server or the daemon gave no answer
  *   details  lines in English, for an administrator
  *   remedy   what to do, if the web server has translated the error itself
  * answer is the reply's body, or the result of one failed change. */
@@ -99,6 +103,7 @@ export class Problem extends Error {
 
         super(translated ? answer.error : describe(code, answer, effect).filter(Boolean).join(" "));
         this.code = code;
+        this.isOutage = code === NO_ANSWER || (code >= DAEMON_SILENT && code <= 504);
         this.status = answer.code;
         this.cause = answer.cause;
         this.field = answer.field;
@@ -110,8 +115,7 @@ export class Problem extends Error {
     }
 }
 
-/* Wait for the whole response, and throw a Problem unless the request has succeeded. */
-export async function completed(responding, effect) {
+async function readResponse(responding, effect) {
     let response;
     let body;
 
@@ -132,4 +136,20 @@ export async function completed(responding, effect) {
         throw new Problem(NO_ANSWER, {}, effect);
     }
     return new Response(body, { headers: response.headers });
+}
+
+/* Wait for the whole response, and throw a Problem unless the request has succeeded. */
+export async function completed(responding, effect) {
+    try {
+        return await readResponse(responding, effect);
+    } catch (error) {
+        if (error.isOutage || error.code === 401) {
+            requests.dispatchEvent(new Event("outage"));
+        }
+        throw error;
+    } finally {
+        if (effect !== "reads") {
+            requests.dispatchEvent(new Event("change"));
+        }
+    }
 }

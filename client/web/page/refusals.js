@@ -29,7 +29,7 @@ const texts = new Map(Object.entries({
     "not-joined-yet": _("Changes cannot be saved until headquarters has been reached for the first time. Try again later."),
     "old-key": _("Changes cannot be saved, because this computer's security key is out of date. Tell your administrator."),
     "recovering": _("Changes cannot be saved while your data is being recovered. Try again when the recovery has finished."),
-    "revoked": _("Changes cannot be saved, because headquarters has closed this chapter."),
+    "revoked": _("Changes cannot be saved, because headquarters has revoked this chapter."),
     "suspended": _("Changes cannot be saved, because headquarters has suspended this chapter."),
 
     /* A member */
@@ -69,8 +69,8 @@ const texts = new Map(Object.entries({
     "no-count": _("There is no count for this date."),
     "no-dues": _("There are no dues for this date."),
     "no-figures": _("This count cannot be closed, because there are no figures for one chapter ({chapter}). Schedule another count date."),
-    "no-roll": _("No electoral roll is available here for this date."),
-    "not-on-roll": _("This person is not on the electoral roll."),
+    "no-roll": _("No voter roll is available here for this date."),
+    "not-on-roll": _("This person is not on the voter roll."),
     "not-received": _("Some of the figures have not arrived here yet. Try again later."),
     "rates-required": _("Enter a currency and at least one rate."),
     "result-not-shared": _("No chapter has received the result yet. Try again when a chapter is online."),
@@ -78,7 +78,7 @@ const texts = new Map(Object.entries({
 
     /* A chapter, at headquarters */
     "already-done": _("This has already been done. Reload the page to see the current state."),
-    "chapter-revoked": _("This chapter has been closed permanently."),
+    "chapter-revoked": _("This chapter has been revoked."),
     "code-taken": _("Another chapter has or had this code. Choose a different one."),
     "invitation-unused": _("No chapter has asked to join with this invitation yet."),
     "invitation-used": _("The chapter has already joined with this invitation."),

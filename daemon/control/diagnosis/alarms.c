@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* alarms.c - List the problems that need the operator's attention, each with a remedy. */
 #include "daemon/control/diagnosis/alarms.h"
+#include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/at_hq.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
@@ -61,12 +62,13 @@ static void alarms_done(struct alarms *alarms)
     mp_writer_done(&alarms->list);
 }
 
-static void alarm_add_as(struct alarms *alarms, enum alarm_level level, const char *remedy,
-                         const char *format, ...) __attribute__((format(printf, 4, 5)));
+static void alarm_add_as(struct alarms *alarms, enum alarm_level level, struct alarm_code code,
+                         const char *remedy, const char *format, ...)
+    __attribute__((format(printf, 5, 6)));
 #define alarm_add(alarms, ...) alarm_add_as(alarms, ALARM_WARNING, __VA_ARGS__)
 
-static void alarm_add_as(struct alarms *alarms, enum alarm_level level, const char *remedy,
-                         const char *format, ...)
+static void alarm_add_as(struct alarms *alarms, enum alarm_level level, struct alarm_code code,
+                         const char *remedy, const char *format, ...)
 {
     static const char *const levels[] = { "warning", "critical", "passing" };
     char text[2 * CONTROL_TEXT_SIZE + RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
@@ -75,12 +77,16 @@ static void alarm_add_as(struct alarms *alarms, enum alarm_level level, const ch
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    const size_t map = mp_map_begin(&alarms->list);
-    mp_write_key_text(&alarms->list, "level", levels[level]);
-    mp_write_key_text(&alarms->list, "remedy", remedy);
-    mp_write_key_text(&alarms->list, "text", text);
-    mp_map_end(&alarms->list, map);
+    alarm_code_write(&alarms->list, code, levels[level], text, remedy);
     alarms->count++;
+}
+
+static struct alarm_code of_chapter(const struct node *node, const char *chapter,
+                                    struct alarm_code code)
+{
+    code.chapter = chapter;
+    code.name = roster_name_of(node, chapter);
+    return code;
 }
 
 /* --- this node ---------------------------------------------------------------------------- */
@@ -90,6 +96,9 @@ static void about_recovery(struct node *node, struct alarms *alarms)
 {
     const struct feed_mark *mine = feeds_own_mark(node);
     const struct roster_node *place = roster_find(node, node->self->code);
+    const struct alarm_code code = node->self->is_hq           ? ALARM("hq-recovering")
+                                   : node->signing->locked_out ? ALARM("superseded")
+                                                               : ALARM("recovering");
     const char *error;
     const char *remedy;
 
@@ -98,23 +107,23 @@ static void about_recovery(struct node *node, struct alarms *alarms)
     signing_explain(node, &error, &remedy);
     if (node->signing->phase == EPOCH_ASKING && node->signing->proven_seq > mine->seq)
         alarm_add(
-            alarms, remedy,
+            alarms, code, remedy,
             "%s. This node has changes up to number %llu of %llu. You can still view members.",
             error, (unsigned long long)mine->seq,
             (unsigned long long)node->signing->proven_seq);
     else if (node->signing->phase == EPOCH_ASKING)
-        alarm_add(alarms, remedy,
+        alarm_add(alarms, code, remedy,
                   "%s. This node has changes up to number %llu. You can still view members.",
                   error, (unsigned long long)mine->seq);
     else
-        alarm_add(alarms, remedy,
+        alarm_add(alarms, code, remedy,
                   "HQ has approved the recovery of %s (epoch %llu). This node is fetching its "
                   "changes back and has reached number %llu of %llu.",
                   node->self->code, (unsigned long long)place->entry.epoch,
                   (unsigned long long)mine->seq, (unsigned long long)place->entry.closed_seq);
     if (epoch_waits(node, &error, &remedy))
-        alarm_add(alarms, remedy, "the recovery of %s cannot continue yet: %s",
-                  node->self->code, error);
+        alarm_add(alarms, ALARM("recovery-waits"), remedy,
+                  "the recovery of %s cannot continue yet: %s", node->self->code, error);
 }
 
 /* Get the report of what the last recovery could not restore.  It is shown for a week. */
@@ -172,13 +181,13 @@ static void about_own_fields(struct slice report, uint64_t unsure, struct alarms
     const size_t count = list_ids(report, "ids", ids);
 
     alarm_add(
-        alarms,
+        alarms, ALARM("sharing-restored"),
         "chapterctl tiers list   (check who can see each field, and correct it with tiers set)",
         "the settings for who can see each member field are those of the restored backup, or "
         "the defaults if there was no backup. Later choices were recovered only for fields "
         "that only HQ holds or that no recovered member has.");
     alarm_add(
-        alarms,
+        alarms, ALARM("fields-lost", .count = unsure),
         "compare these members with your own records, or import your latest spreadsheet with "
         "--mode fill. Newer tier settings were also lost, so check them: chapterctl tiers list",
         "%llu %s may have an outdated or missing city, phone, notes or custom fields. These "
@@ -204,7 +213,7 @@ static void about_recovered(struct request *request, struct alarms *alarms)
         char ids[RECOVERED_IDS_MAX * (UUID_TEXT_SIZE + 1)];
         const size_t count = list_ids(report, "refilled_ids", ids);
 
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("names-lost", .count = refilled),
                   "chapterctl members show ID   (check each member, and enter any missing "
                   "details again)",
                   "the recovery could not find the latest name, e-mail and language (the "
@@ -214,7 +223,7 @@ static void about_recovered(struct request *request, struct alarms *alarms)
                   ids, refilled > count ? " ..." : "");
     }
     if (store_get_meta_uint(txn, META_PRESUMED, &presumed) == OK && presumed != 0)
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("erased-again", .count = presumed),
                   "no action is needed. To add a person who has rejoined: chapterctl members "
                   "add --again",
                   "%llu %s erased, removed or transferred after the restored backup was made. "
@@ -222,7 +231,7 @@ static void about_recovered(struct request *request, struct alarms *alarms)
                   (unsigned long long)presumed,
                   words_plural(presumed, "member was", "members were"));
     if (erased_unknown(report))
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("erased-unknown"),
                   "delete erased people from your spreadsheet before you import it, or export "
                   "the current members and work from that file",
                   "an import could add erased people again. This node no longer recognizes "
@@ -253,7 +262,7 @@ static void about_followed(const struct node *node, struct alarms *alarms)
         count++;
     }
     if (count != 0)
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("sharing-limited"),
                   "chapterctl tiers set FIELD=TIER   (confirm or change each field. FIELD= "
                   "selects the default, and tiers list shows the current settings.)",
                   "the recovery limited who can see %zu %s, because you may have stopped "
@@ -266,7 +275,7 @@ static void about_followed(const struct node *node, struct alarms *alarms)
 static void about_surplus(struct node *node, struct alarms *alarms)
 {
     if (reissue_waits(node))
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("surplus"),
                   "chapterctl surplus list   (then use surplus adopt or surplus discard)",
                   "a recovery left out some records, and you must decide whether to "
                   "keep them. They are missing or different here because they were later "
@@ -290,7 +299,7 @@ static void about_tokens(struct node *node, struct alarms *alarms)
                        "ask %s whether its chapterd join was refused. If so, someone else has "
                        "taken its place. Replace the keys: chapterctl chapters rekey %s",
                        uses[i].code, uses[i].code);
-        alarm_add(alarms, remedy,
+        alarm_add(alarms, of_chapter(node, uses[i].code, ALARM("invitation-reused")), remedy,
                   "two nodes used the invitation token of %s. The node with key %s joined, and "
                   "the node with key %s was refused.",
                   uses[i].code, first, other);
@@ -304,7 +313,8 @@ static void about_lapses(const struct node *node, struct alarms *alarms)
     if (asked == 0)
         return;
     alarm_add(
-        alarms, "chapterctl members lapse --confirm   (marks them as lapsed)",
+        alarms, ALARM("lapses-waiting", .count = asked),
+        "chapterctl members lapse --confirm   (marks them as lapsed)",
         "%llu %s expired. That is more than %d%% of the active members at once, so they "
         "stay active and are counted until you confirm. %s",
         (unsigned long long)asked, words_plural(asked, "membership has", "memberships have"),
@@ -323,23 +333,23 @@ static void about_standing(struct node *node, struct alarms *alarms)
     struct cut_off_erasures erasures;
 
     if (standing == STANDING_SUSPENDED)
-        alarm_add_as(alarms, ALARM_CRITICAL,
+        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("suspended"),
                      "contact HQ. You can still view and erase members here, and record "
                      "unsubscriptions. They reach HQ when the suspension ends.",
                      "%s", standing_text(standing));
     if (roster_is_dissolved(node, node->self->code))
-        alarm_add_as(alarms, ALARM_CRITICAL,
+        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("dissolved"),
                      "ask HQ when to delete this node's data directory. Until then, you can "
                      "view, export and erase members here.",
                      "HQ has dissolved this chapter");
     else if (standing == STANDING_REVOKED)
-        alarm_add_as(alarms, ALARM_CRITICAL,
+        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("revoked"),
                      "contact HQ. You can still view, export and erase members here.", "%s",
                      standing_text(standing));
     if (standing == STANDING_ENROLLED || cut_off_find(node, &erasures) != OK ||
         erasures.count == 0)
         return;
-    alarm_add(alarms,
+    alarm_add(alarms, ALARM("erased-only-here", .count = erasures.count),
               standing == STANDING_REVOKED
                   ? "ask HQ to run chapterctl members erase ID for each of them"
                   : "ask HQ to resume this chapter. If HQ revokes it instead, ask HQ to run "
@@ -360,17 +370,18 @@ static void about_own_feed(struct node *node, struct alarms *alarms)
     if (!signing_own_key_in_force(node) && !signing_waits(node) &&
         (!node->signing->recovering || node->self->is_hq)) {
         signing_explain_former(node, &error, &remedy);
-        alarm_add_as(alarms, ALARM_CRITICAL, remedy, "%s, so this node cannot sign changes",
-                     error);
+        alarm_add_as(alarms, ALARM_CRITICAL, ALARM("old-key"), remedy,
+                     "%s, so this node cannot sign changes", error);
     }
     about_standing(node, alarms);
     if (node->enrolment->waiting != 0)
-        alarm_add(alarms, "chapterctl invite list   (check the key, then use invite approve)",
+        alarm_add(alarms, ALARM("approval-waiting", .count = node->enrolment->waiting),
+                  "chapterctl invite list   (check the key, then use invite approve)",
                   "%zu %s waiting for approval to join", node->enrolment->waiting,
                   words_plural(node->enrolment->waiting, "chapter is", "chapters are"));
     about_lapses(node, alarms);
     if (node->removals->refused != 0)
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("removals-refused"),
                   "chapterctl members remove ID --confirm   (if the removals are intended. In "
                   "a script, use members apply --confirm -)",
                   "%llu %s refused because more than %d%% of the members would have been "
@@ -385,9 +396,9 @@ static void about_days(struct node *node, struct alarms *alarms)
     struct finding finding = { .cause = CAUSE_NONE };
 
     if (clock_doubt_find(node, &finding))
-        alarm_add(alarms, finding.remedy, "%s", finding.text);
+        alarm_add(alarms, ALARM("clock"), finding.remedy, "%s", finding.text);
     if (node->day_start->no_room)
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("count-over-limit"),
                   "at hq: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE   "
                   "(raises the limit)",
                   "%s cannot publish its member count for a count date because it has reached "
@@ -398,7 +409,7 @@ static void about_days(struct node *node, struct alarms *alarms)
 static void about_compaction(const struct node *node, struct alarms *alarms)
 {
     if (node->compaction->compactions != 0 && node->compaction->status != OK)
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("not-compacted"),
                   "free at least as much disk space as the store uses. The daemon retries "
                   "automatically.",
                   "the store could not be compacted, so erased data is still in its file");
@@ -413,15 +424,30 @@ static void about_store(const struct node *node, struct alarms *alarms)
     const char *effect = full_effect(node);
 
     if (effect != NULL)
-        alarm_add_as(alarms, ALARM_CRITICAL, full_remedy(cause), "%s. %s.", full_text(cause),
-                     effect);
+        alarm_add_as(alarms, ALARM_CRITICAL,
+                     cause == FULL_DAMAGED ? ALARM("store-damaged") : ALARM("store-full"),
+                     full_remedy(cause), "%s. %s.", full_text(cause), effect);
     else if (used >= size / 100 * STORE_FULL_PERCENT)
-        alarm_add(alarms,
+        alarm_add(alarms, ALARM("store-nearly-full"),
                   size < STORE_SIZE_MAX
                       ? "increase store_size in chapterd.conf and restart the daemon"
                       : STORE_SIZE_MAX_REMEDY,
                   "the store is nearly full (%llu of %llu bytes used)",
                   (unsigned long long)used, (unsigned long long)size);
+}
+
+static struct alarm_code code_of_delivery(enum cause cause)
+{
+    switch (cause) {
+    case CAUSE_REFUSED:
+        return ALARM("hq-refuses");
+    case CAUSE_OVER_LIMIT:
+        return ALARM("over-limit");
+    case CAUSE_NOT_TAKEN:
+        return ALARM("hq-not-accepting");
+    default:
+        return ALARM("hq-offline");
+    }
 }
 
 static void about_delivery(const struct node *node, struct alarms *alarms)
@@ -430,10 +456,33 @@ static void about_delivery(const struct node *node, struct alarms *alarms)
 
     if (at_hq_find(node, &finding) && finding.cause != CAUSE_BEHIND &&
         finding.cause != CAUSE_SLOW)
-        alarm_add_as(alarms, ALARM_PASSING, finding.remedy, "%s", finding.text);
+        alarm_add_as(alarms, ALARM_PASSING, code_of_delivery(finding.cause), finding.remedy,
+                     "%s", finding.text);
 }
 
 /* --- other nodes -------------------------------------------------------------------------- */
+
+static struct alarm_code code_of_trouble(const struct node *node,
+                                         const struct path_trouble *trouble)
+{
+    if (trouble->place.second)
+        return of_chapter(node, trouble->place.peer, ALARM("port-blocked"));
+    switch (trouble->kind) {
+    case TROUBLE_NO_ROUTE:
+    case TROUBLE_NAME_SILENT:
+        return ALARM("no-network");
+    case TROUBLE_NO_NAME:
+    case TROUBLE_SILENT:
+    case TROUBLE_CLOSED:
+    case TROUBLE_MUTE:
+    case TROUBLE_PROXY_SILENT:
+    case TROUBLE_PROXY_TARGET:
+    case TROUBLE_PROXY_CUT:
+        return ALARM("hq-offline");
+    default:
+        return ALARM("cannot-connect");
+    }
+}
 
 /* Report that a peer's second port is blocked, or that HQ is unreachable. */
 static void about_trouble(const struct node *node, const struct link *link,
@@ -454,7 +503,7 @@ static void about_trouble(const struct node *node, const struct link *link,
                                   turn_now(node) - trouble.since_ms < HQ_AWAY_TOLD_MS))
         return;
     trouble_explain(trouble.kind, &trouble.place, text, remedy);
-    alarm_add_as(alarms, level, remedy, "%s%s",
+    alarm_add_as(alarms, level, code_of_trouble(node, &trouble), remedy, "%s%s",
                  trouble.place.second ? "" : "HQ is unreachable: ", text);
 }
 
@@ -476,19 +525,20 @@ static void about_links(const struct node *node, struct alarms *alarms)
         code = node->feeds->peers[link->peer]->code;
         if (strcmp(code, "hq") == 0)
             alarm_add_as(
-                alarms, ALARM_PASSING,
+                alarms, ALARM_PASSING, ALARM("hq-refuses"),
                 "ask HQ whether this chapter was suspended or revoked, or has joined again "
                 "from another machine",
                 "HQ refuses the connection because it does not recognize this node's key");
         else
             alarm_add_as(
-                alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
+                alarms, ALARM_PASSING, of_chapter(node, code, ALARM("chapter-refuses")),
+                in_sync_explain_command(code, remedy),
                 "%s refuses the connection because it does not recognize this node's key",
                 code);
     }
     if (!node->self->is_hq && now - node->self->started_ms >= BEAT_FRESH_MS &&
         !freshness_hq_heard(&node->feeds->hq_beats, now))
-        alarm_add_as(alarms, ALARM_PASSING, "chapterctl explain hq",
+        alarm_add_as(alarms, ALARM_PASSING, ALARM("hq-offline"), "chapterctl explain hq",
                      "HQ has not been heard from for at least %d seconds. Chapters shown as "
                      "current may have newer changes that have not arrived.",
                      BEAT_FRESH_MS / 1000);
@@ -517,31 +567,33 @@ static void about_databases(struct node *node, struct alarms *alarms)
 
     while (txn != NULL && databases_next(txn, &database) == OK)
         if (databases_is_awaited(txn, node->self->code, &database))
-            alarm_add(alarms,
+            alarm_add(alarms, ALARM("database-behind", .name = database.name),
                       "chapterd-pg status   (if the database is permanently gone, run "
                       "chapterd-pg leave NAME)",
                       "erasures cannot finish until the database %s confirms them",
                       database.name);
 }
 
-static void about_frozen(const struct node_feed *feed, struct alarms *alarms)
+static void about_frozen(const struct node *node, const struct node_feed *feed,
+                         struct alarms *alarms)
 {
     const char *code = feed->replica.feed.origin;
 
     if (strcmp(code, "hq") == 0)
-        alarm_add(alarms, "tell HQ's operator to run chapterd recover with the recovery key",
+        alarm_add(alarms, ALARM("hq-frozen"),
+                  "tell HQ's operator to run chapterd recover with the recovery key",
                   "HQ's data is inconsistent, so this node has stopped accepting updates from "
                   "HQ. The last valid list of chapters still applies, and no chapter can join "
                   "or leave. Updates from the chapters continue.");
     else if (feed->replica.feed.freeze == FREEZE_FORKED)
-        alarm_add(alarms,
+        alarm_add(alarms, of_chapter(node, code, ALARM("chapter-forked")),
                   "ask that chapter's operator to stop one of its two daemons. The chapter "
                   "then recovers automatically through HQ.",
                   "%s signed two conflicting histories, so this node has stopped accepting its "
                   "updates and has saved the evidence. Other chapters are not affected.",
                   code);
     else
-        alarm_add(alarms,
+        alarm_add(alarms, of_chapter(node, code, ALARM("chapter-diverged")),
                   "tell that chapter's operator. The chapter recovers automatically when its "
                   "daemon asks HQ.",
                   "%s signed data that contradicts its earlier data, so this node has stopped "
@@ -562,7 +614,8 @@ static void about_removals(const struct node *node, uint32_t index, struct alarm
                    "ask its operator whether this was intended. To see the removals: "
                    "chapterctl log --chapter %s",
                    code);
-    alarm_add(alarms, remedy, "%s removed %llu of its %llu %s within a day", code,
+    alarm_add(alarms, of_chapter(node, code, ALARM("chapter-removals", .count = removed)),
+              remedy, "%s removed %llu of its %llu %s within a day", code,
               (unsigned long long)removed, (unsigned long long)records,
               words_plural(records, "member", "members"));
 }
@@ -576,21 +629,23 @@ static void about_feed(const struct node *node, uint32_t index, struct alarms *a
     if (feed->replica.own)
         return;
     if (feed->replica.feed.freeze != FREEZE_NONE)
-        about_frozen(feed, alarms);
+        about_frozen(node, feed, alarms);
     about_removals(node, index, alarms);
     if (feed->over_quota)
-        alarm_add(alarms,
+        alarm_add(alarms, of_chapter(node, code, ALARM("chapter-over-limit")),
                   "at hq: chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE   "
                   "(or ask the chapter to remove records)",
                   "updates from %s are paused because it exceeds the size limit set by HQ",
                   code);
     if (feed->replica.tier[TIER_FEDERATION].damaged || feed->replica.tier[TIER_HQ].damaged)
-        alarm_add(alarms, "check this machine's disk. The data is fetched again automatically.",
+        alarm_add(alarms, of_chapter(node, code, ALARM("copy-damaged")),
+                  "check this machine's disk. The data is fetched again automatically.",
                   "this node's copy of the data of %s is damaged", code);
     if (freshness_state(&feed->replica, &node->feeds->hq_beats, node->self->is_hq,
                         turn_now(node)) == STATE_BEHIND &&
         !somebody_has_more(node, index) && !headway_is_arriving(node, index))
-        alarm_add_as(alarms, ALARM_PASSING, in_sync_explain_command(code, remedy),
+        alarm_add_as(alarms, ALARM_PASSING, of_chapter(node, code, ALARM("chapter-ahead")),
+                     in_sync_explain_command(code, remedy),
                      "%s has newer changes, but no connected node has them yet", code);
 }
 

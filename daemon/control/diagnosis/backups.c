@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* backups.c - Compare the last backup with what this node holds today. */
 #include "daemon/control/diagnosis/backups.h"
+#include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/values.h"
 #include "daemon/days/roll_custody.h"
@@ -185,17 +186,6 @@ void backups_write(struct node *node, struct mp_writer *writer)
 
 /* --- alarms and notices ------------------------------------------------------------------- */
 
-static void write_report(struct mp_writer *writer, bool is_alarm, const char *text,
-                         const char *remedy)
-{
-    const size_t map = mp_map_begin(writer);
-    if (is_alarm)
-        mp_write_key_text(writer, "level", "warning");
-    mp_write_key_text(writer, "remedy", remedy);
-    mp_write_key_text(writer, "text", text);
-    mp_map_end(writer, map);
-}
-
 /* Returns the number of reports.  losses.c has the notice about a roll. */
 static size_t write_due(struct node *node, bool is_alarm, struct mp_writer *writer)
 {
@@ -208,7 +198,8 @@ static size_t write_due(struct node *node, bool is_alarm, struct mp_writer *writ
     if (verdict.reason == NOT_DUE || verdict.reason == DUE_ROLL)
         return 0;
     describe(node, &verdict, text);
-    write_report(writer, is_alarm, text, BACKUPS_REMEDY);
+    alarm_code_write(writer, ALARM("backup-due"), is_alarm ? "warning" : NULL, text,
+                     BACKUPS_REMEDY);
     return 1;
 }
 
@@ -218,10 +209,11 @@ size_t backups_write_alarms(struct node *node, struct mp_writer *writer)
 
     if (!backup_runs(node) || clock_boot_ms() - node->jobs->backup->began_ms < STUCK_MS)
         return count;
-    write_report(writer, true,
-                 "a backup has been running for more than an hour. Erasures and key changes "
-                 "cannot finish until it ends.",
-                 "check the disk or network share to which the backup is written (dmesg)");
+    alarm_code_write(
+        writer, ALARM("backup-stuck"), "warning",
+        "a backup has been running for more than an hour. Erasures and key changes "
+        "cannot finish until it ends.",
+        "check the disk or network share to which the backup is written (dmesg)");
     return count + 1;
 }
 
@@ -229,9 +221,10 @@ void backups_add_notices(struct node *node, struct listing *notices)
 {
     notices->count += write_due(node, false, &notices->items);
     if (node->self->config.live_copy && !node->last_backup->of_this_run)
-        write_report(listing_add(notices), false,
-                     "this directory is a file copy of a running node. Its shared records are "
-                     "intact, but data that only this node has, such as phone numbers and "
-                     "notes, may be wrong or missing. The next such copy may be unusable.",
-                     BACKUPS_REMEDY);
+        alarm_code_write(
+            listing_add(notices), ALARM("live-copy"), NULL,
+            "this directory is a file copy of a running node. Its shared records are "
+            "intact, but data that only this node has, such as phone numbers and "
+            "notes, may be wrong or missing. The next such copy may be unusable.",
+            BACKUPS_REMEDY);
 }

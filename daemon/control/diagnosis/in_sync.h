@@ -25,8 +25,7 @@ void in_sync_write_behind(struct mp_writer *writer, const struct node *node,
  * of its own. */
 void in_sync_write_head_time(struct mp_writer *writer, const struct node *node,
                              const struct node_feed *feed);
-/* Format the remedy "chapterctl explain CODE".  The web UI turns exactly this text into a
- * link. */
+/* Format the remedy "chapterctl explain CODE". */
 const char *in_sync_explain_command(const char *code, char out[EXPLAIN_COMMAND_SIZE]);
 /* Return whether any peer has reported its state (sent a hello) since startup. */
 bool in_sync_met_anybody(const struct node *node);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* losses.c - Look for missing rolls, amounts and names, and say how to get them back. */
 #include "daemon/control/diagnosis/losses.h"
+#include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/days/draft.h"
 #include "daemon/days/roll_custody.h"
 #include "daemon/own/typed_records.h"
@@ -17,18 +18,6 @@
 #define TEXT_SIZE 512
 /* A lost roll may be beyond repair, so it is an alarm for this long and then a notice. */
 #define ROLL_ALARM_S (7 * DATE_SECONDS)
-
-/* Write an alarm, or a notice if level is NULL. */
-static void write_report(struct mp_writer *writer, const char *level, const char *text,
-                         const char *remedy)
-{
-    const size_t map = mp_map_begin(writer);
-    if (level != NULL)
-        mp_write_key_text(writer, "level", level);
-    mp_write_key_text(writer, "remedy", remedy);
-    mp_write_key_text(writer, "text", text);
-    mp_map_end(writer, map);
-}
 
 /* --- rolls -------------------------------------------------------------------------------- */
 
@@ -54,9 +43,9 @@ static size_t write_lost_rolls(struct node *node, const char *level, struct mp_w
                        "cannot list the voters or make proofs for them. The signed count and "
                        "the proofs that were already handed out remain valid.",
                        date_format(calendar->list[i].date, date));
-        write_report(writer, level, text,
-                     "restore a backup that was made after the count, if you have one. "
-                     "Otherwise tell the organizers of the election.");
+        alarm_code_write(writer, ALARM("roll-lost", .date = date), level, text,
+                         "restore a backup that was made after the count, if you have one. "
+                         "Otherwise tell the organizers of the election.");
         count++;
     }
     return count;
@@ -76,8 +65,8 @@ void losses_add_notices(struct node *node, struct listing *notices)
                    "the voter roll of %s needs a backup. No other node has a copy, and this "
                    "node has no record of a backup that contains it.",
                    date_format(unsaved, date));
-    write_report(listing_add(notices), NULL, text,
-                 "chapterctl backup FILE   (then copy the file to another machine)");
+    alarm_code_write(listing_add(notices), ALARM("roll-unsaved", .date = date), NULL, text,
+                     "chapterctl backup FILE   (then copy the file to another machine)");
 }
 
 /* --- income and offices ------------------------------------------------------------------- */
@@ -125,7 +114,9 @@ static bool write_loss(struct node *node, const struct loss *loss, struct mp_wri
         return false;
     (void)snprintf(text, sizeof text, "%zu %s in a recovery. %s", count,
                    words_plural(count, loss->one, loss->many), loss->effect);
-    write_report(writer, "warning", text, loss->remedy);
+    alarm_code_write(
+        writer, loss->type == RECORD_INCOME ? ALARM("amounts-lost") : ALARM("officers-lost"),
+        "warning", text, loss->remedy);
     return true;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* notices.c - Report terms and memberships that are ending, and pending or failed transfers. */
 #include "daemon/control/diagnosis/notices.h"
+#include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/under_way.h"
@@ -24,24 +25,22 @@
 #define NOWHERE_TOLD_S (TRANSFER_HEARD_MS / 1000)
 #define TRANSFERS "chapterctl members transfers"
 
-static void add(struct listing *notices, const char *text, const char *remedy)
+static void add(struct listing *notices, struct alarm_code code, const char *text,
+                const char *remedy)
 {
-    struct mp_writer *writer = listing_add(notices);
-
-    const size_t map = mp_map_begin(writer);
-    mp_write_key_text(writer, "remedy", remedy);
-    mp_write_key_text(writer, "text", text);
-    mp_map_end(writer, map);
+    alarm_code_write(listing_add(notices), code, NULL, text, remedy);
 }
 
 static void about_term(const struct office *office, int32_t today, struct listing *notices)
 {
+    char seat[SEAT_TEXT_MAX + 1] = "";
     char by[SEAT_TEXT_MAX + 1];
     char date[DATE_TEXT_SIZE];
     char text[TEXT_SIZE];
     char remedy[64];
 
     date_format(office->ends, date);
+    (void)slice_copy_text(office->seat, seat, sizeof seat);
     (void)slice_copy_text(office->appointed_by, by, sizeof by);
     (void)snprintf(text, sizeof text, "the term of %.*s (%.*s) %s on %s; %s%s",
                    (int)office->seat.size, (const char *)office->seat.data,
@@ -51,7 +50,10 @@ static void about_term(const struct office *office, int32_t today, struct listin
                                  : "no successor has been recorded",
                    by);
     (void)snprintf(remedy, sizeof remedy, "chapterctl offices list --expiring %.4s", date);
-    add(notices, text, remedy);
+    add(notices,
+        office_has_ended(office, today) ? ALARM("term-ended", .date = date, .name = seat)
+                                        : ALARM("term-ending", .date = date, .name = seat),
+        text, remedy);
 }
 
 static enum status about_terms(struct node *node, struct listing *notices)
@@ -84,14 +86,15 @@ static void count_transfer(struct transfer_counts *counts, const struct transfer
         transfer_waits(view) && view->now_ms / 1000 >= view->old.since + UNANSWERED_TOLD_S;
 }
 
-static void about_transfers(const char *one, const char *many, size_t count,
+static void about_transfers(struct alarm_code code, const char *one, const char *many,
                             struct listing *notices)
 {
     char text[TEXT_SIZE];
 
-    (void)snprintf(text, sizeof text, "%zu %s", count, words_plural(count, one, many));
-    if (count != 0)
-        add(notices, text, TRANSFERS);
+    (void)snprintf(text, sizeof text, "%llu %s", (unsigned long long)code.count,
+                   words_plural(code.count, one, many));
+    if (code.count != 0)
+        add(notices, code, text, TRANSFERS);
 }
 
 static void about_lapses(const struct lapse *lapse, struct listing *notices)
@@ -108,7 +111,7 @@ static void about_lapses(const struct lapse *lapse, struct listing *notices)
         (unsigned long long)lapse->foreseen,
         words_plural(lapse->foreseen, "membership expires", "memberships expire"),
         date_format(lapse->foreseen_date, date), LAPSE_PERCENT_MAX);
-    add(notices, text,
+    add(notices, ALARM("lapses-foreseen", .count = lapse->foreseen, .date = date), text,
         "renew the members who have paid. For the others: chapterctl members edit ID "
         "status=lapsed. To let them lapse without confirmation, set lapse_after_days in "
         "chapterd.conf.");
@@ -128,7 +131,7 @@ static void about_grace(const struct node *node, struct listing *notices)
                    (unsigned long long)count,
                    words_plural(count, "membership is", "memberships are"), (int)days,
                    words_plural((uint64_t)days, "day", "days"));
-    add(notices, text, "renew the members who have paid");
+    add(notices, ALARM("in-grace", .count = count), text, "renew the members who have paid");
 }
 
 static void about_retention(struct node *node, struct listing *notices)
@@ -153,7 +156,10 @@ static void about_retention(struct node *node, struct listing *notices)
     else
         return;
     (void)snprintf(remedy, sizeof remedy, "chapterctl retention set %u", (unsigned)rule.years);
-    add(notices, text, remedy);
+    add(notices,
+        former_rule_is_paused(node, &rule) ? ALARM("retention-paused")
+                                           : ALARM("retention-unconfirmed"),
+        text, remedy);
 }
 
 static void about_log(struct listing *notices)
@@ -167,7 +173,8 @@ static void about_log(struct listing *notices)
                    "%llu log %s dropped since the daemon started, because the program or disk "
                    "that receives the log took no more. No member data is affected.",
                    (unsigned long long)count, words_plural(count, "line was", "lines were"));
-    add(notices, text, "chapterctl report FILE   (saves the latest lines, also dropped ones)");
+    add(notices, ALARM("log-dropped"), text,
+        "chapterctl report FILE   (saves the latest lines, also dropped ones)");
 }
 
 enum status notices_write(struct node *node, struct mp_writer *writer)
@@ -182,14 +189,16 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     under_way_add_notices(node, &notices);
     while (transfer_walk_next(&walk, &view))
         count_transfer(&counts, &view);
-    about_transfers("incoming transfer is waiting for your answer",
-                    "incoming transfers are waiting for your answer", counts.waiting, &notices);
-    about_transfers("transfer was refused, so the member stays in this chapter",
-                    "transfers were refused, so the members stay in this chapter",
-                    counts.refused, &notices);
-    about_transfers("transfer has had no answer for a week (older versions cannot answer)",
+    about_transfers(ALARM("transfers-waiting", .count = counts.waiting),
+                    "incoming transfer is waiting for your answer",
+                    "incoming transfers are waiting for your answer", &notices);
+    about_transfers(ALARM("transfers-refused", .count = counts.refused),
+                    "transfer was refused, so the member stays in this chapter",
+                    "transfers were refused, so the members stay in this chapter", &notices);
+    about_transfers(ALARM("transfers-unanswered", .count = counts.unanswered),
+                    "transfer has had no answer for a week (older versions cannot answer)",
                     "transfers have had no answer for a week (older versions cannot answer)",
-                    counts.unanswered, &notices);
+                    &notices);
     about_lapses(node->lapse, &notices);
     about_grace(node, &notices);
     dissolve_report_add_notices(node, &notices);
@@ -209,15 +218,6 @@ static bool is_nowhere(const struct transfer_view *view)
            view->now_ms / 1000 >= view->old.since + NOWHERE_TOLD_S;
 }
 
-static void write_alarm(struct mp_writer *writer, const char *text)
-{
-    const size_t map = mp_map_begin(writer);
-    mp_write_key_text(writer, "level", "warning");
-    mp_write_key_text(writer, "remedy", TRANSFERS);
-    mp_write_key_text(writer, "text", text);
-    mp_map_end(writer, map);
-}
-
 /* The transfers whose members are miscounted in one way. */
 struct miscounted {
     size_t count;
@@ -225,7 +225,7 @@ struct miscounted {
 };
 
 static size_t write_miscounted(struct mp_writer *writer, const struct miscounted *miscounted,
-                               const char *how)
+                               struct alarm_code code, const char *how)
 {
     const struct transfer *first = &miscounted->first;
     char id[UUID_TEXT_SIZE];
@@ -243,7 +243,7 @@ static size_t write_miscounted(struct mp_writer *writer, const struct miscounted
             text, sizeof text,
             "in each of %zu transfers, such as %s from %s to %s, the member is counted %s",
             miscounted->count, id, first->from, first->to, how);
-    write_alarm(writer, text);
+    alarm_code_write(writer, code, "warning", text, TRANSFERS);
     return 1;
 }
 
@@ -268,10 +268,10 @@ size_t notices_write_alarms(struct node *node, struct mp_writer *writer)
         if ((kind == &twice || is_nowhere(&view)) && kind->count++ == 0)
             kind->first = view.old;
     }
-    count = write_miscounted(writer, &twice,
+    count = write_miscounted(writer, &twice, ALARM("counted-twice", .count = twice.count),
                              "in both chapters, so one of them must remove the member");
     return count +
-           write_miscounted(writer, &nowhere,
+           write_miscounted(writer, &nowhere, ALARM("counted-nowhere", .count = nowhere.count),
                             "in neither chapter until the new chapter is back online or "
                             "the old chapter withdraws the transfer");
 }

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* under_way.c - Put the progress of transfers into words and into replies. */
 #include "daemon/control/diagnosis/under_way.h"
+#include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/listing.h"
 #include "daemon/sync/headway.h"
+#include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
@@ -161,16 +163,17 @@ bool under_way_describe_serving(const struct node *node, uint32_t peer, struct f
 
 /* --- notices ------------------------------------------------------------------------------ */
 
-static void add_notice(struct listing *notices, const struct finding *finding, const char *code)
+static void add_notice(const struct node *node, struct listing *notices,
+                       const struct finding *finding, const char *code)
 {
-    struct mp_writer *writer = listing_add(notices);
     char remedy[EXPLAIN_COMMAND_SIZE];
 
-    const size_t map = mp_map_begin(writer);
-    mp_write_key_text(writer, "remedy",
-                      code != NULL ? in_sync_explain_command(code, remedy) : "chapterctl wait");
-    mp_write_key_text(writer, "text", finding->text);
-    mp_map_end(writer, map);
+    alarm_code_write(listing_add(notices),
+                     node->self->is_hq ? ALARM("chapter-syncing", .chapter = code,
+                                               .name = roster_name_of(node, code))
+                                       : ALARM("long-sync"),
+                     NULL, finding->text,
+                     code != NULL ? in_sync_explain_command(code, remedy) : "chapterctl wait");
 }
 
 /* Return whether the transfer got a notice. */
@@ -184,7 +187,7 @@ static bool tell(const struct node *node, struct under_way transfer, const char 
         return false;
     under_way_describe(node, &transfer, &finding);
     finding_adds(&finding, " %s", effect);
-    add_notice(notices, &finding, code);
+    add_notice(node, notices, &finding, code);
     return true;
 }
 
@@ -202,7 +205,7 @@ static void tell_at_hq(const struct node *node, struct listing *notices)
 
         if (!under_way_describe_serving(node, i, &finding))
             continue;
-        add_notice(notices, &finding, node->feeds->peers[i]->code);
+        add_notice(node, notices, &finding, node->feeds->peers[i]->code);
         told++;
     }
 }

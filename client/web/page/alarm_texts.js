@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* alarm_texts.js - Word the daemon's alarms and notices (daemon/control/diagnosis/alarm_code.h).
+ *
+ * Each text says what happened, whether data is safe, and who should do what.  A text can be a
+ * function of the alarm's count.  The most important alarm comes first. */
+import { _, n_ } from "./language.js";
+
+/* Changes cannot be saved here. */
+const blocking = {
+    "store-damaged": _("The database on this computer is damaged, and changes may not be saved. Tell your administrator now, and keep your backups."),
+    "store-full": _("Changes cannot be saved, because the disk is full or read-only. Earlier changes are safe. Tell your administrator now."),
+    "dissolved": _("Headquarters has dissolved this chapter. You can still view, export and erase members, but not edit them."),
+    "revoked": _("Headquarters has revoked this chapter. You can still view, export and erase members, but not edit them."),
+    "suspended": _("Headquarters has suspended this chapter. Your data is safe, but you cannot edit members. Contact headquarters."),
+    "superseded": _("Another computer has taken over for this chapter, so you cannot make changes here. Ask your administrator which one to use."),
+    "hq-recovering": _("This installation was copied or restored, and changes cannot be saved yet. Your administrator must finish the recovery with the recovery key."),
+    "recovering": _("Your data is being recovered. You can view members, and edit them again when it has finished. Keep this computer online."),
+    "old-key": _("Changes cannot be saved, because this computer's security key is out of date. Tell your administrator."),
+};
+
+/* Changes are saved but do not reach headquarters.  The first of these explains the others. */
+const connection = {
+    "hq-refuses": _("Headquarters is refusing the connection, and may have suspended this chapter. Your changes are saved here but not sent. Contact headquarters."),
+    "over-limit": _("This chapter has more members than headquarters allows. Your changes are saved here but not sent. Ask headquarters to raise the limit."),
+    "hq-not-accepting": _("Headquarters is not accepting changes. Yours are saved and will be sent automatically. If this continues, tell headquarters."),
+    "cannot-connect": _("This computer cannot connect to headquarters. Your changes are saved and will be sent later. Ask your administrator to check the network settings."),
+    "no-network": _("This computer has no internet connection. Your changes are saved and will be sent automatically."),
+    "hq-offline": _("Headquarters is offline. Your changes are saved and will be sent automatically."),
+};
+
+/* Somebody must act soon, or data or figures may be wrong. */
+const urgent = {
+    "store-nearly-full": _("The database is nearly full. Your changes are still being saved. Ask your administrator to enlarge it."),
+    "clock": _("The date on this computer or another one may be wrong. You can keep working, but expiry and counts may be affected. Ask your administrator to check the clocks."),
+    "hq-frozen": _("The data from headquarters is inconsistent and is no longer updated here. Your own data is safe. Tell headquarters."),
+    "invitation-reused": _("Two computers used the invitation for {name}. Ask that chapter whether it was able to join. If not, your administrator must replace its keys."),
+    "count-over-limit": _("The member count cannot be sent, because the size limit set by headquarters has been reached. Ask headquarters to raise it."),
+    "lapses-waiting": (count) => n_("{count} membership has expired. It is still counted as active until you confirm.",
+                                    "{count} memberships have expired. They are still counted as active until you confirm.", count),
+};
+
+/* Somebody should look at these.  They are shown on the status page only. */
+const reminders = {
+    "recovery-waits": _("The recovery cannot continue yet. If this lasts, tell your administrator."),
+    "erased-only-here": _("People whom you erased are erased only on this computer so far. Ask headquarters to erase them too."),
+    "surplus": _("Some changes were left out of a recovery and have been set aside. Your administrator must keep or discard them."),
+    "names-lost": (count) => n_("After the recovery, the name or e-mail address of {count} member may be out of date. Compare it with your own records.",
+                                "After the recovery, the names or e-mail addresses of {count} members may be out of date. Compare them with your own records.", count),
+    "fields-lost": (count) => n_("After the recovery, the phone number, city, notes or custom fields of {count} member may be out of date. Compare them with your own records.",
+                                 "After the recovery, the phone numbers, cities, notes or custom fields of {count} members may be out of date. Compare them with your own records.", count),
+    "erased-unknown": _("After the recovery, an import could add erased people again. Delete them from your spreadsheet before you import it."),
+    "sharing-restored": _("The recovery restored older settings for who can see each field. Ask your administrator to check them."),
+    "sharing-limited": _("As a precaution, the recovery stopped sharing some fields. No data was lost by this. Ask your administrator to confirm the settings."),
+    "roll-lost": _("The voter roll of {date} is lost, but the count remains valid. Ask your administrator to restore a later backup, or tell the organizers of the election."),
+    "amounts-lost": _("Some funding entries lost their amounts in a recovery, so the totals are wrong. Enter them again."),
+    "officers-lost": _("The names of some officers were lost in a recovery. Enter them again."),
+    "counted-twice": _("After a transfer, some members are counted in two chapters. Agree with the other chapter which of you removes them."),
+    "counted-nowhere": _("Some transferred members are not counted until their new chapter is online again. Wait, or withdraw the transfer."),
+    "not-compacted": _("Erased data is still on the disk, because there is too little space to clean it up. Ask your administrator to free some."),
+    "database-behind": _("Erasures are not complete until the database {name} confirms them. Ask your administrator to check it."),
+    "live-copy": _("This installation was copied while it was running, so phone numbers and notes may be wrong or missing. Check them, and make a backup."),
+    "backup-stuck": _("A backup has been running for over an hour, and erasures are waiting for it. Ask your administrator to check the backup disk."),
+    "backup-due": _("A backup is due. Some of your data exists only on this computer."),
+    "roll-unsaved": _("The voter roll of {date} exists only on this computer. Make a backup."),
+    "approval-waiting": (count) => n_("{count} chapter is waiting for your approval to join.",
+                                      "{count} chapters are waiting for your approval to join.", count),
+    "transfers-waiting": (count) => n_("{count} transfer is waiting for your answer.",
+                                       "{count} transfers are waiting for your answer.", count),
+    "transfers-refused": (count) => n_("{count} transfer was refused. The member stays in your chapter.",
+                                       "{count} transfers were refused. The members stay in your chapter.", count),
+    "transfers-unanswered": _("Some transfers have had no answer for a week. The members are still in your chapter. Ask the other chapter."),
+    "lapses-foreseen": _("Many memberships expire before the count on {date}, and would still be counted as active. Renew those who have paid, and mark the others as lapsed."),
+    "removals-refused": _("An unusually large number of removals was stopped. If you intended them, remove those members again and confirm."),
+    "term-ended": _("{name}: the term of office ended on {date}. Enter the successor."),
+    "term-ending": _("{name}: the term of office ends on {date}. Enter the successor."),
+    "retention-paused": _("Former members are not being erased automatically since the recovery. Check that no renewal is missing, then ask your administrator to turn it on again."),
+    "retention-unconfirmed": _("Some former members were entered with an old date. They are not erased until your administrator confirms the list."),
+    "chapter-forked": _("{name} is running on two computers, so its updates are paused. Other chapters are not affected. Ask that chapter to stop one of them."),
+    "chapter-diverged": _("The data of {name} is inconsistent, so its updates are paused until it has recovered. Other chapters are not affected. Tell that chapter."),
+    "chapter-over-limit": _("{name} has exceeded its size limit, so its updates are paused. No data is lost. Headquarters can raise the limit."),
+    "chapter-removals": _("{name} removed an unusually large number of members in one day ({count}). Ask that chapter whether this was intended."),
+    "copy-damaged": _("This computer's copy of the data of {name} is damaged and is being fetched again. Ask your administrator to check the disk."),
+    "port-blocked": _("A firewall is blocking part of the connection with {name}. No data is lost, but updates may be late. Tell your administrator."),
+};
+
+/* Nobody needs to act. */
+const information = {
+    "long-sync": _("A large update is under way. You can keep working, but figures may be incomplete until it has finished."),
+    "chapter-syncing": _("A large update is under way with {name}. Figures may be incomplete until it has finished."),
+    "chapter-ahead": _("{name} has newer changes that have not arrived here yet. They will arrive automatically."),
+    "chapter-refuses": _("{name} is refusing a direct connection. Updates normally still arrive through headquarters."),
+    "dissolving": _("{name} is still being dissolved."),
+    "in-grace": (count) => n_("{count} expired membership is still active during the grace period. Renew it if it has been paid.",
+                              "{count} expired memberships are still active during the grace period. Renew those that have been paid.", count),
+    "erased-again": _("Members who were erased, removed or transferred after the restored backup have been deleted again. You do not need to do anything."),
+    "log-dropped": _("Some lines of the technical log were not written. No member data is affected."),
+};
+
+/* code -> {kind, rank, text} */
+export const alarmTexts = new Map(
+    Object.entries({ blocking, connection, urgent, reminders, information })
+        .flatMap(([kind, texts]) => Object.entries(texts).map(([code, text]) => ({ code, kind, text })))
+        .map(({ code, kind, text }, rank) => [code, { kind, rank, text }]));
+
+/* For a code of a newer or an older daemon. */
+export const unknownAlarm = {
+    kind: "reminders", rank: alarmTexts.size,
+    text: _("There is a technical notice. Show its details to your administrator."),
+};

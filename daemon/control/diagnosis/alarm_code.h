@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* alarm_code.h - Write one alarm or notice, with a code from which a program can word its own.
+ *
+ * A code never changes its meaning.  Each one needs a text in the web UI
+ * (client/web/page/alarm_texts.js). */
+#ifndef CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
+#define CHAPTERD_CONTROL_DIAGNOSIS_ALARM_CODE_H
+
+#include "proto/mp.h"
+
+/* A member that does not apply is NULL or 0. */
+struct alarm_code {
+    const char *code;
+    const char *chapter;
+    const char *name; /* of that chapter, or of a database or a seat */
+    const char *date; /* YYYY-MM-DD */
+    uint64_t count;
+};
+
+/* Example: ALARM("lapses-waiting", .count = 40).  A test finds the codes by looking for this
+ * macro. */
+#define ALARM(...) ((struct alarm_code){ .code = __VA_ARGS__ })
+
+/* Write {code, level, remedy, text, values}.  A notice has no level, so pass NULL. */
+void alarm_code_write(struct mp_writer *writer, struct alarm_code code, const char *level,
+                      const char *text, const char *remedy);
+
+#endif

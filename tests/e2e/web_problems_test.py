@@ -1,0 +1,188 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The web UI's status, banner, errors and messages, in the reader's language."""
+
+import glob
+import os
+import re
+
+from browser import browser_of, run
+from federation import Federation, check
+from page_server import page_of
+
+ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
+ENGLISH_OR_JARGON = re.compile(r"\b(HQ|the|is|node|daemon|chapterctl|chapterd)\b|\d{4}", re.I)
+# Answer the next request for a name in place of the server, as a proxy does.
+FAKE_ANSWER = """
+const [name, status, type, body, done] = arguments;
+const real = window.fetch;
+window.fetch = (path, ...rest) => {
+    if (path !== `/api/${name}`) {
+        return real(path, ...rest);
+    }
+    window.fetch = real;
+    return Promise.resolve(new Response(body, { status, headers: { "Content-Type": type } }));
+};
+import("/server.js")
+    .then((server) => name === "import" ? server.sendList("", { apply: true }) : server.ask(name))
+    .then(() => done(""), (error) => done(error.message));"""
+# Let the messages' timers be run by hand.
+HOLD_TIMERS = """
+const real = window.setTimeout;
+window.setTimeout = (work, ms) => {
+    if (ms !== 8000 && ms !== 30000) {
+        return real(work, ms);
+    }
+    window.expire = () => { window.expire = null; work(); };
+    return 0;
+};"""
+
+
+def read(*patterns):
+    texts = []
+    for pattern in patterns:
+        for path in glob.glob(os.path.join(ROOT, pattern), recursive=True):
+            with open(path, encoding="utf-8") as file:
+                texts.append(file.read())
+    return "".join(texts)
+
+
+def test_every_code_has_a_text():
+    """The check of the catalogs then sees to French and Spanish."""
+    sources = read("daemon/**/*.c", "proto/*.c")
+    table = read("include/chapterd/control.h").split("#define CAUSE_TABLE")[1].split("\n\n")[0]
+    causes = set(re.findall(r'X\(\w+, "([a-z-]+)"', table)) - {"none"}
+    for codes, files in ((re.findall(r'REFUSAL\(\s*"([^"]+)"', sources), "*.js"),
+                         (re.findall(r'ALARM\(\s*"([^"]+)"', sources), "alarm_texts.js"),
+                         (causes, "explanation_texts.js")):
+        known = re.findall(r'"([a-z-]+)": (?:_\(|\(count\)|\[)', read("client/web/page/" + files))
+        check(len(codes) > 20, "the codes are found")
+        check(set(codes) <= set(known), "%s lacks %s" % (files, set(codes) - set(known)))
+    check('"remedy"' not in read("daemon/control/diagnosis/alarms.c",
+                                 "daemon/control/diagnosis/notices.c"), "an alarm without a code")
+
+
+def test_refusals_have_causes():
+    with Federation() as f, page_of(f.hq) as page:
+        page.enter()
+
+        def keys_of(answer):
+            return [answer.get(key) for key in ("code", "cause", "field", "values")]
+
+        ops = [{"op": "put", "fields": fields} for fields in (
+            {"name": "Ann", "email": "nowhere"}, {"city": "Cork"}, {"name": "A", "x": "x" * 5000})]
+        wanted = [["INVALID", "not-an-email", "email", None], ["INVALID", "required", "name", None],
+                  ["TOO_LARGE", "too-long", "x", {"limit": 4096}]]
+        for results in (page.ask("members.apply", ops=ops)[1]["results"],
+                        f.hq.ask("members.apply", ops=ops, brief=True)["failed"]):
+            check([keys_of(x) for x in results] == wanted, results)
+        for name, arguments, keys in (
+                ("offices.add", {"fields": {"holder": "Ann"}}, ["USAGE", "required", "seat", None]),
+                ("explain", {"chapter": "x"}, ["NOT_FOUND", "no-chapter", None, {"chapter": "x"}]),
+                ("offices.list", {"cursor": 1}, ["USAGE", None, None, None])):
+            code, answer = page.ask(name, **arguments)
+            check(code == 422 and keys_of(answer) == keys and answer["error"], answer)
+
+
+def sees_one_banner(browser, status, text):
+    browser.sees("#sync", status)
+    browser.sees("#banner", text)
+    banner, = browser.all("#banner > *")
+    check(not ENGLISH_OR_JARGON.search(banner.text), banner.text)
+
+
+def message_of(browser, name, **arguments):
+    return browser.driver.execute_async_script("""
+        const [name, args, done] = arguments;
+        import("/server.js").then((server) => server.ask(name, args))
+            .then(() => done(""), (error) => done(error.message));""", name, arguments)
+
+
+def check_proxy_errors(browser):
+    def faked(*answer):
+        return browser.driver.execute_async_script(FAKE_ANSWER, *answer)
+
+    text = faked("import", 504, "text/html", "<h1>Gateway Time-out</h1>")
+    check("trop de temps" in text and "L'import a peut-être eu lieu" in text, text)
+    text = faked("members.apply", 200, "application/json", '{"results":[{"ok"')
+    check("peut-être été enregistrée" in text, text)
+    text = faked("counts", 502, "text/plain", "")
+    check("ne répond pas" in text and "enregistr" not in text, text)
+    text = message_of(browser, "members.apply", ops=1)
+    check(text.endswith("Rien n'a été enregistré.") and not ENGLISH_OR_JARGON.search(text), text)
+
+
+def check_messages(browser):
+    script = browser.driver.execute_script
+
+    def show(call):
+        browser.driver.execute_async_script(
+            "const done = arguments[0]; Promise.all([import('/message.js'), import('/dom.js')])"
+            ".then(([m, { button }]) => { window.expire = null; %s; done(); })" % call)
+
+    script(HOLD_TIMERS)
+    show("m.say('Saved', button('Undo', () => {}))")
+    browser.driver.switch_to.active_element.send_keys("\t")
+    check(browser.driver.switch_to.active_element.text == "Undo", "one Tab reaches Undo")
+    script("expire()")
+    check(browser.all(".said"), "a message stays while it has the focus")
+    script("document.activeElement.blur(); expire()")
+    check(not browser.all(".said"), "a message goes away by itself")
+    show("m.say(m.trouble(new Error('Failed')))")
+    check(script("return expire === null"), "an error has no timer")
+    script("const now = performance.now() + 5000; performance.now = () => now")
+    browser.open("days")
+    browser.sees("#message:empty")
+
+
+def test_problems_in_french():
+    with Federation() as f:
+        fr = f.join("fr")
+        f.hq.ctl("health", "rules", "set", "offices=treasurer")
+        fr.add(name="Nora Petit")
+        f.agree()
+        with browser_of(fr) as browser:
+            browser.speak("fr")
+            browser.sees("#sync", "À jour")
+            check(not browser.all("#banner *"), "a banner although all is well")
+            check_proxy_errors(browser)
+            check_messages(browser)
+
+            browser.press("", "#sync a")
+            health = browser.sees(".health", "Fonctions vacantes").text
+            check("Trésor" in health and "depuis" not in health, health)  # the date would move
+            f.hq.stop()
+            fr.add(name="Zoé Durand")
+            browser.sees(".alarms", "Le siège est hors ligne")
+            browser.fits("status")
+            browser.open("members")
+            sees_one_banner(browser, "Hors ligne", "Le siège est hors ligne. Vos modifications "
+                            "sont enregistrées et seront envoyées automatiquement.")
+            browser.fits("offline")
+            browser.press("Détails techniques", "#banner summary")
+            browser.sees("#banner [lang=en]", "HQ is unreachable")
+
+            fr.stop()
+            browser.open("seats")
+            browser.sees(".not-shown")
+            sees_one_banner(browser, "Déconnecté", "Le service des adhésions ne répond pas")
+            f.hq.start()
+            fr.start()
+            browser.sees("main > :not(.not-shown) h1")  # without a click
+            f.agree()
+            f.hq.ask("chapters.suspend", chapter="fr")
+            browser.open("status")
+            browser.sees(".alarms", "Le siège a suspendu ce chapitre")
+            check(not browser.all(".alarms", "Vos modifications"), "the page contradicts itself")
+            text = message_of(browser, "offices.add", fields={"seat": "chair", "holder": "Ann"})
+            check(text.endswith("le siège a suspendu ce chapitre."), text)
+
+            fr.stop()
+            browser.open("members")
+            browser.driver.refresh()
+            browser.sees("main .trouble", "Le service des adhésions ne répond pas")
+            fr.start()
+            sees_one_banner(browser, "Lecture seule", "Le siège a suspendu ce chapitre")
+
+
+if __name__ == "__main__":
+    run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french)
