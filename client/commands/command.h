@@ -103,7 +103,7 @@
       "  chapterctl members edit ID country=LU phone=\n"                                       \
       "  chapterctl members edit ID city=Lyon --expect city=Paris\n")                          \
     X(MEMBERS, command_members_renew, "members", "renew",                                      \
-      "ID... [--until DATE] [--years N] [--again]",                                            \
+      "ID... [--until DATE] [--years N] [--amount SUM] [--paid DATE] [--again]",               \
       "extend memberships and reactivate lapsed members", 0,                                   \
       "Extends each membership by one year, counted from its expiry date. If the\n"            \
       "membership has ended or has no expiry date, the year starts today. A lapsed\n"          \
@@ -112,6 +112,8 @@
       "\n"                                                                                     \
       "  --until DATE  renew until this date instead\n"                                        \
       "  --years N     renew by N years instead\n"                                             \
+      "  --amount SUM  note the amount paid, in the field payment_amount\n"                    \
+      "  --paid DATE   note the date of the payment, in the field payment_date\n"              \
       "  --again       renew even if the member got the same renewal within the last\n"        \
       "                24 hours. Without this option, repeating the command is safe.\n"        \
       "\n"                                                                                     \

@@ -11,6 +11,10 @@
 
 /* X(command, allowed arguments, whether it changes anything) */
 #define CALL_TABLE(X)                                                                          \
+    X("bulk.begin", "kind name", true)                                                         \
+    X("bulk.limits", "count", false)                                                           \
+    X("bulk.list", "cursor limit", false)                                                      \
+    X("bulk.undo", "bulk", true)                                                               \
     X("chapters.list", "", false)                                                              \
     X("counts", "by", false)                                                                   \
     X("days.close", "date without", true)                                                      \
@@ -36,11 +40,14 @@
       "sort order offset limit brief",                                                         \
       false)                                                                                   \
     X("members.get", "id", false)                                                              \
-    X("members.renew", "ids date years confirm", true)                                         \
     X("members.removed", "search cursor limit", false)                                         \
     X("members.lapse", "confirm", true)                                                        \
+    X("members.remove", "ids confirm bulk", true)                                              \
+    X("members.renew", "ids date years confirm amount paid bulk", true)                        \
     X("members.restore", "id", true)                                                           \
     X("members.similar", "id", false)                                                          \
+    X("members.tag", "ids name bulk", true)                                                    \
+    X("members.untag", "ids name bulk", true)                                                  \
     X("members.transfer", "id to without", true)                                               \
     X("members.who_sees", "id", false)                                                         \
     X("offices.add", "fields", true)                                                           \
@@ -51,10 +58,13 @@
     X("review.answer", "id answer", true)                                                      \
     X("review.list", "cursor", false)                                                          \
     X("status", "chapter", false)                                                              \
-    X("transfers.answer", "id answer", true)                                                   \
+    X("transfers.answer", "id answer confirm", true)                                           \
     X("transfers.answer_all", "answer chapter cursor", true)                                   \
-    X("transfers.list", "limit", false)                                                        \
-    X("transfers.preview", "id to", false)                                                     \
+    X("transfers.count", "", false)                                                            \
+    X("transfers.finished", "cursor limit", false)                                             \
+    X("transfers.list", "chapter to limit cursor", false)                                      \
+    X("transfers.offer", "ids to without bulk", true)                                          \
+    X("transfers.preview", "id ids to", false)                                                 \
     X("trend", "", false)
 
 struct call {

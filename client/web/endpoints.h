@@ -14,6 +14,7 @@
 
 /* X(name, handler, largest request, whether it writes).  A row declares its handler. */
 #define ENDPOINT_TABLE(X)                                                                      \
+    X("addresses", endpoint_addresses, ENDPOINT_LARGE, false)                                  \
     X("amount", endpoint_amount, ENDPOINT_SMALL, false)                                        \
     X("certificate", endpoint_certificate, ENDPOINT_SMALL, false)                              \
     X("roll.check", endpoint_roll_check, ENDPOINT_SMALL, false)                                \
@@ -24,6 +25,7 @@
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \
+    X("export", endpoint_export, ENDPOINT_LARGE, false)                                        \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
     X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)
 

@@ -51,7 +51,20 @@
     X("members.similar", control_members_similar, TAKES(id), TAKES(id), READS)                 \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
     X("members.renew", control_members_renew,                                                  \
-      TAKES(confirm) | TAKES(date) | TAKES(ids) | TAKES(years), TAKES(ids), WRITES)            \
+      TAKES(amount) | TAKES(bulk) | TAKES(confirm) | TAKES(date) | TAKES(ids) | TAKES(paid) |  \
+          TAKES(years),                                                                        \
+      TAKES(ids), WRITES)                                                                      \
+    X("members.tag", control_members_tag, TAKES(bulk) | TAKES(ids) | TAKES(name),              \
+      TAKES(ids) | TAKES(name), WRITES)                                                        \
+    X("members.untag", control_members_untag, TAKES(bulk) | TAKES(ids) | TAKES(name),          \
+      TAKES(ids) | TAKES(name), WRITES)                                                        \
+    X("members.remove", control_members_remove, TAKES(bulk) | TAKES(confirm) | TAKES(ids),     \
+      TAKES(ids), WRITES)                                                                      \
+    X("members.select", control_members_select, TAKES(ids), TAKES(ids), READS)                 \
+    X("bulk.begin", control_bulk_begin, TAKES(kind) | TAKES(name), TAKES(kind), WRITES)        \
+    X("bulk.limits", control_bulk_limits, TAKES(count), 0, READS)                              \
+    X("bulk.list", control_bulk_list, TAKES(cursor) | TAKES(limit), 0, READS)                  \
+    X("bulk.undo", control_bulk_undo, TAKES(bulk), TAKES(bulk), WRITES)                        \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(search), 0, READS)                 \
@@ -72,7 +85,11 @@
       TAKES(all) | TAKES(cursor) | TAKES(id) | TAKES(ids) | TAKES(to) | TAKES(without), 0,     \
       READS)                                                                                   \
     X("transfers.offer", control_transfers_offer,                                              \
-      TAKES(all) | TAKES(cursor) | TAKES(ids) | TAKES(to) | TAKES(without), TAKES(to), WRITES) \
+      TAKES(all) | TAKES(bulk) | TAKES(cursor) | TAKES(ids) | TAKES(to) | TAKES(without),      \
+      TAKES(to), WRITES)                                                                       \
+    X("transfers.count", control_transfers_count, 0, 0, READS)                                 \
+    X("transfers.finished", control_transfers_finished, TAKES(cursor) | TAKES(limit), 0,       \
+      READS)                                                                                   \
     X("transfers.answer_all", control_transfers_answer_all,                                    \
       TAKES(answer) | TAKES(chapter) | TAKES(confirm) | TAKES(cursor) | TAKES(to),             \
       TAKES(answer), WRITES)                                                                   \

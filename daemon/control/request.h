@@ -43,14 +43,17 @@ enum argument_form {
     X(after, FORM_MAP)                                                                         \
     X(against, FORM_CODE)                                                                      \
     X(all, FORM_BOOL)                                                                          \
+    X(amount, FORM_TEXT)                                                                       \
     X(answer, FORM_TEXT)                                                                       \
     X(approve, FORM_BOOL)                                                                      \
     X(body, FORM_TEXT)                                                                         \
     X(brief, FORM_BOOL)                                                                        \
+    X(bulk, FORM_UINT)                                                                         \
     X(by, FORM_TEXT)                                                                           \
     X(bytes_max, FORM_UINT)                                                                    \
     X(chapter, FORM_CODE)                                                                      \
     X(confirm, FORM_BOOL)                                                                      \
+    X(count, FORM_UINT)                                                                        \
     X(country, FORM_TEXT)                                                                      \
     X(currency, FORM_TEXT)                                                                     \
     X(cursor, FORM_TEXT)                                                                       \
@@ -82,6 +85,7 @@ enum argument_form {
     X(offset, FORM_UINT)                                                                       \
     X(ops, FORM_LIST)                                                                          \
     X(order, FORM_LIST)                                                                        \
+    X(paid, FORM_DATE)                                                                         \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \
     X(read_only, FORM_BOOL)                                                                    \

@@ -21,7 +21,7 @@
 #define CONTROL_LIKE_MAX 1000      /* strings in each list of the "like" argument */
 #define CONTROL_LIKE_SIZE_MAX 512  /* bytes in each of those strings */
 #define CONTROL_FIND_IDS_MAX 20000 /* ids in one result of "members.find" */
-#define CONTROL_RENEWALS_MAX 1000  /* members in one "members.renew" request */
+#define CONTROL_RENEWALS_MAX 1000  /* "ids" of "members.renew" and similar requests */
 
 /* The commands: X(name, summary).  Each one must also be documented in proto/CONTROL.md. */
 #define CONTROL_TABLE(X)                                                                       \
@@ -48,6 +48,10 @@
     X("members.get", "return one member")                                                      \
     X("members.similar", "list the likely duplicates of one member")                           \
     X("members.status_rule", "list how expiry dates decide the status of imported rows")       \
+    X("members.select", "return the members with the given ids")                               \
+    X("members.tag", "add a tag to members of this chapter")                                   \
+    X("members.untag", "remove a tag from members of this chapter")                            \
+    X("members.remove", "remove members of this chapter")                                      \
     X("members.renew", "extend memberships of this chapter")                                   \
     X("members.history", "return everything that this node holds about a person")              \
     X("members.removed", "search this chapter's removed members")                              \
@@ -60,6 +64,8 @@
     X("members.dupes", "list active individuals who share an e-mail address (HQ only)")        \
     X("members.dupes_keep", "mark a duplicate membership as intentional (HQ only)")            \
     X("transfers.list", "list the transfers of members from and to this chapter")              \
+    X("transfers.count", "count the unfinished transfers by chapter and state")                \
+    X("transfers.finished", "list the recently finished transfers")                            \
     X("transfers.preview", "show what offering members to another chapter would send")         \
     X("transfers.offer", "offer many members to another chapter")                              \
     X("transfers.answer_all", "accept, refuse or withdraw many transfers")                     \
@@ -76,6 +82,10 @@
     X("health", "check each chapter against the federation's rules")                           \
     X("health.rules", "show the federation's rules for chapters")                              \
     X("health.set", "change the federation's rules for chapters (HQ only)")                    \
+    X("bulk.begin", "start a bulk change and return its number")                               \
+    X("bulk.limits", "return how long changes can be undone, and check a number of removals")  \
+    X("bulk.list", "list the bulk changes of the last 30 days")                                \
+    X("bulk.undo", "undo a bulk change, except where the data has changed since")              \
     X("import.begin", "start an import and return its number")                                 \
     X("import.check", "list the changes of an import that would be refused")                   \
     X("import.edits", "list the members that were edited since a time")                        \

@@ -15,6 +15,8 @@ const names = {
     language: _("Language"),
     joined: _("Member since"),
     expires: _("Paid until"),
+    payment_amount: _("Amount paid"),
+    payment_date: _("Payment date"),
     external_id: _("Member number"),
     notes: _("Notes"),
     tags: _("Tags"),
@@ -65,6 +67,7 @@ export function fieldValue(field, value) {
         return country(value);
     case "joined":
     case "expires":
+    case "payment_date":
         return date(value);
     default:
         return String(value);

@@ -15,6 +15,8 @@ export const routes = [
     [/^members$/, "members", "showMembers", "members"],
     [/^member\/([0-9a-f-]{36})$/, "member", "showMember", "members"],
     [/^member\/([0-9a-f-]{36})\/edit$/, "form", "showForm", "members", true],
+    [/^changes$/, "recent_changes", "showChanges", "members"],
+    [/^transfers$/, "transfers", "showTransfers", "members"],
     [/^add$/, "form", "showForm", "members", true],
 
     [/^lists$/, "lists", "showLists", "lists"],
