@@ -73,6 +73,8 @@ enum exit_code command_members_renew(struct session *session, int argc, char **a
 {
     static const struct argument_rule rules[] = { { "--until", "date", ARGUMENT_DATE },
                                                   { "--years", "years", ARGUMENT_COUNT },
+                                                  { "--amount", "amount", ARGUMENT_TEXT },
+                                                  { "--paid", "paid", ARGUMENT_DATE },
                                                   { "--again", "confirm", ARGUMENT_FLAG } };
     const struct options *options = session_options(session);
     CLEANUP(arguments_done) struct arguments arguments = { NULL, 0, NULL };

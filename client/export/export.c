@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -32,7 +33,9 @@ struct export
     const struct form *form;
     const char *code; /* NULL: this node's chapter */
     struct own_chapter chapter;
-    const char *path; /* NULL: write to the given stream */
+    struct selection *selection; /* NULL: all members of the chapter */
+    const json_t *wanted;        /* the fields to export; NULL: all */
+    const char *path;            /* NULL: write to the given stream */
     struct csv_output output;
     FILE *stream;
     bool terminal;
@@ -60,10 +63,28 @@ static bool is_canonical(const char *name)
     return false;
 }
 
+/* The id lets an import find the member again. */
+static bool is_wanted(const struct export *export, const char *name)
+{
+    const json_t *field;
+    size_t at;
+
+    json_array_foreach(export->wanted, at, field)
+    {
+        if (json_is_string(field) && strcasecmp(json_string_value(field), name) == 0)
+            return true;
+    }
+    return export->wanted == NULL || strcmp(name, "id") == 0;
+}
+
 /* Check whether a field gets an extra column after the standard ones. */
 static bool is_further(const struct export *export, const char *name)
 {
-    return !is_canonical(name) && !column_is_daemons(name) && form_adds(export->form, name);
+    if (export->selection != NULL && export->selection->foreign != 0 &&
+        strcmp(name, "chapter") == 0)
+        return export->form->columns == NULL;
+    return !is_canonical(name) && !column_is_daemons(name) && form_adds(export->form, name) &&
+           is_wanted(export, name);
 }
 
 /* Read the next text field of a member's map.  Return false if there is none. */
@@ -137,14 +158,19 @@ static enum exit_code list_columns(struct export *export)
     if (export->columns == NULL || export->by_name == NULL || export->values == NULL)
         return no_memory(export);
     for (size_t i = 0; i < first; i++)
-        export->columns[export->column_count++] =
-            form->columns == NULL ? columns_canonical[i] : form->columns[i].title;
+        if (form->columns != NULL || is_wanted(export, columns_canonical[i]))
+            export->columns[export->column_count++] =
+                form->columns == NULL ? columns_canonical[i] : form->columns[i].title;
+    const size_t standard = export->column_count;
+
     json_object_foreach(export->extra, name, value) export->columns[export->column_count++] =
         name;
-    qsort(export->columns + first, count - first, sizeof *export->columns, compare_names);
-    for (size_t i = 0; i < count; i++)
+    qsort(export->columns + standard, export->column_count - standard, sizeof *export->columns,
+          compare_names);
+    for (size_t i = 0; i < export->column_count; i++)
         export->by_name[i] = i;
-    qsort_r(export->by_name, count, sizeof *export->by_name, compare_columns, export);
+    qsort_r(export->by_name, export->column_count, sizeof *export->by_name, compare_columns,
+            export);
     return EXIT_OK;
 }
 
@@ -325,8 +351,10 @@ static enum exit_code begin_rows(struct export *export)
     enum exit_code exit_code;
     enum status status = OK;
 
-    exit_code =
-        own_members(export->session, &export->chapter, "reading columns", note_columns, export);
+    exit_code = export->selection != NULL
+                    ? selection_visit(export->selection, note_columns, export)
+                    : own_members(export->session, &export->chapter, "reading columns",
+                                  note_columns, export);
     if (exit_code == EXIT_OK)
         exit_code = list_columns(export);
     if (exit_code != EXIT_OK)
@@ -340,11 +368,17 @@ static enum exit_code begin_rows(struct export *export)
 
 static enum exit_code write_rows(struct export *export)
 {
+    const bool subscribed = export->form->rows == FORM_SUBSCRIBED;
+
+    if (export->selection != NULL)
+        return export->form->rows == FORM_MEMBERS
+                   ? selection_visit(export->selection, write_member, export)
+                   : mailboxes_scan_selection(export->selection, subscribed, write_member,
+                                              export, &export->summary.mailboxes);
     if (export->form->rows == FORM_MEMBERS)
         return stable_scan_members(export->session, &export->chapter, "exporting", write_member,
                                    export);
-    return mailboxes_scan(export->session, &export->chapter,
-                          export->form->rows == FORM_SUBSCRIBED, write_member, export,
+    return mailboxes_scan(export->session, &export->chapter, subscribed, write_member, export,
                           &export->summary.mailboxes);
 }
 
@@ -407,6 +441,8 @@ static enum exit_code run(struct export *export)
     enum exit_code exit_code;
     enum status status;
 
+    if (export->selection != NULL)
+        return write_all(export);
     export->terminal = export->stream == stdout && isatty(STDOUT_FILENO) == 1;
     if (export->terminal && export->form->workbook) {
         report_error(export->options, "chapterctl export --for excel -o members.xlsx",
@@ -460,6 +496,25 @@ enum exit_code export_write(struct session *session, const struct form *form, FI
                              .working = -1 };
 
     return run_and_free(&export);
+}
+
+enum exit_code export_selection(struct selection *selection, const struct form *form,
+                                const json_t *columns, FILE *stream,
+                                struct export_summary *out_summary)
+{
+    struct export export = { .session = selection->session,
+                             .options = session_options(selection->session),
+                             .form = form,
+                             .selection = selection,
+                             .wanted = form->columns == NULL && json_is_array(columns) ? columns
+                                                                                       : NULL,
+                             .stream = stream,
+                             .working = -1 };
+    const enum exit_code exit_code = run_and_free(&export);
+
+    if (exit_code == EXIT_OK)
+        *out_summary = export.summary;
+    return exit_code;
 }
 
 enum exit_code export_run(struct session *session, const struct form *form, const char *code,

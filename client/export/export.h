@@ -8,7 +8,7 @@
 #include <stdio.h>
 
 #include "client/base/options.h"
-#include "client/export/forms.h"
+#include "client/export/summary.h"
 #include "client/session/session.h"
 
 /* Export to path, or to standard output if path is NULL.  code is NULL for this node's own
@@ -18,5 +18,11 @@ enum exit_code export_run(struct session *session, const struct form *form, cons
 /* Export to a stream, which stays open.  This function installs no signal handlers, so it suits
  * a caller that has its own. */
 enum exit_code export_write(struct session *session, const struct form *form, FILE *stream);
+/* Do the same for selected members, and count what was written in place of reporting it.  If
+ * `columns` is an array of field names, the formats plain and excel have only the id and those
+ * fields. */
+enum exit_code export_selection(struct selection *selection, const struct form *form,
+                                const json_t *columns, FILE *stream,
+                                struct export_summary *out_summary) MUST_CHECK;
 
 #endif

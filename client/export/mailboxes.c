@@ -10,12 +10,14 @@
 #include "proto/record.h"
 #include "proto/text_key.h"
 
-/* The member with the lowest rank decides for the address. */
-enum rank { RANK_NO_MAIL, RANK_ACTIVE, RANK_INACTIVE, RANK_LEFT };
+/* The member with the lowest rank decides for the address.  RANK_VETO is an unsubscription
+ * whose member is not visited.  The members of a revoked chapter rank from RANK_REVOKED on. */
+enum rank { RANK_VETO, RANK_NO_MAIL, RANK_ACTIVE, RANK_INACTIVE, RANK_LEFT, RANK_REVOKED };
 
 struct scan {
     struct session *session;
-    bool revoked;
+    const struct own_chapter *own; /* the members to visit: a chapter's, or else ... */
+    struct selection *selection;   /* ... these */
     struct mailbox_counts *counts;
     struct spool members;
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
@@ -44,7 +46,9 @@ static enum exit_code take_member(void *context, struct slice member)
 {
     struct scan *scan = context;
     const struct slice address = own_field(member, "email");
-    struct sort_record record = { .low = rank_of(member) };
+    const bool revoked =
+        scan->own != NULL ? scan->own->revoked : selection_is_revoked(scan->selection, member);
+    struct sort_record record = { .low = rank_of(member) + (revoked ? RANK_REVOKED : 0u) };
     enum status status;
 
     if (address.size == 0) {
@@ -58,23 +62,55 @@ static enum exit_code take_member(void *context, struct slice member)
     return status == OK ? EXIT_OK : stable_scan_report(scan->session, status);
 }
 
+static enum exit_code take_veto(void *context, struct slice member)
+{
+    struct scan *scan = context;
+    const struct slice address = own_field(member, "email");
+    struct sort_record record = { .low = RANK_VETO };
+    enum status status;
+
+    if (address.size == 0 || !mailboxes_wants_no_mail(member))
+        return EXIT_OK;
+    status = text_key_normalised(address, &record.high) ? sorter_add(scan->by_address, record)
+                                                        : NO_MEMORY;
+    return status == OK ? EXIT_OK : stable_scan_report(scan->session, status);
+}
+
+/* Return the counter for the members of an address that gets no mail, or NULL if it does. */
+static uint64_t *reason_of(struct mailbox_counts *counts, uint64_t rank)
+{
+    if (rank <= RANK_NO_MAIL)
+        return &counts->opted_out;
+    if (rank >= RANK_REVOKED)
+        return &counts->revoked;
+    return rank == RANK_LEFT ? &counts->resigned : NULL;
+}
+
 static enum status choose(struct scan *scan, bool subscribed)
 {
     struct sort_record record;
     uint64_t address = 0; /* no key is 0 */
-    bool gets_mail = false;
+    uint64_t *reason = NULL;
+    bool has_member = false;
     enum status status;
 
     while ((status = sorter_next(scan->by_address, &record)) == OK) {
-        if (record.high == address) {
-            scan->counts->sharing += gets_mail;
+        if (record.high != address) {
+            address = record.high;
+            reason = reason_of(scan->counts, record.low);
+            has_member = false;
+        }
+        if (record.low == RANK_VETO)
+            continue;
+        if (reason != NULL)
+            ++*reason;
+        if (has_member) {
+            scan->counts->sharing += reason == NULL;
             continue;
         }
-        address = record.high;
-        gets_mail =
-            !scan->revoked && (record.low == RANK_ACTIVE || record.low == RANK_INACTIVE);
-        scan->counts->unsubscribed += !gets_mail;
-        if (gets_mail == subscribed &&
+        has_member = true;
+        scan->counts->unsubscribed += reason != NULL;
+        if ((reason == NULL) == subscribed &&
             (status =
                  sorter_add(scan->chosen, (struct sort_record){ .value = record.value })) != OK)
             return status;
@@ -99,22 +135,49 @@ static enum exit_code visit_chosen(struct scan *scan, bool subscribed, own_visit
     return status == NOT_FOUND ? EXIT_OK : stable_scan_report(scan->session, status);
 }
 
+static enum exit_code take_all(struct scan *scan)
+{
+    enum exit_code exit_code;
+
+    if (scan->own != NULL)
+        return stable_scan_members(scan->session, scan->own, "exporting", take_member, scan);
+    exit_code = selection_visit(scan->selection, take_member, scan);
+    return exit_code == EXIT_OK ? selection_visit_sharing(scan->selection, take_veto, scan)
+                                : exit_code;
+}
+
+static enum exit_code run(struct scan *scan, bool subscribed, own_visit *visit, void *context)
+{
+    enum exit_code exit_code;
+
+    *scan->counts = (struct mailbox_counts){ 0 };
+    if (sorter_new(SORTER_MEMORY, &scan->by_address) != OK ||
+        sorter_new(SORTER_MEMORY, &scan->chosen) != OK)
+        exit_code = stable_scan_report(scan->session, NO_MEMORY);
+    else if ((exit_code = take_all(scan)) == EXIT_OK)
+        exit_code = visit_chosen(scan, subscribed, visit, context);
+    sorter_free(&scan->by_address);
+    sorter_free(&scan->chosen);
+    spool_done(&scan->members);
+    return exit_code;
+}
+
 enum exit_code mailboxes_scan(struct session *session, const struct own_chapter *own,
                               bool subscribed, own_visit *visit, void *context,
                               struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = session, .revoked = own->revoked, .counts = out_counts };
-    enum exit_code exit_code;
+    struct scan scan = { .session = session, .own = own, .counts = out_counts };
 
-    *out_counts = (struct mailbox_counts){ 0 };
-    if (sorter_new(SORTER_MEMORY, &scan.by_address) != OK ||
-        sorter_new(SORTER_MEMORY, &scan.chosen) != OK)
-        exit_code = stable_scan_report(session, NO_MEMORY);
-    else if ((exit_code = stable_scan_members(session, own, "exporting", take_member, &scan)) ==
-             EXIT_OK)
-        exit_code = visit_chosen(&scan, subscribed, visit, context);
-    sorter_free(&scan.by_address);
-    sorter_free(&scan.chosen);
-    spool_done(&scan.members);
-    return exit_code;
+    return run(&scan, subscribed, visit, context);
+}
+
+enum exit_code mailboxes_scan_selection(struct selection *selection, bool subscribed,
+                                        own_visit *visit, void *context,
+                                        struct mailbox_counts *out_counts)
+{
+    struct scan scan = { .session = selection->session,
+                         .selection = selection,
+                         .counts = out_counts };
+
+    return run(&scan, subscribed, visit, context);
 }

@@ -6,12 +6,14 @@
 #ifndef CHAPTERCTL_MAILBOXES_H
 #define CHAPTERCTL_MAILBOXES_H
 
-#include "client/import/match/own.h"
+#include "client/export/selection.h"
 
 struct mailbox_counts {
     uint64_t without_address; /* members */
     uint64_t sharing;         /* members whose address is visited for another member */
     uint64_t unsubscribed;    /* addresses that get no mail */
+    /* The members who have those addresses, by reason. */
+    uint64_t opted_out, resigned, revoked;
 };
 
 bool mailboxes_wants_no_mail(struct slice member);
@@ -20,5 +22,10 @@ bool mailboxes_wants_no_mail(struct slice member);
 enum exit_code mailboxes_scan(struct session *session, const struct own_chapter *own,
                               bool subscribed, own_visit *visit, void *context,
                               struct mailbox_counts *out_counts) MUST_CHECK;
+/* Do the same for a selection.  An address also gets no mail if a member outside the selection,
+ * in any chapter, uses it and has mail=no. */
+enum exit_code mailboxes_scan_selection(struct selection *selection, bool subscribed,
+                                        own_visit *visit, void *context,
+                                        struct mailbox_counts *out_counts) MUST_CHECK;
 
 #endif

@@ -62,6 +62,11 @@ enum status stable_scan_kept(struct spool *spool, uint64_t place, struct slice *
     return status;
 }
 
+uint64_t stable_scan_next_place(uint64_t place, struct slice member)
+{
+    return place + sizeof(uint64_t) + member.size;
+}
+
 /* Members arrive in order of their sequence numbers.  A member whose number is at most the
  * chapter's number at the start is arriving for the first time. */
 static enum exit_code take_member(void *context, struct slice member)

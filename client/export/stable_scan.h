@@ -21,6 +21,9 @@ enum status stable_scan_keep(struct spool *spool, struct slice member,
                              uint64_t *out_place) MUST_CHECK;
 enum status stable_scan_kept(struct spool *spool, uint64_t place,
                              struct slice *out_member) MUST_CHECK;
+/* The members of a spool can also be read one after the other. */
+#define STABLE_SCAN_FIRST_PLACE 1
+uint64_t stable_scan_next_place(uint64_t place, struct slice member);
 /* Report the failure of a spool or sorter. */
 enum exit_code stable_scan_report(struct session *session, enum status status);
 

@@ -3,12 +3,16 @@
  *
  *   "import.0000000007" -> [time, who, file, first mark, last mark, added, changed,
  *                           removed, undoes, undone by]
+ *   "bulk.0000000007"   -> [the same ten values, action, undone from]
  *
  * Every change writes a history entry.  A change made by an import is followed by a second
  * entry in the same format, called a mark.  The mark holds the import's number in place of the
  * sequence number, and the map of the fields that were set in place of the previous value.
  * Because marks are history entries, purging an erased member's history also removes them.  The
- * mark of a new member holds only a hash, under the empty name, which no field can have. */
+ * mark of a new member holds only a hash, under the empty name, which no field can have.
+ *
+ * A bulk change's marks hold its number plus BULK_MARK_BASE.  The mark of an offer has an empty
+ * map of fields, followed by the id of the transfer. */
 #include "daemon/members/imports.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
@@ -21,22 +25,46 @@
 #include <stdio.h>
 #include <string.h>
 
-#define NAME_FORMAT META_IMPORT "%010" PRIu64
+#define BULK_MARK_BASE (UINT64_C(1) << 48)
 #define VALUE_SIZE_MAX (IMPORT_FILE_SIZE + IMPORT_WHO_SIZE + 128)
+
+/* The keys under which imports or bulk changes are stored. */
+struct series {
+    const char *counter;
+    const char *prefix;
+    size_t values; /* in a record */
+};
+static const struct series imports = { META_IMPORTS, META_IMPORT, 10 };
+static const struct series bulks = { META_BULKS, META_BULK, 12 };
+
+const char *bulk_action_name(enum bulk_action action)
+{
+#define BULK_NAME(constant, name) name,
+    static const char *const names[] = { BULK_ACTIONS(BULK_NAME) };
+#undef BULK_NAME
+
+    return names[action];
+}
+
+static const struct series *series_of(const struct import *import)
+{
+    return import->action == BULK_NONE ? &imports : &bulks;
+}
 
 /* --- the numbers -------------------------------------------------------------------------- */
 
-static void name_of(uint64_t number, char out[META_NAME_SIZE])
+static void name_of(const struct series *series, uint64_t number, char out[META_NAME_SIZE])
 {
-    (void)snprintf(out, META_NAME_SIZE, NAME_FORMAT, number);
+    (void)snprintf(out, META_NAME_SIZE, "%s%010" PRIu64, series->prefix, number);
 }
 
-static enum status decode(uint64_t number, struct slice value, struct import *out)
+static enum status decode(const struct series *series, uint64_t number, struct slice value,
+                          struct import *out)
 {
     struct mp_reader reader;
 
     mp_reader_init(&reader, value);
-    mp_read_array_exact(&reader, 10);
+    mp_read_array_exact(&reader, series->values);
     out->number = number;
     out->time_s = mp_read_uint(&reader, UINT64_MAX);
     mp_read_text(&reader, out->who, sizeof out->who);
@@ -48,18 +76,35 @@ static enum status decode(uint64_t number, struct slice value, struct import *ou
     out->removed = mp_read_uint(&reader, UINT64_MAX);
     out->undoes = mp_read_uint(&reader, UINT64_MAX);
     out->undone_by = mp_read_uint(&reader, UINT64_MAX);
-    return mp_reader_finish(&reader) == OK ? OK : STORE_DAMAGED;
+    out->action = BULK_NONE;
+    out->undone_from = 0;
+    if (series == &bulks) {
+        out->action = (enum bulk_action)mp_read_uint(&reader, BULK_ACTION_COUNT - 1);
+        out->undone_from = mp_read_uint(&reader, UINT64_MAX);
+    }
+    return mp_reader_finish(&reader) == OK && series_of(out) == series ? OK : STORE_DAMAGED;
 }
 
-enum status imports_get(struct store_txn *txn, uint64_t number, struct import *out)
+static enum status get(const struct series *series, struct store_txn *txn, uint64_t number,
+                       struct import *out)
 {
     char name[META_NAME_SIZE];
     struct slice value;
     enum status status;
 
-    name_of(number, name);
+    name_of(series, number, name);
     status = store_get_meta(txn, name, &value);
-    return status == OK ? decode(number, value, out) : status;
+    return status == OK ? decode(series, number, value, out) : status;
+}
+
+enum status imports_get(struct store_txn *txn, uint64_t number, struct import *out)
+{
+    return get(&imports, txn, number, out);
+}
+
+enum status imports_get_bulk(struct store_txn *txn, uint64_t number, struct import *out)
+{
+    return get(&bulks, txn, number, out);
 }
 
 bool import_is_too_old(struct node *node, const struct import *import)
@@ -69,7 +114,8 @@ bool import_is_too_old(struct node *node, const struct import *import)
     return expiry_is_due(&limit, import->time_s);
 }
 
-enum status imports_before(struct node *node, uint64_t before, struct import *out)
+static enum status get_before(const struct series *series, struct node *node, uint64_t before,
+                              struct import *out)
 {
     struct store_txn *txn = turn_read(node);
     enum status status;
@@ -77,14 +123,24 @@ enum status imports_before(struct node *node, uint64_t before, struct import *ou
     if (txn == NULL)
         return node->turn->error;
     if (before == UINT64_MAX) {
-        if ((status = store_get_meta_uint(txn, META_IMPORTS, &before)) != OK)
+        if ((status = store_get_meta_uint(txn, series->counter, &before)) != OK)
             return status;
         before++;
     }
     if (before <= 1)
         return NOT_FOUND;
-    status = imports_get(txn, before - 1, out);
+    status = get(series, txn, before - 1, out);
     return status == OK && import_is_too_old(node, out) ? NOT_FOUND : status;
+}
+
+enum status imports_before(struct node *node, uint64_t before, struct import *out)
+{
+    return get_before(&imports, node, before, out);
+}
+
+enum status imports_bulk_before(struct node *node, uint64_t before, struct import *out)
+{
+    return get_before(&bulks, node, before, out);
 }
 
 enum status imports_put(struct node *node, const struct import *import)
@@ -94,7 +150,7 @@ enum status imports_put(struct node *node, const struct import *import)
     struct mp_writer writer;
 
     mp_writer_init(&writer, bytes, sizeof bytes);
-    mp_write_array(&writer, 10);
+    mp_write_array(&writer, series_of(import)->values);
     mp_write_uint(&writer, import->time_s);
     mp_write_text(&writer, import->who);
     mp_write_text(&writer, import->file);
@@ -105,15 +161,19 @@ enum status imports_put(struct node *node, const struct import *import)
     mp_write_uint(&writer, import->removed);
     mp_write_uint(&writer, import->undoes);
     mp_write_uint(&writer, import->undone_by);
+    if (import->action != BULK_NONE) {
+        mp_write_uint(&writer, import->action);
+        mp_write_uint(&writer, import->undone_from);
+    }
     ASSERT(writer.status == OK);
-    name_of(import->number, name);
+    name_of(series_of(import), import->number, name);
     if (turn_write(node) == NULL)
         return node->turn->error;
     return turn_check(node, store_put_meta(&node->turn->txn, name, mp_writer_bytes(&writer)));
 }
 
 /* The scan meets the oldest imports first. A misdated import goes with the next one. */
-enum status imports_forget_old(struct node *node)
+static enum status forget_old(const struct series *series, struct node *node)
 {
     const struct expiry_limit limit = expiry_limit_of(node, UNDO_DAYS);
     struct store_txn *txn = turn_write(node);
@@ -125,8 +185,8 @@ enum status imports_forget_old(struct node *node)
 
     if (txn == NULL)
         return node->turn->error;
-    while ((status = store_next_meta(txn, META_IMPORT, name, name, &value)) == OK &&
-           (status = decode(0, value, &import)) == OK) {
+    while ((status = store_next_meta(txn, series->prefix, name, name, &value)) == OK &&
+           (status = decode(series, 0, value, &import)) == OK) {
         if (expiry_is_due(&limit, import.time_s))
             memcpy(expired, name, sizeof expired);
         else if (!expiry_is_misdated(&limit, import.time_s))
@@ -134,16 +194,24 @@ enum status imports_forget_old(struct node *node)
     }
     if (status != OK && status != NOT_FOUND)
         return turn_check(node, status);
-    while ((status = store_next_meta(txn, META_IMPORT, "", name, &value)) == OK &&
+    while ((status = store_next_meta(txn, series->prefix, "", name, &value)) == OK &&
            strcmp(name, expired) <= 0)
         if ((status = store_delete_meta(txn, name)) != OK)
             break;
     return turn_check(node, status == NOT_FOUND ? OK : status);
 }
 
+enum status imports_forget_old(struct node *node)
+{
+    const enum status status = forget_old(&imports, node);
+
+    return status == OK ? forget_old(&bulks, node) : status;
+}
+
 /* An import's first entry is the one before its first mark.  All earlier imports go too, so
  * that the numbers that remain have no gap. */
-enum status imports_forget_through(struct store_txn *txn, uint64_t last_entry)
+static enum status forget_through(const struct series *series, struct store_txn *txn,
+                                  uint64_t last_entry)
 {
     char newest[META_NAME_SIZE] = "";
     char name[META_NAME_SIZE] = "";
@@ -151,17 +219,24 @@ enum status imports_forget_through(struct store_txn *txn, uint64_t last_entry)
     struct slice value;
     enum status status;
 
-    while ((status = store_next_meta(txn, META_IMPORT, name, name, &value)) == OK &&
-           (status = decode(0, value, &import)) == OK)
+    while ((status = store_next_meta(txn, series->prefix, name, name, &value)) == OK &&
+           (status = decode(series, 0, value, &import)) == OK)
         if (import.first != 0 && import.first - 1 <= last_entry)
             memcpy(newest, name, sizeof newest);
     if (status != NOT_FOUND)
         return status;
-    while ((status = store_next_meta(txn, META_IMPORT, "", name, &value)) == OK &&
+    while ((status = store_next_meta(txn, series->prefix, "", name, &value)) == OK &&
            strcmp(name, newest) <= 0)
         if ((status = store_delete_meta(txn, name)) != OK)
             break;
     return status == NOT_FOUND ? OK : status;
+}
+
+enum status imports_forget_through(struct store_txn *txn, uint64_t last_entry)
+{
+    const enum status status = forget_through(&imports, txn, last_entry);
+
+    return status == OK ? forget_through(&bulks, txn, last_entry) : status;
 }
 
 /* Shorten a long file name from the front, because its end is more informative. */
@@ -174,10 +249,10 @@ static void copy_file(struct slice file, char out[IMPORT_FILE_SIZE])
     (void)slice_copy_text(file, out, IMPORT_FILE_SIZE);
 }
 
-enum status imports_begin(struct node *node, const char *who, struct slice file,
-                          uint64_t undoes, struct import *out)
+static enum status begin(struct node *node, const char *who, struct slice file,
+                         struct import import, struct import *out)
 {
-    struct import import = { .time_s = expiry_stamp_s(node), .undoes = undoes };
+    const char *counter = series_of(&import)->counter;
     struct store_txn *txn = turn_write(node);
     enum status status;
 
@@ -185,11 +260,24 @@ enum status imports_begin(struct node *node, const char *who, struct slice file,
         return node->turn->error;
     (void)snprintf(import.who, sizeof import.who, "%s", who);
     copy_file(file, import.file);
-    if ((status = store_get_meta_uint(txn, META_IMPORTS, &import.number)) != OK ||
-        (status = store_put_meta_uint(txn, META_IMPORTS, ++import.number)) != OK)
+    import.time_s = expiry_stamp_s(node);
+    if ((status = store_get_meta_uint(txn, counter, &import.number)) != OK ||
+        (status = store_put_meta_uint(txn, counter, ++import.number)) != OK)
         return turn_check(node, status);
     *out = import;
     return imports_put(node, out);
+}
+
+enum status imports_begin(struct node *node, const char *who, struct slice file,
+                          uint64_t undoes, struct import *out)
+{
+    return begin(node, who, file, (struct import){ .undoes = undoes }, out);
+}
+
+enum status imports_begin_bulk(struct node *node, const char *who, enum bulk_action action,
+                               struct slice subject, struct import *out)
+{
+    return begin(node, who, subject, (struct import){ .action = action }, out);
 }
 
 /* --- marks -------------------------------------------------------------------------------- */
@@ -236,20 +324,37 @@ static void write_version_hash(struct mp_writer *writer, const struct write_scra
     mp_write_bin(writer, hash, sizeof hash);
 }
 
+/* Write a mark up to its three values. */
+static void write_mark_head(struct mp_writer *writer, const struct import *import,
+                            const uint8_t id[ID_SIZE])
+{
+    mp_write_array(writer, 4 + TIERS_ALL);
+    mp_write_text(writer, import->who);
+    mp_write_text(writer, HISTORY_OP_MARK);
+    mp_write_bin(writer, id, ID_SIZE);
+    mp_write_uint(writer, import->number + (import->action == BULK_NONE ? 0 : BULK_MARK_BASE));
+}
+
+static enum status store_mark(struct node *node, struct import *import, struct slice mark)
+{
+    enum status status = store_append_history(&node->turn->txn, expiry_stamp_s(node), mark);
+
+    if (status == OK)
+        status = store_last_history(&node->turn->txn, &import->last);
+    if (import->first == 0)
+        import->first = import->last;
+    return status;
+}
+
 static enum status append_mark(struct node *node, struct import *import,
                                const struct write_op *op, const uint8_t id[ID_SIZE])
 {
     const struct write_scratch *scratch = &node->batch->scratch;
     const bool is_new = !scratch->exists || scratch->removed;
     struct mp_writer writer;
-    enum status status;
 
     mp_writer_init(&writer, node->batch->history, sizeof node->batch->history);
-    mp_write_array(&writer, 4 + TIERS_ALL);
-    mp_write_text(&writer, import->who);
-    mp_write_text(&writer, HISTORY_OP_MARK);
-    mp_write_bin(&writer, id, ID_SIZE);
-    mp_write_uint(&writer, import->number);
+    write_mark_head(&writer, import, id);
     if (op->remove)
         mp_write_nil(&writer);
     else if (is_new)
@@ -263,26 +368,46 @@ static enum status append_mark(struct node *node, struct import *import,
     import->removed += op->remove;
     import->added += !op->remove && is_new;
     import->changed += !op->remove && !is_new;
-    status =
-        store_append_history(&node->turn->txn, expiry_stamp_s(node), mp_writer_bytes(&writer));
-    if (status == OK)
-        status = store_last_history(&node->turn->txn, &import->last);
-    if (import->first == 0)
-        import->first = import->last;
-    return status;
+    return store_mark(node, import, mp_writer_bytes(&writer));
+}
+
+enum status imports_note_offer(struct node *node, struct import *bulk,
+                               const uint8_t member[ID_SIZE], const uint8_t transfer[ID_SIZE])
+{
+    uint8_t bytes[IMPORT_WHO_SIZE + 2 * ID_SIZE + 64];
+    struct mp_writer writer;
+
+    mp_writer_init(&writer, bytes, sizeof bytes);
+    write_mark_head(&writer, bulk, member);
+    mp_write_map(&writer, 0);
+    mp_write_map(&writer, 1);
+    mp_write_text(&writer, "");
+    mp_write_bin(&writer, transfer, ID_SIZE);
+    mp_write_nil(&writer);
+    ASSERT(writer.status == OK);
+    bulk->changed++;
+    return turn_check(node, store_mark(node, bulk, mp_writer_bytes(&writer)));
 }
 
 bool import_mark_read(const struct history_entry *entry, struct import_mark *out)
 {
     const struct slice made = entry->before[TIER_FEDERATION];
     const struct slice hash = mp_map_get(made, "");
+    const struct slice transfer = mp_map_get(entry->before[TIER_HQ], "");
     struct mp_reader reader;
 
     if (!slice_is_text(entry->op, HISTORY_OP_MARK))
         return false;
-    out->import = entry->seq;
+    out->bulk = entry->seq >= BULK_MARK_BASE;
+    out->import = entry->seq - (out->bulk ? BULK_MARK_BASE : 0);
     memcpy(out->id, entry->id, ID_SIZE);
     out->fields = made;
+    if (transfer.size != 0) {
+        out->kind = MARK_OFFERED;
+        mp_reader_init(&reader, transfer);
+        mp_read_bin_exact(&reader, out->transfer, sizeof out->transfer);
+        return mp_reader_finish(&reader) == OK;
+    }
     out->kind = made.size == 0 ? MARK_REMOVED : hash.size == 0 ? MARK_CHANGED : MARK_ADDED;
     if (out->kind != MARK_ADDED)
         return true;

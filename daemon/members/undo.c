@@ -3,6 +3,7 @@
  *
  * Undoing is idempotent.  Whatever an earlier run has already reverted is left alone. */
 #include "daemon/members/undo.h"
+#include "daemon/members/tagging.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
 #include "daemon/records/erased.h"
@@ -67,6 +68,7 @@ static enum status look(void *context, uint64_t number, uint64_t time_s, struct 
     undo->before = number;
     search->has_mark = history_read(value, &entry) && import_mark_read(&entry, &search->mark) &&
                        search->mark.import == undo->undone.number &&
+                       search->mark.bulk == (undo->undone.action != BULK_NONE) &&
                        history_read(copy(buffers->mark, value), &entry) &&
                        import_mark_read(&entry, &search->mark);
     return OK;
@@ -75,13 +77,21 @@ static enum status look(void *context, uint64_t number, uint64_t time_s, struct 
 /* --- one change --------------------------------------------------------------------------- */
 
 static void tell(struct undo *undo, const uint8_t id[ID_SIZE],
-                 const struct slice now[TIERS_ALL], const char *reason)
+                 const struct slice now[TIERS_ALL], const char *code, const char *reason)
 {
     struct undo_left left = { .name = history_field(now, slice_of_text("name")),
-                              .reason = reason };
+                              .reason = reason,
+                              .code = code };
 
     memcpy(left.id, id, ID_SIZE);
     undo->visit(undo->context, &left);
+}
+
+static void tell_refusal(struct node *node, struct undo *undo, const uint8_t id[ID_SIZE],
+                         const struct write_result *result)
+{
+    tell(undo, id, node->batch->scratch.old, "refused",
+         result->error != NULL ? result->error : status_text(result->status));
 }
 
 static enum status apply(struct node *node, struct undo *undo, const struct write_op *op)
@@ -90,8 +100,7 @@ static enum status apply(struct node *node, struct undo *undo, const struct writ
     const enum status status = imports_apply(node, &undo->by, op, undo->who, &result);
 
     if (status == OK && result.status != OK)
-        tell(undo, op->id, node->batch->scratch.old,
-             result.error != NULL ? result.error : status_text(result.status));
+        tell_refusal(node, undo, op->id, &result);
     return status;
 }
 
@@ -112,7 +121,8 @@ static enum status remove_added(struct node *node, struct undo *undo,
     if (!scratch->exists || scratch->removed)
         return OK;
     if (!history_has_hash(scratch->old, mark->hash)) {
-        tell(undo, mark->id, scratch->old, "was edited after the import added this member");
+        tell(undo, mark->id, scratch->old, "changed",
+             "was edited after the import added this member");
         return OK;
     }
     op.remove = true;
@@ -129,6 +139,13 @@ static enum status put_removed(struct node *node, struct undo *undo,
 
     if (scratch->exists && !scratch->removed)
         return OK;
+    /* The member has been back since, and may now belong to another chapter. */
+    if (undo->undone.action != BULK_NONE && scratch->exists &&
+        scratch->old_seq != change->seq) {
+        tell(undo, change->id, change->before, "removed",
+             "was restored, and then removed again or transferred");
+        return OK;
+    }
     mp_writer_init(&writer, undo->buffers->fields, sizeof undo->buffers->fields);
     if ((status = history_fields(change->before, &writer)) != OK)
         return status;
@@ -153,6 +170,46 @@ struct field_back {
     struct slice raw; /* size 0 if the field was absent */
 };
 
+static bool any_field_stays(const struct import_mark *mark, const struct history_entry *change,
+                            const struct slice now[TIERS_ALL])
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, mark->fields);
+    for (size_t left = mp_read_map(&reader, RECORD_FIELDS_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+
+        if (fate_of(mp_read_raw(&reader, SIZE_MAX), history_field(now, name),
+                    history_field(change->before, name)) == FIELD_STAYS)
+            return true;
+    }
+    return false;
+}
+
+/* Handle a member whose fields were edited after a bulk change.  One tag can be taken back
+ * without touching the others.  Half of a renewal cannot, because the status would then
+ * contradict the expiry date. */
+static enum status undo_edited(struct node *node, struct undo *undo, const uint8_t id[ID_SIZE])
+{
+    const struct tagging inverse = { .tag = slice_of_text(undo->undone.file),
+                                     .add = undo->undone.action == BULK_UNTAG,
+                                     .bulk = &undo->by,
+                                     .who = undo->who };
+    struct write_result result;
+    enum status status;
+    bool changed;
+
+    if (undo->undone.action != BULK_TAG && undo->undone.action != BULK_UNTAG) {
+        tell(undo, id, node->batch->scratch.old, "changed", "was changed again later");
+        return OK;
+    }
+    status = tagging_apply(node, &inverse, id, &changed, &result);
+    if (status == OK && result.status != OK)
+        tell_refusal(node, undo, id, &result);
+    return status;
+}
+
 /* Collect the fields to revert, and report those that must stay. */
 static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
                           const struct history_entry *change, const struct slice now[TIERS_ALL],
@@ -168,7 +225,8 @@ static size_t sort_fields(struct undo *undo, const struct import_mark *mark,
     for (size_t i = 0; i < count; i++) {
         struct undo_left left = { .field = mp_read_key(&reader, &last),
                                   .name = history_field(now, slice_of_text("name")),
-                                  .reason = "was changed after the import" };
+                                  .reason = "was changed after the import",
+                                  .code = "changed" };
         const struct slice made = mp_read_raw(&reader, SIZE_MAX);
 
         memcpy(left.id, mark->id, ID_SIZE);
@@ -198,9 +256,13 @@ static enum status put_fields_back(struct node *node, struct undo *undo,
     size_t count;
 
     if (!scratch->exists || scratch->removed) {
-        tell(undo, mark->id, change->before, "was removed after the import");
+        tell(undo, mark->id, change->before, "removed",
+             undo->undone.action == BULK_NONE ? "was removed after the import"
+                                              : "was removed later");
         return OK;
     }
+    if (undo->undone.action != BULK_NONE && any_field_stays(mark, change, scratch->old))
+        return undo_edited(node, undo, mark->id);
     if ((count = sort_fields(undo, mark, change, scratch->old, fields)) == 0)
         return OK;
     mp_writer_init(&writer, undo->buffers->fields, sizeof undo->buffers->fields);
@@ -229,6 +291,8 @@ static enum status put_back(struct node *node, struct undo *undo, const struct s
         return put_removed(node, undo, &found->change);
     case MARK_CHANGED:
         return put_fields_back(node, undo, &found->mark, &found->change);
+    case MARK_OFFERED: /* control/members/bulk_offers.c withdraws it */
+        break;
     }
     return OK;
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* undo.h - Undo an import, field by field, or bring back a removed member.
+/* undo.h - Undo an import or a bulk change, or bring back a removed member.
  *
  * The control commands call this module when the user asks for an undo.  It takes the previous
  * values from the local history of edits, and leaves alone anything that has been changed
@@ -17,6 +17,7 @@ struct undo_left {
     struct slice now;    /* the field's current value */
     struct slice before; /* the value that the undo would have restored */
     const char *reason;
+    const char *code; /* the reason for programs: "changed", "removed" or "refused" */
 };
 typedef void undo_visit(void *context, const struct undo_left *left);
 

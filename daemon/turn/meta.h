@@ -24,6 +24,8 @@
 
 #define META_IMPORTS "imports" /* the number of the newest import */
 #define META_IMPORT "import."  /* + number: members/imports.c */
+#define META_BULKS "bulks"     /* the number of the newest bulk change */
+#define META_BULK "bulk."      /* + number: members/imports.c */
 #define META_REVIEW "review."  /* + id: members/reviews.c */
 #define META_DUPE "dupe."      /* + hash: control/members/dupes.c */
 #define META_MAP "map."        /* + fingerprint: members/maps.c */

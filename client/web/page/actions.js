@@ -3,53 +3,25 @@
  *
  * A selection is {page, ids, name, tags, columns, changed}.  ids is in the table's order, and name is
  * given for a single member.  tags lists the existing tags, and columns the fields that the table shows.
- * changed() is called after a change, and again after its undo.  Each action resolves to true if it was
- * done. */
-import { openDialog } from "./dialog.js";
-import { fill } from "./dom.js";
-import { field } from "./forms.js";
-import { _, n_, number } from "./language.js";
-import { say } from "./message.js";
-import { save } from "./pieces.js";
-import { ask, change } from "./server.js";
+ * changed() is called after a change, and again after its undo.  Each action reports its own outcome,
+ * and resolves to true if it was done.  Its code is fetched when it is first used. */
+import { say, trouble } from "./message.js";
 
-const membersOf = (ids) => Promise.all(ids.map(async (id) => (await ask("members.get", { id })).member));
-
-async function act({ changed }, title, content, work) {
-    const outcome = await openDialog({ title, content, confirm: title, run: work });
-
-    if (outcome !== null) {
-        say(fill(n_("One member was changed.", "{count} members were changed.", outcome.result),
-                 { count: number(outcome.result) }));
-        changed();
+const lazy = (file, name) => async (selection) => {
+    try {
+        return await (await import(`./${file}.js`))[name](selection);
+    } catch (error) {
+        say(trouble(error));
+        return false;
     }
-    return outcome !== null;
-}
+};
 
-const succeeded = ({ results }) => results.filter(({ ok, changed }) => ok && changed !== false).length;
+export const renewMembers = lazy("action_renew", "renew");
+export const tagMembers = lazy("action_tag", "tag");
+export const copyAddresses = lazy("action_export", "copyAddresses");
+export const exportMembers = lazy("action_export", "exportFile");
+export const transferMembers = lazy("action_transfer", "transfer");
+export const removeMembers = lazy("action_remove", "remove");
 
-export const renewMembers = (selection) => act(selection, _("Renew"), [],
-    async () => succeeded(await ask("members.renew", { ids: selection.ids })));
-
-export const tagMembers = (selection) => act(selection, _("Add tag"), field("tag", _("Tag"), { required: true }),
-    async ({ tag }) => (await Promise.all((await membersOf(selection.ids)).map(({ id, tags }) => change(
-        { op: "put", id, expect: { tags: tags ?? null }, fields: { tags: tags ? `${tags}, ${tag}` : tag } })))).length);
-
-export const removeMembers = (selection) => act(selection, _("Remove"), [],
-    async () => succeeded(await ask("members.apply", { ops: selection.ids.map((id) => ({ op: "remove", id })) })));
-
-export const transferMembers = (selection) => act(selection, _("Transfer"), field("to", _("Chapter")),
-    async ({ to }) => (await Promise.all(selection.ids.map((id) => ask("members.transfer", { id, to })))).length);
-
-export async function copyAddresses({ ids }) {
-    const members = (await membersOf(ids)).filter(({ email, mail }) => email && mail !== "no");
-
-    await navigator.clipboard.writeText([...new Set(members.map(({ email }) => email))].join(", "));
-    say(_("The addresses were copied."));
-    return true;
-}
-
-export async function exportMembers({ ids }) {
-    save("members.json", new Blob([JSON.stringify(await membersOf(ids))]));
-    return true;
-}
+export const drawRecentChanges = async (page, changed) =>
+    (await import("./recent_changes.js")).drawRecentChanges(page, changed);

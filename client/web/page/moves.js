@@ -131,10 +131,17 @@ export function drawOffer(member, chapters) {
              }));
 }
 
-/* Resolve to a one-line notice if transfers are waiting for this chapter's answer, and else to null. */
+/* Resolve to a one-line notice with a link if any transfer is unfinished, and else to null. */
 export async function drawWaitingTransfers() {
-    const { transfers } = await ask("transfers.list", { limit: MOVES_SHOWN });
+    const { waiting, offered, refused, twice } = await ask("transfers.count");
+    const incoming = waiting.reduce((sum, { count }) => sum + count, 0);
+    const sentences = [
+        [twice, n_("{count} member is in two chapters after a transfer.", "{count} members are in two chapters after a transfer.", twice)],
+        [incoming, n_("{count} transfer is waiting for your answer.", "{count} transfers are waiting for your answer.", incoming)],
+        [refused, n_("{count} transfer was refused.", "{count} transfers were refused.", refused)],
+        [offered, n_("{count} transfer is waiting for another chapter.", "{count} transfers are waiting for other chapters.", offered)],
+    ].filter(([count]) => count > 0).map(([count, text]) => [fill(text, { count: number(count) }), " "]);
 
-    return transfers.some(({ waits }) => waits)
-        ? el("p", { class: "note" }, el("a", { href: "#/transfers" }, _("Transfers"))) : null;
+    return sentences.length === 0 ? null
+        : el("p", { class: "waiting-transfers screen-only" }, sentences, el("a", { href: "#/transfers" }, _("View transfers")));
 }

@@ -14,6 +14,7 @@ struct walk {
     struct held *held;
     struct slice after[TIERS_ALL];
     uint64_t import; /* from the mark that follows the next entry; 0: none */
+    bool bulk;       /* `import` is the number of a bulk change */
     bool full;
 };
 
@@ -94,17 +95,21 @@ static enum status list_change(struct walk *walk, const struct history_entry *en
         ((status = list_fields(&fields, entry->before, after, true)) != OK ||
          (status = list_fields(&fields, after, entry->before, false)) != OK))
         return status;
-    status = walk->import == 0 ? OK : imports_get(walk->held->txn, walk->import, &import);
+    status = walk->import == 0 ? OK
+             : walk->bulk      ? imports_get_bulk(walk->held->txn, walk->import, &import)
+                               : imports_get(walk->held->txn, walk->import, &import);
     if (status != OK && status != NOT_FOUND)
         return status;
     writer = held_add(walk->held, HELD_CHANGES);
     const size_t map = mp_map_begin(writer);
     mp_write_key_bool(writer, "automatic", authors_name_automatic(entry->who));
+    if (import.action != BULK_NONE)
+        mp_write_key_text(writer, "bulk", bulk_action_name(import.action));
     listing_write(writer, "fields", &fields);
-    value_write_key_text(writer, "file", slice_of_text(import.file));
+    value_write_key_text(writer, "file", slice_of_text(walk->bulk ? "" : import.file));
     mp_write_key_bool(writer, "gap", precedes_gap(walk, entry, time_s));
     mp_write_text(writer, "import");
-    if (walk->import == 0)
+    if (walk->import == 0 || walk->bulk)
         mp_write_nil(writer);
     else
         mp_write_uint(writer, walk->import);
@@ -139,7 +144,8 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
     if (!history_read(value, &entry))
         return STORE_DAMAGED;
     if (import_mark_read(&entry, &mark)) {
-        walk->import = mark.import;
+        walk->import = mark.kind == MARK_OFFERED ? 0 : mark.import;
+        walk->bulk = mark.bulk;
         return OK;
     }
     if (!history_tells_of_member(&entry))

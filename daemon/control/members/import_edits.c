@@ -8,7 +8,7 @@
 #include "daemon/control/values.h"
 #include "daemon/io/store.h"
 #include "daemon/members/authors.h"
-#include "daemon/own/history.h"
+#include "daemon/members/imports.h"
 
 #include <sodium.h>
 
@@ -32,6 +32,7 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
     struct walk *walk = context;
     const bool imported = walk->marked;
     struct history_entry entry;
+    struct import_mark mark;
     struct mp_writer *writer;
 
     /* A page must not end between a mark and its change. */
@@ -43,10 +44,16 @@ static enum status visit(void *context, uint64_t number, uint64_t time_s, struct
     walk->position = number;
     if (!history_read_head(value, &entry))
         return STORE_DAMAGED;
-    walk->marked = slice_is_text(entry.op, HISTORY_OP_MARK);
-    if (walk->marked && walk->imported_s == 0)
-        walk->imported_s = time_s;
-    if (walk->marked || imported || authors_name_automatic(entry.who))
+    walk->marked = false;
+    if (slice_is_text(entry.op, HISTORY_OP_MARK)) {
+        if (!history_read(value, &entry) || !import_mark_read(&entry, &mark))
+            return STORE_DAMAGED;
+        walk->marked = !mark.bulk; /* a bulk change is an edit made here */
+        if (walk->marked && walk->imported_s == 0)
+            walk->imported_s = time_s;
+        return OK;
+    }
+    if (imported || authors_name_automatic(entry.who))
         return OK;
     if (!history_read(value, &entry))
         return STORE_DAMAGED;

@@ -2,10 +2,10 @@
 /* renew.c - Handle "members.renew".  own/membership.h computes the new expiry date and the
  * status.  This file looks the members up, and recognizes a repeated renewal in the history. */
 #include "daemon/control/commands.h"
+#include "daemon/control/members/bulk.h"
 #include "daemon/control/members/consequences.h"
 #include "daemon/control/members/members.h"
 #include "daemon/control/members/record.h"
-#include "daemon/control/server.h"
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
 #include "daemon/own/write.h"
@@ -19,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define AMOUNT_SIZE_MAX 64
 #define CLOCK_RETRY_MS 100
 #define REPEAT_SECONDS DATE_SECONDS /* the same renewal within this time is a retry */
 
@@ -58,12 +59,13 @@ static enum status read_period(struct request *request, struct renewals *renewal
     renewals->until = (int32_t)until->number;
     renewals->years = until->given ? 0 : years->given ? (unsigned)years->number : 1;
     if (until->given && renewals->until < renewals->dates.today)
-        return request_error(request, USAGE, "choose today or a later date",
-                             "%s has already passed. Nobody was renewed.",
-                             date_format(renewals->until, text));
+        return request_refuse(request, REFUSAL("date-passed", .field = "date"), USAGE,
+                              "choose today or a later date",
+                              "%s has already passed. Nobody was renewed.",
+                              date_format(renewals->until, text));
     if (!until->given && !renewals->dates.certain)
-        return request_error(
-            request, REFUSED, "chapterctl members renew ID --until DATE",
+        return request_refuse(
+            request, REFUSAL("clock"), REFUSED, "chapterctl members renew ID --until DATE",
             "nobody was renewed, because a renewal by years depends on today's date and %s",
             today_doubt_text(request->node));
     return OK;
@@ -79,30 +81,17 @@ static struct renewal *find(struct renewals *renewals, const uint8_t id[ID_SIZE]
     return bsearch(id, renewals->list, renewals->count, sizeof *renewals->list, compare_ids);
 }
 
-static size_t open_ids(const struct request *request, struct mp_reader *out_ids)
-{
-    mp_reader_init_validated(out_ids, ARGUMENT(request, ids)->text);
-    return mp_read_array(out_ids, CONTROL_RENEWALS_MAX);
-}
-
-static bool next_id(struct mp_reader *ids, uint8_t out_id[ID_SIZE])
-{
-    return uuid_parse(mp_read_str(ids, UUID_TEXT_SIZE), out_id);
-}
-
 static enum status read_ids(struct request *request, struct renewals *renewals)
 {
     struct renewal *list = renewals->list;
-    struct mp_reader ids;
-    const size_t count = open_ids(request, &ids);
-    bool valid = ids.status == OK;
+    struct bulk_ids ids;
+    const enum status status = bulk_ids_open(request, &ids);
+    size_t count = 0;
 
-    for (size_t i = 0; i < count && valid; i++)
-        valid = next_id(&ids, list[i].id);
-    if (!valid)
-        return request_error(request, USAGE, "chapterctl help members renew",
-                             "\"ids\" must be a list of at most %d UUIDs",
-                             CONTROL_RENEWALS_MAX);
+    if (status != OK)
+        return status;
+    while (ids.left != 0)
+        bulk_ids_next(&ids, list[count++].id);
     qsort(list, count, sizeof *list, compare_ids);
     for (size_t i = 0; i < count; i++)
         if (i == 0 || compare_ids(list[i].id, list[i - 1].id) != 0)
@@ -181,62 +170,73 @@ static enum status look_up_all(struct request *request, struct renewals *renewal
 
 /* --- renewing ----------------------------------------------------------------------------- */
 
-/* Return false, with the reason in `out_error`, if the member cannot be renewed to `until`. */
-static bool may_renew(const struct renewal *renewal, int32_t until,
-                      char out_error[CONTROL_TEXT_SIZE])
+/* Return why the member cannot be renewed to `until`, with a text in `out_error`.  The cause is
+ * NULL if they can. */
+static struct refusal refusal_of(const struct renewal *renewal, int32_t until,
+                                 char out_error[CONTROL_TEXT_SIZE])
 {
     char date[DATE_TEXT_SIZE];
 
-    if (!renewal->found)
+    if (!renewal->found) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE, "this chapter has no member with that id");
-    else if (membership_is_endless(renewal->status, renewal->expires))
+        return REFUSAL("no-member");
+    }
+    if (membership_is_endless(renewal->status, renewal->expires)) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE,
                        "the membership never expires, so a renewal would shorten it. To give "
                        "it an end, use chapterctl members edit ID expires=DATE");
-    else if (until < renewal->expires)
+        return REFUSAL("never-expires");
+    }
+    if (until < renewal->expires) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE,
                        "the membership already runs until %s. To shorten it, use chapterctl "
                        "members edit ID expires=DATE",
                        date_format(renewal->expires, date));
-    else if (until > DATE_MAX)
+        return REFUSAL("runs-longer");
+    }
+    if (until > DATE_MAX) {
         (void)snprintf(out_error, CONTROL_TEXT_SIZE, "a membership cannot run beyond %s",
                        date_format(DATE_MAX, date));
-    else
-        return true;
-    return false;
+        return REFUSAL("beyond-calendar");
+    }
+    return (struct refusal){ .cause = NULL };
 }
 
-static enum status write_date(struct request *request, const uint8_t id[ID_SIZE], int32_t until,
-                              struct write_result *out_result)
+static bool has_note(const struct request *request)
 {
+    return ARGUMENT(request, amount)->text.size != 0 || ARGUMENT(request, paid)->given;
+}
+
+/* The note describes the latest renewal, so an extension without one deletes the old note.  A
+ * retry leaves it alone. */
+static enum status write_renewal(struct request *request, struct bulk *bulk,
+                                 const struct renewal *renewal, int32_t until,
+                                 struct write_result *out_result)
+{
+    const struct argument *paid = ARGUMENT(request, paid);
     struct write_op op = { .has_id = true, .renews = true, .type = RECORD_MEMBER };
     char date[DATE_TEXT_SIZE];
     struct mp_writer fields;
-    uint8_t buffer[32];
-    char who[32];
+    uint8_t buffer[AMOUNT_SIZE_MAX + 96];
 
     mp_writer_init(&fields, buffer, sizeof buffer);
-    mp_write_map(&fields, 1);
+    const size_t map = mp_map_begin(&fields);
     mp_write_key_text(&fields, "expires", date_format(until, date));
+    if (until != renewal->expires || (has_note(request) && !renewal->repeated)) {
+        value_write_key_text(&fields, "payment_amount", ARGUMENT(request, amount)->text);
+        value_write_key_text(
+            &fields, "payment_date",
+            paid->given ? slice_of_text(date_format((int32_t)paid->number, date)) : SLICE_NONE);
+    }
+    mp_map_end(&fields, map);
     op.fields = mp_writer_bytes(&fields);
-    memcpy(op.id, id, ID_SIZE);
-    request_name_writer(request, who, sizeof who);
-    return write_apply(request->node, &op, who, out_result);
+    memcpy(op.id, renewal->id, ID_SIZE);
+    return imports_apply(request->node, bulk_record(bulk), &op, bulk->who, out_result);
 }
 
-static void write_refusal(struct mp_writer *writer, const uint8_t id[ID_SIZE],
-                          const char *error)
-{
-    const size_t map = mp_map_begin(writer);
-    mp_write_key_text(writer, "error", error);
-    mp_write_text(writer, "id");
-    value_write_uuid(writer, id);
-    mp_write_key_bool(writer, "ok", false);
-    mp_map_end(writer, map);
-}
-
-static void write_renewed(struct mp_writer *writer, const struct renewal *renewal,
-                          int32_t until, const struct write_result *result)
+static void write_renewed(struct request *request, struct mp_writer *writer,
+                          const struct renewal *renewal, int32_t until,
+                          const struct write_result *result)
 {
     char date[DATE_TEXT_SIZE];
 
@@ -250,16 +250,22 @@ static void write_renewed(struct mp_writer *writer, const struct renewal *renewa
         mp_write_text(writer, date_format(renewal->expires, date));
     mp_write_text(writer, "id");
     value_write_uuid(writer, renewal->id);
+    bulk_write_name(request->node, writer, renewal->id);
     mp_write_key_bool(writer, "ok", true);
     mp_write_key_bool(writer, "repeated", renewal->repeated);
     mp_write_key_uint(writer, "seq", result->seq);
+    value_write_key_text(writer, "status",
+                         result->status_after == MEMBER_NONE
+                             ? SLICE_NONE
+                             : slice_of_text(member_status_name(result->status_after)));
     consequences_write_status(writer, result);
     consequences_write_warnings(writer, result);
     mp_map_end(writer, map);
 }
 
-static enum status renew_one(struct request *request, const struct renewals *renewals,
-                             struct renewal *renewal, struct mp_writer *writer)
+static enum status renew_one(struct request *request, struct bulk *bulk,
+                             const struct renewals *renewals, struct renewal *renewal,
+                             struct mp_writer *writer)
 {
     const int32_t until =
         renewal->repeated ? renewal->expires
@@ -267,20 +273,22 @@ static enum status renew_one(struct request *request, const struct renewals *ren
             ? renewals->until
             : membership_extended(renewal->expires, renewals->years, &renewals->dates);
     char error[CONTROL_TEXT_SIZE];
+    const struct refusal refusal = refusal_of(renewal, until, error);
     struct write_result result;
     enum status status;
 
-    if (!may_renew(renewal, until, error)) {
-        write_refusal(writer, renewal->id, error);
+    if (refusal.cause != NULL) {
+        bulk_write_failure(request->node, writer, renewal->id, refusal,
+                           renewal->found ? REFUSED : NOT_FOUND, error);
         return OK;
     }
-    if ((status = write_date(request, renewal->id, until, &result)) != OK)
+    if ((status = write_renewal(request, bulk, renewal, until, &result)) != OK)
         return status;
     if (result.status != OK) {
-        write_refusal(writer, renewal->id, result.error);
+        bulk_write_refusal(request->node, writer, renewal->id, &result);
         return OK;
     }
-    write_renewed(writer, renewal, until, &result);
+    write_renewed(request, writer, renewal, until, &result);
     /* The request may name the member again. */
     renewal->expires = until;
     renewal->repeated = renewals->years != 0;
@@ -290,30 +298,37 @@ static enum status renew_one(struct request *request, const struct renewals *ren
 enum status control_members_renew(struct request *request, struct mp_writer *writer)
 {
     struct renewals renewals = { .count = 0 };
-    struct mp_reader ids;
+    struct bulk_ids ids;
+    struct bulk bulk;
     enum status status;
 
+    if (ARGUMENT(request, amount)->text.size > AMOUNT_SIZE_MAX)
+        return request_refuse(request,
+                              REFUSAL("too-long", .field = "amount", .limit = AMOUNT_SIZE_MAX),
+                              USAGE, "write it like 25 or 25.50 EUR",
+                              "the amount can have at most %d bytes", AMOUNT_SIZE_MAX);
     if ((status = read_ids(request, &renewals)) != OK ||
-        (status = server_may_write(request)) != OK)
+        (status = bulk_open(request, BULK_RENEW, SLICE_NONE, &bulk)) != OK)
         return status;
     if (!ARGUMENT(request, date)->given && today_is_pending(request->node)) {
         request->due_ms = turn_now(request->node) + CLOCK_RETRY_MS;
         return AGAIN;
     }
     if ((status = read_period(request, &renewals)) != OK ||
-        (status = look_up_all(request, &renewals)) != OK)
+        (status = look_up_all(request, &renewals)) != OK ||
+        (status = bulk_ids_open(request, &ids)) != OK)
         return status;
-    request->ops = open_ids(request, &ids);
+    request->ops = ids.left;
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "results");
-    mp_write_array(writer, request->ops);
-    for (size_t i = 0; i < request->ops; i++) {
+    mp_write_array(writer, ids.left);
+    while (ids.left != 0) {
         uint8_t id[ID_SIZE];
 
-        (void)next_id(&ids, id);
-        if ((status = renew_one(request, &renewals, find(&renewals, id), writer)) != OK)
+        bulk_ids_next(&ids, id);
+        if ((status = renew_one(request, &bulk, &renewals, find(&renewals, id), writer)) != OK)
             return status;
     }
     mp_map_end(writer, map);
-    return OK;
+    return bulk_close(request, &bulk);
 }

@@ -5,6 +5,7 @@
  * the way is left alone, so repeating an interrupted batch completes it. */
 #include "daemon/control/commands.h"
 #include "daemon/control/form.h"
+#include "daemon/control/members/bulk.h"
 #include "daemon/control/members/transfer_reply.h"
 #include "daemon/control/values.h"
 #include "daemon/own/history.h"
@@ -43,8 +44,9 @@ static enum status read_without(struct request *request, struct transfer_offer *
                                  request_quote(offer->without[i], quoted));
     }
     if (reader.status != OK)
-        return request_error(
-            request, USAGE, SHOW_FIELDS,
+        return request_refuse(
+            request, REFUSAL("too-many-left-out", .limit = TRANSFER_WITHOUT_MAX), USAGE,
+            SHOW_FIELDS,
             "a transfer can leave out at most %d fields, whose names have up to %d bytes",
             TRANSFER_WITHOUT_MAX, FIELD_NAME_MAX);
     return OK;
@@ -61,19 +63,21 @@ static enum status read_offer(struct request *request, struct transfer_offer *of
     if (place == NULL)
         return request_unknown_chapter(request, to);
     if (strcmp(to, request->node->self->code) == 0)
-        return request_error(request, REFUSED, "chapterctl chapters list",
-                             "the member already belongs to %s", to);
+        return request_refuse(request, REFUSAL("cannot-receive", .field = "to"), REFUSED,
+                              "chapterctl chapters list", "the member already belongs to %s",
+                              to);
     if (place->entry.state != CHAPTER_ENROLLED)
-        return request_error(request, REFUSED, "chapterctl chapters list",
-                             "HQ has suspended or revoked %s", to);
+        return request_refuse(request, REFUSAL("cannot-receive", .field = "to"), REFUSED,
+                              "chapterctl chapters list", "HQ has suspended or revoked %s", to);
     return read_without(request, offer);
 }
 
 static enum status not_a_member(struct request *request)
 {
-    return request_error(request, NOT_FOUND, "chapterctl members list --search TEXT",
-                         "no member of this chapter has that id. A transfer must be started by "
-                         "the member's current chapter.");
+    return request_refuse(
+        request, REFUSAL("no-member"), NOT_FOUND, "chapterctl members list --search TEXT",
+        "no member of this chapter has that id. A transfer must be started by "
+        "the member's current chapter.");
 }
 
 /* Check whether a name in "without" is certainly not misspelled.  `values` are a member's. */
@@ -225,6 +229,7 @@ struct offer_batch {
     struct request *request;
     struct transfer_offer offer;
     struct preview *preview; /* NULL: send the offers */
+    struct import *bulk;     /* NULL: the offers are not part of a bulk change */
     struct listing skipped;
     uint64_t offered, already;
     /* The members: "all" or "id" if `ids` is not given. */
@@ -251,13 +256,13 @@ static enum status check_earlier(struct offer_batch *batch)
         view.old.state == TRANSFER_REFUSED)
         return OK;
     if (view.old.state != TRANSFER_OFFERED || strcmp(view.old.to, offer->to) != 0)
-        return request_error(request, REFUSED, TRANSFERS_LISTER,
-                             "that member's previous transfer, to %s, has not finished yet",
-                             view.old.to);
+        return request_refuse(request, REFUSAL("transfer-pending"), REFUSED, TRANSFERS_LISTER,
+                              "that member's previous transfer, to %s, has not finished yet",
+                              view.old.to);
     for (size_t i = 0; i < offer->without_count; i++)
         if (!transfer_leaves_out(&view.old, offer->without[i]))
-            return request_error(
-                request, REFUSED,
+            return request_refuse(
+                request, REFUSAL("transfer-pending"), REFUSED,
                 TRANSFERS_LISTER " withdraw ID   (or withdraw all), then transfer again",
                 "that member was already offered to %s, and \"%s\" was not left out", offer->to,
                 request_quote(offer->without[i], quoted));
@@ -278,7 +283,7 @@ static enum status offer_member(struct offer_batch *batch, const struct slice va
 {
     struct write_result result = { .status = OK };
     struct node *node = batch->request->node;
-    const enum status status = check_earlier(batch);
+    enum status status = check_earlier(batch);
 
     for (size_t i = 0; batch->preview != NULL && i < batch->offer.without_count; i++)
         batch->preview->known[i] |= is_known_field(node, values, batch->offer.without[i]);
@@ -288,8 +293,10 @@ static enum status offer_member(struct offer_batch *batch, const struct slice va
         count_member(batch->preview, values);
         return OK;
     }
-    return transfer_reply_explain(
-        batch->request, transfers_offer(node, batch->id, &batch->offer, &result), &result);
+    status = transfers_offer(node, batch->id, &batch->offer, &result);
+    if (status == OK && batch->bulk != NULL)
+        return imports_note_offer(node, batch->bulk, batch->id, result.id);
+    return transfer_reply_explain(batch->request, status, &result);
 }
 
 static void examine(struct offer_batch *batch)
@@ -444,10 +451,14 @@ enum status control_transfers_preview(struct request *request, struct mp_writer 
 enum status control_transfers_offer(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(offer_batch_done) struct offer_batch batch = { .request = request };
-    const enum status status = form_may_write(request, NULL);
+    struct bulk bulk;
+    enum status status =
+        bulk_open(request, BULK_TRANSFER, slice_of_text(ARGUMENT(request, to)->code), &bulk);
 
     if (status != OK)
         return status;
     request->ops = TRANSFERS_PER_REQUEST;
-    return run(&batch, writer);
+    batch.bulk = bulk_record(&bulk);
+    status = run(&batch, writer);
+    return status == OK ? bulk_close(request, &bulk) : status;
 }

@@ -87,24 +87,24 @@ enum status transfer_reply_explain(struct request *request, enum status status,
         char id[UUID_TEXT_SIZE];
 
         uuid_format(result->id, id);
-        return request_error(
-            request, REFUSED,
+        return request_refuse(
+            request, REFUSAL("email-taken"), REFUSED,
             TRANSFERS_LISTER
             " accept ID --again   (if this is a different person; otherwise, refuse ID)",
             "a member of this chapter already has that e-mail address: %s", id);
     }
     if (status == TOO_LARGE || (status == REFUSED && result->status == TOO_LARGE))
-        return request_error(
-            request, status,
+        return request_refuse(
+            request, REFUSAL("chapter-full"), status,
             "try again when the other transfers have finished, or ask HQ to raise the limit: "
             "chapterctl chapters edit CHAPTER --records-max N --bytes-max SIZE",
             "this chapter has reached the size limit that HQ set");
     if (status != REFUSED || result->error == NULL)
         return status;
     if (result->status == REFUSED && result->field[0] != '\0')
-        return request_error(request, REFUSED, TRANSFERS_LISTER " accept ID --again",
-                             "the %s matches a person who was erased from this chapter",
-                             result->field);
+        return request_refuse(
+            request, REFUSAL("matches-erased"), REFUSED, TRANSFERS_LISTER " accept ID --again",
+            "the %s matches a person who was erased from this chapter", result->field);
     return request_error(request, REFUSED, TRANSFERS_LISTER, "%s%s%s", result->field,
                          result->field[0] != '\0' ? ": " : "", result->error);
 }
@@ -137,6 +137,7 @@ void transfer_reply_skip(struct request *request, struct listing *skipped,
     struct mp_writer *writer = listing_add(skipped);
 
     const size_t map = mp_map_begin(writer);
+    refusal_write_cause(writer, &request->refusal);
     mp_write_key_text(writer, "error", request->error);
     mp_write_text(writer, "id");
     value_write_uuid(writer, id);
@@ -144,6 +145,7 @@ void transfer_reply_skip(struct request *request, struct listing *skipped,
     mp_write_key_text(writer, "remedy", request->remedy);
     mp_map_end(writer, map);
     request->error[0] = request->remedy[0] = '\0';
+    request->refusal = (struct refusal_copy){ .cause = NULL };
 }
 
 /* A cursor is the last transfer's id, followed by the code of its feed. */

@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* tagging.c - Edit the fields that hold a member's tags. */
+#include "daemon/members/tagging.h"
+#include "daemon/members/tags.h"
+#include "daemon/own/batch.h"
+#include "daemon/own/write.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+
+#include <string.h>
+
+/* Read the next field that holds tags.  Return false if the map has no more. */
+static bool next_list(struct mp_reader *reader, size_t *left, struct slice *name,
+                      struct slice *out_list)
+{
+    while (*left > 0) {
+        --*left;
+        if (tags_is_field(mp_read_key(reader, name)) && mp_peek(reader) == MP_STR) {
+            *out_list = mp_read_str(reader, RECORD_SIZE_MAX);
+            return true;
+        }
+        (void)mp_read_raw(reader, RECORD_SIZE_MAX);
+    }
+    return false;
+}
+
+/* Write the map of the fields to change, and return their number.  A new tag goes into the
+ * member's last list, and a removed tag leaves all of them. */
+static size_t write_edit(struct mp_writer *writer, const struct tagging *tagging,
+                         struct slice fields)
+{
+    char text[RECORD_SIZE_MAX + IMPORT_FILE_SIZE + 2];
+    struct slice name = SLICE_NONE;
+    struct slice target = slice_of_text(TAGS_FIELD);
+    struct slice list = SLICE_NONE;
+    struct slice edited;
+    struct mp_reader reader;
+    size_t count = 0;
+    bool has = false;
+    const size_t map = mp_map_begin(writer);
+
+    mp_reader_init_validated(&reader, fields);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX);
+         next_list(&reader, &left, &name, &list);) {
+        target = name;
+        has |= tags_has(list, tagging->tag);
+        if (tagging->add || !tags_has(list, tagging->tag))
+            continue;
+        edited = tags_remove(list, tagging->tag, text);
+        mp_write_str(writer, name);
+        if (edited.size == 0)
+            mp_write_nil(writer);
+        else
+            mp_write_str(writer, edited);
+        count++;
+    }
+    if (tagging->add && !has) {
+        const bool fits = tags_add(list, tagging->tag, text, sizeof text, &edited);
+
+        ASSERT(fits);
+        mp_write_str(writer, target);
+        mp_write_str(writer, edited);
+        count++;
+    }
+    mp_map_end(writer, map);
+    return count;
+}
+
+enum status tagging_apply(struct node *node, const struct tagging *tagging,
+                          const uint8_t id[ID_SIZE], bool *out_changed,
+                          struct write_result *out_result)
+{
+    CLEANUP(mp_writer_done) struct mp_writer fields = { 0 };
+    CLEANUP(mp_writer_done) struct mp_writer edit = { 0 };
+    const struct write_scratch *scratch = &node->batch->scratch;
+    struct write_op op = { .has_id = true, .type = RECORD_MEMBER };
+    enum status status;
+
+    ASSERT(tagging->tag.size < IMPORT_FILE_SIZE);
+    *out_changed = false;
+    *out_result = (struct write_result){ .status = OK };
+    if ((status = batch_open(node)) != OK || (status = write_load(node, id)) != OK)
+        return turn_check(node, status);
+    if (!scratch->exists || scratch->removed || scratch->type != RECORD_MEMBER) {
+        out_result->status = NOT_FOUND;
+        out_result->refusal = REFUSAL("no-member");
+        out_result->error = "this chapter has no member with that id";
+        return OK;
+    }
+    mp_writer_init_heap(&fields, CONTROL_SIZE_MAX);
+    mp_writer_init_heap(&edit, CONTROL_SIZE_MAX);
+    if ((status = history_fields(scratch->old, &fields)) != OK)
+        return turn_check(node, status);
+    if (write_edit(&edit, tagging, mp_writer_bytes(&fields)) == 0 || edit.status != OK)
+        return turn_check(node, edit.status);
+    op.fields = mp_writer_bytes(&edit);
+    memcpy(op.id, id, ID_SIZE);
+    status = imports_apply(node, tagging->bulk, &op, tagging->who, out_result);
+    *out_changed = status == OK && out_result->status == OK;
+    return status;
+}

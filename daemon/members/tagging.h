@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* tagging.h - Add a tag to one of this chapter's members, or remove one.
+ *
+ * The tags are read and written in one step, so two people who tag the same member at the same
+ * time lose nothing.  "members.tag", "members.untag" and their undo call this module. */
+#ifndef CHAPTERD_MEMBERS_TAGGING_H
+#define CHAPTERD_MEMBERS_TAGGING_H
+
+#include "daemon/members/imports.h"
+
+struct tagging {
+    struct slice tag; /* valid and trimmed */
+    bool add;
+    struct import *bulk; /* may be NULL */
+    const char *who;
+};
+
+/* `*out_changed` is false if the member's tags were already as requested. */
+enum status tagging_apply(struct node *node, const struct tagging *tagging,
+                          const uint8_t id[ID_SIZE], bool *out_changed,
+                          struct write_result *out_result) MUST_CHECK;
+
+#endif
