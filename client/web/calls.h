@@ -26,6 +26,7 @@
     X("dues.estimate", "date chapter", false)                                                  \
     X("explain", "chapter", false)                                                             \
     X("health", "chapter", false)                                                              \
+    X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \
     X("import.undo", "import cursor", true)                                                    \
     X("invite", "chapter name country region type approve", true)                              \
@@ -39,13 +40,15 @@
       "search chapter region status kind country tag days expires_from expires_to "            \
       "sort order offset limit brief",                                                         \
       false)                                                                                   \
+    X("members.erase", "id", true)                                                             \
     X("members.get", "id", false)                                                              \
+    X("members.history", "id cursor", false)                                                   \
     X("members.removed", "search cursor limit", false)                                         \
     X("members.lapse", "confirm", true)                                                        \
     X("members.remove", "ids confirm bulk", true)                                              \
     X("members.renew", "ids date years confirm amount paid bulk", true)                        \
     X("members.restore", "id", true)                                                           \
-    X("members.similar", "id", false)                                                          \
+    X("members.similar", "id fields", false)                                                   \
     X("members.tag", "ids name bulk", true)                                                    \
     X("members.untag", "ids name bulk", true)                                                  \
     X("members.transfer", "id to without", true)                                               \

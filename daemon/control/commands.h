@@ -48,7 +48,7 @@
       0, READS)                                                                                \
     X("members.facets", control_members_facets, TAKES(chapter) | TAKES(wait_ms), 0, READS)     \
     X("members.get", control_members_get, TAKES(id), TAKES(id), READS)                         \
-    X("members.similar", control_members_similar, TAKES(id), TAKES(id), READS)                 \
+    X("members.similar", control_members_similar, TAKES(fields) | TAKES(id), 0, READS)         \
     X("members.status_rule", control_members_status_rule, 0, 0, READS)                         \
     X("members.renew", control_members_renew,                                                  \
       TAKES(amount) | TAKES(bulk) | TAKES(confirm) | TAKES(date) | TAKES(ids) | TAKES(paid) |  \

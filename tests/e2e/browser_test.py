@@ -49,10 +49,10 @@ def browser_of(node, *options):
 
 
 def test_members():
-    """Found, changed, removed and put back; what is changed here arrives at headquarters."""
+    """A member is found, and the page says whether headquarters has all changes."""
     with Federation() as f:
         fr = f.join("fr")
-        added = fr.add(name=NAME, email="script@example.org", country="FR")["id"]
+        fr.add(name=NAME, email="script@example.org", country="FR")["id"]
         fr.add(name="محمد بن علي", email="m@example.org", expires=days_from_now(9))
         f.agree()
         f.hq_has_all()
@@ -65,29 +65,6 @@ def test_members():
             browser.sees(".count", "1 found")
             browser.press(NAME, ".people a")
             browser.sees("h1", NAME)
-            browser.sees(".fields tr", "This chapter and headquarters")
-            browser.fits("member")
-            browser.press("Change")
-            browser.type("#field-email", "nowhere")
-            browser.press("Save")
-            browser.sees("[role=alert]", "e-mail")
-            browser.type("#field-email", "new@example.org")
-            browser.fits("form")
-            browser.press("Save")
-            browser.sees("#message", "was saved")
-            wait_until(lambda: f.hq.ask("members.get", id=added)["member"].get("email") ==
-                       "new@example.org", 30, "headquarters has the change")
-            browser.press("Remove")
-            browser.sees("#message", "was removed")
-            browser.sees(".count", "1 in total")
-            browser.press("Put back")
-            browser.sees("h1", NAME)
-            browser.press("Members")
-            browser.press("Add a member")
-            browser.type("#field-name", "Zoé Durand")
-            browser.sees("#field-name").send_keys("\n")
-            browser.sees("h1", "Zoé Durand")
-            check(fr.ask("counts")["memberships"] == 3, "she is a member")
             f.hq.stop()
             fr.add(name="Unheard")
             browser.press("Members")

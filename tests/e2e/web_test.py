@@ -74,7 +74,7 @@ def test_what_it_asks():
             page.enter()
             check(page.ask("members.get", id=added)[1]["member"]["name"] == NAME, "a member")
             for name, arguments in (("backup", {"file": "/tmp/x"}), ("keys.rotate", {}),
-                                    ("members.erase", {"id": added}), ("", {}), ("status/", {})):
+                                    ("compact", {}), ("", {}), ("status/", {})):
                 check(page.ask(name, **arguments)[0] == 404, name)
             check(page.ask("members.apply", ops=[], confirm=True)[0] == 400, "another argument")
             code, answer = page.ask("members.get", id="01a29590-0000-7000-8000-000000000000")

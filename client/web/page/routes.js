@@ -13,11 +13,13 @@ export const routes = [
     [/^invitations$/, "invitations", "showInvitations", "chapters"],
 
     [/^members$/, "members", "showMembers", "members"],
-    [/^member\/([0-9a-f-]{36})$/, "member", "showMember", "members"],
-    [/^member\/([0-9a-f-]{36})\/edit$/, "form", "showForm", "members", true],
     [/^changes$/, "recent_changes", "showChanges", "members"],
     [/^transfers$/, "transfers", "showTransfers", "members"],
-    [/^add$/, "form", "showForm", "members", true],
+    [/^member\/([0-9a-f-]{36})$/, "member_page", "showMember", "members"],
+    [/^member\/([0-9a-f-]{36})\/data$/, "personal_data", "showPersonalData", "members"],
+    [/^member\/([0-9a-f-]{36})\/edit$/, "member_form", "showForm", "members", true],
+    [/^add$/, "member_form", "showForm", "members", true],
+    [/^removed$/, "removed", "showRemoved", "members"],
 
     [/^lists$/, "lists", "showLists", "lists"],
 
