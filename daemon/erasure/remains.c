@@ -311,6 +311,7 @@ static enum status find_rolls(const struct remains_search *search)
         remains_add(
             search,
             (struct remain){ .kind = "roll",
+                             .date = key + skip,
                              .chapter = search->here.chapter,
                              .remedy = "Delete the person from each export of that roll, "
                                        "including the election service's copy." },
@@ -342,7 +343,8 @@ static enum status find_imports(const struct remains_search *search)
         if (!is_new || (dot == NULL && strcmp(import.file, FILES_NAME_ERASED) != 0))
             continue;
         memcpy(listed[count++], import.file, IMPORT_FILE_SIZE);
-        (void)date_format((int32_t)(import.time_s / DATE_SECONDS), date);
+        remain.date = date_format((int32_t)(import.time_s / DATE_SECONDS), date);
+        remain.file = dot == NULL ? NULL : import.file;
         if (dot == NULL)
             remains_add(
                 search, remain,
@@ -387,9 +389,14 @@ static enum status find_backups(const struct remains_search *search)
             backup.time_ms < added_ms(search->here.member))
             continue;
         (void)date_format((int32_t)(backup.time_ms / 1000 / DATE_SECONDS), date);
-        if (count++ < LISTED_MAX)
-            remains_add(search, remain, "The backup %s of %s may hold this person.",
-                        backup.path, date);
+        if (count++ < LISTED_MAX) {
+            struct remain named = remain;
+
+            named.file = backup.path;
+            named.date = date;
+            remains_add(search, named, "The backup %s of %s may hold this person.", backup.path,
+                        date);
+        }
     }
     if (count > LISTED_MAX)
         remains_add(search, remain, "%zu more %s, up to %s, may hold this person.",

@@ -16,6 +16,8 @@ struct remain {
     const uint8_t *id;   /* of the office or member there, or NULL */
     bool in_nodes;       /* it is in the files of a node, as opposed to a copy elsewhere */
     bool awaited;        /* the erasure is not done until it is gone */
+    const char *file;    /* the name of a backup or an imported file, or NULL */
+    const char *date;    /* of that file or of a roll, or NULL */
     const char *text;
     const char *remedy;
 };

@@ -1,10 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* written.js - Show what the daemon reports about a member that it has written: a status that
- * followed the expiry date, warnings, and likely duplicates. */
+ * followed the expiry date, and warnings. */
 import { el, fill } from "./dom.js";
-import { fieldName, fieldValue } from "./fields.js";
+import { fieldValue } from "./fields.js";
 import { _ } from "./language.js";
-import { ask } from "./server.js";
 
 /* By the daemon's codes.  Its own texts name command-line fields and are not translated. */
 const warnings = {
@@ -30,14 +29,4 @@ export function drawConsequences(result) {
                      { status: fieldValue("status", result.status_change.to) })),
             ...(result.warnings ?? []).map(({ code, text }) => drawNote(warnings[code] ?? text))]
         .filter(Boolean);
-}
-
-/* The member is already saved, so a failed search must not look like a failed save. */
-export async function drawDuplicates(id) {
-    const { similar } = await ask("members.similar", { id }).catch(() => ({ similar: [] }));
-
-    return similar.map(({ field, member }) => drawNote(
-        fill(_("This may be a duplicate. Another member has the same value in \"{field}\":"),
-             { field: fieldName(field) }),
-        " ", el("a", { href: `#/member/${member.id}` }, el("bdi", {}, member.name ?? ""))));
 }

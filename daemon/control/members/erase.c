@@ -31,6 +31,10 @@ static void write_remain(void *context, const struct remain *remain)
     const size_t map = mp_map_begin(writer);
     value_write_key_text(writer, "chapter",
                          remain->chapter == NULL ? SLICE_NONE : slice_of_text(remain->chapter));
+    if (remain->date != NULL)
+        mp_write_key_text(writer, "date", remain->date);
+    if (remain->file != NULL)
+        mp_write_key_text(writer, "file", remain->file);
     mp_write_text(writer, "id");
     if (remain->id == NULL)
         mp_write_nil(writer);

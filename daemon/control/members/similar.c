@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* similar.c - Handle "members.similar", which finds likely duplicates of one member.
  *
- * Clients ask after they have added a member by hand, so bulk writes do not pay for it.  The
- * search index selects candidates, and the importer's keys (proto/text_key.h) decide. */
+ * The member is a stored one, or fields that are about to be saved.  Clients ask when a member
+ * is entered by hand, so bulk writes do not pay for it.  The search index selects candidates,
+ * and the importer's keys (proto/text_key.h) decide. */
 #include "daemon/control/commands.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/members/members.h"
@@ -112,24 +113,18 @@ static enum status compare_all(struct similar *similar, const struct search_tabl
     return status;
 }
 
-static enum status write_similar(struct request *request, struct similar *similar,
-                                 const struct store_row *row, uint32_t feed,
-                                 struct mp_writer *writer)
+static enum status write_similar(struct similar *similar, struct record_view *view,
+                                 uint32_t feed, struct mp_writer *writer)
 {
-    const struct search_table *table = &request->node->search_index->feed_indexes[feed]->table;
+    const struct search_table *table = &similar->node->search_index->feed_indexes[feed]->table;
+    const uint8_t *id = view->change->id;
     char text[SEARCH_TEXT_SIZE];
-    struct record_view view;
-    struct change change;
     enum status status;
 
-    members_row_as_change(row, &change);
-    status = record_view_init(&view, similar->node, similar->feed, similar->txn, &change, true);
-    if (status != OK)
-        return status;
-    read_keys(&view, similar->keys);
-    (void)search_text_of(&view, text);
-    if ((status = compare_all(similar, table, row->id, text, SEARCH_SAME_IDENTIFIER)) != OK ||
-        (status = compare_all(similar, table, row->id, text, SEARCH_SAME_NAME)) != OK)
+    read_keys(view, similar->keys);
+    (void)search_text_of(view, text);
+    if ((status = compare_all(similar, table, id, text, SEARCH_SAME_IDENTIFIER)) != OK ||
+        (status = compare_all(similar, table, id, text, SEARCH_SAME_NAME)) != OK)
         return status;
     const size_t map = mp_map_begin(writer);
     listing_write(writer, "similar", &similar->found);
@@ -137,15 +132,41 @@ static enum status write_similar(struct request *request, struct similar *simila
     return OK;
 }
 
+/* Set up `view` and its `change` for the member that the request describes. */
+static enum status read_member(struct request *request, struct similar *similar,
+                               struct change *change, struct record_view *view)
+{
+    struct store_row row = { .tiers = 0 };
+    enum status status;
+
+    if (ARGUMENT(request, fields)->given) {
+        similar->feed = feeds_own(request->node);
+        *change = (struct change){ .value[TIER_FEDERATION] = ARGUMENT(request, fields)->text };
+        if (ARGUMENT(request, id)->given)
+            memcpy(change->id, ARGUMENT(request, id)->id, ID_SIZE);
+        *view = (struct record_view){ .change = change };
+        return OK;
+    }
+    if (!ARGUMENT(request, id)->given)
+        return request_error(request, USAGE, "pass one of them",
+                             "\"members.similar\" needs \"id\" or \"fields\"");
+    if ((status = members_find(request, similar->txn, &similar->feed, &row)) != OK)
+        return status;
+    members_row_as_change(&row, change);
+    status = record_view_init(view, similar->node, similar->feed, similar->txn, change, true);
+    return status == OK ? OK : request_store_error(request, status);
+}
+
 enum status control_members_similar(struct request *request, struct mp_writer *writer)
 {
     struct similar similar = { .node = request->node };
-    struct store_row row = { .tiers = 0 };
+    struct record_view view;
+    struct change change;
     uint32_t feed;
     enum status status;
 
     if ((status = request_read(request, &similar.txn)) != OK ||
-        (status = members_find(request, similar.txn, &similar.feed, &row)) != OK)
+        (status = read_member(request, &similar, &change, &view)) != OK)
         return status;
     feed = feeds_find(request->node, similar.feed->replica.feed.origin);
     if ((status = search_index_update(request->node, feed)) == AGAIN) {
@@ -154,7 +175,7 @@ enum status control_members_similar(struct request *request, struct mp_writer *w
     }
     listing_init(&similar.found);
     if (status == OK)
-        status = write_similar(request, &similar, &row, feed, writer);
+        status = write_similar(&similar, &view, feed, writer);
     listing_done(&similar.found);
     return status == OK ? OK : request_store_error(request, status);
 }

@@ -1,0 +1,199 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_form.js - Show the form that adds or edits a member.  member_draft.js saves it. */
+import { openDialog } from "./dialog.js";
+import { busy, button, el, fill, replace } from "./dom.js";
+import { fieldName, fieldsOf } from "./fields.js";
+import { field, FieldError, markField, unmarkFields } from "./forms.js";
+import { _, n_, number } from "./language.js";
+import { Control } from "./member_controls.js";
+import { Draft, MemberGone } from "./member_draft.js";
+import { groupsOf, isOwnField, isTagsField, splitTags, standardFields, textOf } from "./member_fields.js";
+import { describeAbsence, fetchReport, isRestorable, lookUp } from "./member_record.js";
+import { action, say, trouble } from "./message.js";
+import { go, guardLeaving } from "./navigation.js";
+import { backLink, heading } from "./pieces.js";
+import { ask, chapterNames } from "./server.js";
+import { lastTableAddress } from "./table_state.js";
+import { drawConsequences } from "./written.js";
+
+const TAGS_OFFERED = 12;
+const DATES_COMPARED = 50;
+const SHORTEST_MEMBERSHIP_MS = 60 * 24 * 3600 * 1000;
+
+/* Suggest how long a new membership is paid for, from what the chapter's active members have: no date,
+ * a day of the year that most of them share, or else one year. */
+async function suggestExpiry(page, today) {
+    const { members } = await ask("members.find", { chapter: page.chapter, status: "active", limit: DATES_COMPARED });
+    const days = members.filter(({ expires }) => expires).map(({ expires }) => expires.slice(4));
+    const shared = days.find((day) => days.filter((other) => other === day).length > Math.max(days.length / 2, 2));
+    const day = (shared ?? today.slice(4)).replace("-02-29", "-02-28");
+    const year = Number(today.slice(0, 4));
+    const isLongEnough = (date) => Date.parse(date) - Date.parse(today) >= SHORTEST_MEMBERSHIP_MS;
+
+    return days.length < members.length / 2 ? "" : [0, 1, 2].map((later) => `${year + later}${day}`).find(isLongEnough);
+}
+
+async function newMember(page) {
+    const today = new Date().toLocaleDateString("sv"); /* 2026-12-31 */
+
+    return { kind: "individual", status: "active", joined: today, expires: await suggestExpiry(page, today) };
+}
+
+function addControl(draft, name, value) {
+    const id = isOwnField(name) ? `field-own-${draft.controls.size}` : `field-${name}`;
+
+    draft.controls.set(name, new Control(name, id, value));
+    return draft.controls.get(name);
+}
+
+/* Ask for the name of a new field, and put its control before the button. */
+async function addField(draft, place) {
+    const isSame = (a, b) => a.localeCompare(b, undefined, { sensitivity: "base" }) === 0;
+    const answer = await openDialog({
+        title: _("Add a field"),
+        content: field("new-field", _("Name of the field"), {
+            required: true, hint: _("Once a member has a value in it, the field is offered for all members.") }),
+        confirm: _("Add the field"),
+        run: ({ "new-field": name }) => name ?? Promise.reject(new FieldError("new-field", _("Enter a name."))),
+    });
+
+    if (answer !== null) {
+        const name = answer.result;
+        const control = [...draft.controls.values()].find(({ field: other }) =>
+            isSame(other, name) || isSame(fieldName(other), name));
+
+        if (control === undefined) {
+            place.before(addControl(draft, name, "").element);
+        }
+        (control ?? draft.controls.get(name)).input.focus();
+    }
+}
+
+/* Offer the chapter's tags, so that they are always spelled in the same way. */
+function drawTagChoices(control, tags) {
+    const has = (tag) => splitTags(control.value).some((other) => other.toLowerCase() === tag.toLowerCase());
+    const offered = tags.filter(({ tag }) => !has(tag)).slice(0, TAGS_OFFERED);
+    const add = (tag) => {
+        control.input.value = [...splitTags(control.value), ...has(tag) ? [] : [tag]].join(", ");
+    };
+
+    return offered.length > 0 && el("div", { class: "tag-choices", role: "group", "aria-label": _("Add a tag") },
+        offered.map(({ tag }) => button(el("bdi", {}, tag), () => add(tag))));
+}
+
+function drawGroups(draft, values, facets) {
+    const used = facets.fields.map(({ field: name }) => name);
+    const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
+    const fields = new Set([...standardFields, tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
+    const adder = el("div", { class: "add-field" }, button(_("Add a field"), () => addField(draft, adder)));
+    const drawField = (name) => {
+        const control = addControl(draft, name, textOf(values, name));
+
+        return name === tags ? el("div", {}, control.element, drawTagChoices(control, facets.tags)) : control.element;
+    };
+
+    return groupsOf([...fields]).map(({ key, title, fields: names }) => el("section", { class: `card ${key}` },
+        el("h2", {}, title), el("div", { class: "controls" }, names.map(drawField), key === "own" && adder)));
+}
+
+function showMistakes(problems, mistakes) {
+    mistakes.forEach(([control, text]) => markField(control.input, text));
+    replace(problems, el("p", { class: "field-error" }, fill(
+        n_("Nothing was saved. Correct the marked field.", "Nothing was saved. Correct the {count} marked fields.",
+           mistakes.length), { count: number(mistakes.length) })));
+}
+
+/* Explain that the member is gone.  The form keeps what was typed. */
+async function drawGone(form, id) {
+    const [report, nameOf] = await Promise.all([fetchReport(id), chapterNames()]);
+    const restore = async () => {
+        await ask("members.restore", { id });
+        form.requestSubmit();
+    };
+
+    return el("div", { class: "trouble", role: "alert" },
+              el("p", {}, el("strong", {}, describeAbsence(report, nameOf))),
+              el("p", {}, _("Your changes were not saved. They are still in the form.")),
+              report?.state === "removed" && await isRestorable(id) && action(_("Restore and save"), restore));
+}
+
+/* Leave the form so that Back does not return to it, and does not show the same page twice. */
+function leaveFor(address) {
+    const { navigation } = window; /* not every browser has it */
+
+    if (navigation?.entries()[navigation.currentEntry.index - 1]?.url?.endsWith(address)) {
+        history.back();
+    } else {
+        go(address, { replace: true });
+    }
+}
+
+export async function showForm(main, page, id) {
+    const adding = id === undefined;
+    const [values, facets] = await Promise.all([
+        adding ? newMember(page) : lookUp(id).then(({ member }) => member), ask("members.facets", { chapter: page.chapter })]);
+
+    if (!adding && values?.chapter !== page.chapter) {
+        if (!page.signal.aborted) {
+            go(`#/member/${id}`, { replace: true }); /* that page says why */
+        }
+        return;
+    }
+    const draft = new Draft(adding ? null : values);
+    const back = adding ? lastTableAddress() : `#/member/${id}`;
+    const problems = el("div", { class: "problems" });
+    const done = el("button", { class: "main" }, adding ? _("Add member") : _("Save"));
+    const groups = drawGroups(draft, values, facets);
+    let saved = false;
+
+    const hasInput = () => !saved && [...draft.controls.values()].some(
+        (control) => control.incomplete || control.value !== textOf(values, control.field));
+
+    const save = async () => {
+        const mistakes = await draft.mistakes();
+
+        if (mistakes.length > 0) {
+            showMistakes(problems, mistakes);
+            return;
+        }
+        const result = await draft.save();
+
+        if (result === null) {
+            return;
+        }
+        saved = true;
+        if (!page.signal.aborted) {
+            leaveFor(`#/member/${draft.id}`);
+        }
+        say(fill(adding ? _("{name} was added.") : _("{name} was saved."), { name: draft.controls.get("name").value }),
+            ...drawConsequences(result));
+    };
+    const showFailure = async (error) => {
+        if (page.signal.aborted) {
+            say(trouble(error));
+        } else if (draft.controls.has(error.field)) {
+            showMistakes(problems, [[draft.controls.get(error.field), error.message]]);
+        } else {
+            replace(problems, error instanceof MemberGone ? await drawGone(form, draft.id).catch(trouble) : trouble(error));
+        }
+    };
+    /* What is typed while a save is under way would not be part of it. */
+    const lock = (locked) => groups.forEach((group) => { group.inert = locked; });
+    const onsubmit = async (event) => {
+        event.preventDefault();
+        unmarkFields(form);
+        problems.replaceChildren();
+        lock(true);
+        await busy(done, () => save().catch(showFailure));
+        lock(false);
+        (form.querySelector("[aria-invalid]") ?? done).focus();
+    };
+    const form = el("form", { class: "member-form", novalidate: true, onsubmit }, groups,
+        el("div", { class: "save-bar" }, problems,
+           el("div", { class: "tools" }, done, el("a", { class: "button", href: back }, _("Cancel")))));
+
+    guardLeaving(page.signal, hasInput);
+    /* The title has no name, because the browser's history would keep it after an erasure. */
+    replace(main, backLink(back, adding ? _("Members") : el("bdi", {}, values.name ?? _("(no name)"))),
+            heading(adding ? _("Add a member") : _("Edit member")), form);
+}

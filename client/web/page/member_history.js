@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_history.js - Describe the changes to a member in words: who, when, from what to what. */
+import { button, el, fill } from "./dom.js";
+import { fieldName } from "./fields.js";
+import { _, number, time } from "./language.js";
+import { drawValue, groupsOf } from "./member_fields.js";
+
+const PAGE_SIZE = 8;
+
+function titleOf({ op, who, bulk }) {
+    if (who === "transfer" && op !== "edit") {
+        return op === "add" ? _("Transferred from another chapter") : _("Transferred to another chapter");
+    }
+    if (bulk === "undo") {
+        return _("Change undone");
+    }
+    return { add: _("Member added"), remove: _("Member removed") }[op] ??
+        (bulk === "renew" ? _("Membership renewed") : _("Details edited"));
+}
+
+/* Without a personal link, the daemon knows only the account on its own computer, as "uid 1000". */
+function authorOf({ who, automatic }) {
+    if (automatic) {
+        return _("automatically");
+    }
+    return who.startsWith("uid ") ? _("by an administrator") : fill(_("by {name}"), { name: who });
+}
+
+function drawDifferences({ op, fields }) {
+    const order = groupsOf(fields.map(({ field }) => field)).flatMap((group) => group.fields);
+    const drawDifference = ({ field, before, after }) => el("div", {},
+        el("dt", {}, el("bdi", {}, fieldName(field))),
+        el("dd", {}, op === "edit" ? [drawValue(field, before), " → ", drawValue(field, after)]
+                                   : drawValue(field, after ?? before)));
+
+    return el("dl", { class: "differences" },
+              [...fields].sort((a, b) => order.indexOf(a.field) - order.indexOf(b.field)).map(drawDifference));
+}
+
+/* With brief, the long list of values that were added or removed is folded away. */
+export function drawChange(change, { brief = false } = {}) {
+    const differences = change.fields.length > 0 && drawDifferences(change);
+
+    return el("li", {},
+        el("p", {}, el("strong", {}, titleOf(change)), " ", authorOf(change)),
+        el("p", { class: "hint" }, el("time", { datetime: change.time }, time(change.time)),
+           change.import && [" · ", change.file ? fill(_("Import of {file}"), { file: change.file }) : _("Part of an import")]),
+        change.gap && el("p", { class: "hint" }, _("Some later changes are missing from the history, and may be included here.")),
+        brief && differences && change.op !== "edit"
+            ? el("details", {}, el("summary", {}, _("Details")), differences) : differences);
+}
+
+export const describeRetention = ({ history_days: days }) =>
+    fill(_("Changes and former values are kept for {days} days."), { days: number(days) });
+
+export function drawHistory(report) {
+    const list = el("ol", { class: "history" });
+    const showMore = () => {
+        const items = report.changes.slice(list.children.length, list.children.length + PAGE_SIZE)
+            .map((change) => drawChange(change, { brief: true }));
+
+        list.append(...items);
+        more.hidden = list.children.length === report.changes.length;
+        return items[0];
+    };
+    const more = button(_("Show older changes"), () => Object.assign(showMore(), { tabIndex: -1 }).focus());
+
+    showMore();
+    return [report.changes.length === 0 ? el("p", {}, _("No changes are on record.")) : list, more,
+            el("p", { class: "hint" }, describeRetention(report))];
+}

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* member_page.js - Show one member with their details and history, or say what became of them. */
+import { removeMembers, renewMembers, transferMembers } from "./actions.js";
+import { el, fill, replace } from "./dom.js";
+import { askToErase, showErasure } from "./erasure.js";
+import { drawStatus, fieldName, fieldsOf, tiers } from "./fields.js";
+import { _, date, time } from "./language.js";
+import { follow } from "./live.js";
+import { drawValue, groupsOf, isTagsField, splitTags } from "./member_fields.js";
+import { drawHistory } from "./member_history.js";
+import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn } from "./member_record.js";
+import { action, say, trouble } from "./message.js";
+import { addressOf, go } from "./navigation.js";
+import { backLink, heading } from "./pieces.js";
+import { ask, chapterNames } from "./server.js";
+import { lastTableAddress } from "./table_state.js";
+
+const LOOK_MS = 5000;
+
+/* Draw the member's page again, unless the user has gone elsewhere, as may happen before an undo. */
+const redraw = (id) => location.hash === `#/member/${id}` && go(location.hash);
+
+const drawDataLink = (id) => el("a", { class: "button", href: `#/member/${id}/data` }, _("Download personal data"));
+const drawEraseButton = (id, name) => action(_("Erase permanently"), () => askToErase(id, name), "danger");
+
+/* --- a member --- */
+
+function drawDetail(field, value) {
+    if (isTagsField(field)) {
+        return el("span", { class: "tag-links" }, splitTags(value).map((tag) =>
+            el("a", { class: "badge", href: addressOf("members", { tag }) }, el("bdi", {}, tag))));
+    }
+    return field === "email"
+        ? el("a", { href: `mailto:${encodeURIComponent(value).replace("%40", "@")}` }, drawValue(field, value))
+        : drawValue(field, value);
+}
+
+function drawDetails(member, seen) {
+    const tierOf = new Map(seen.fields.map(({ field, tier }) => [field, tier]));
+    const drawRow = (field) => el("tr", {},
+        el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
+        el("td", {}, drawDetail(field, member[field])),
+        el("td", { class: "audience" }, el("span", { class: "audience-label" }, _("Who sees it"), " "), tiers[tierOf.get(field)]));
+
+    return groupsOf(fieldsOf(member)).filter(({ fields }) => fields.length > 0).map(({ title, fields }) =>
+        el("section", { class: "card" },
+           el("div", { class: "apart" }, el("h2", {}, title),
+              el("span", { class: "audience-title", "aria-hidden": "true" }, _("Who sees it"))),
+           el("table", { class: "member-details" }, el("tbody", {}, fields.map(drawRow)))));
+}
+
+function drawSummary(member, own) {
+    return el("p", { class: "member-summary" }, drawStatus(member.status),
+              member.expires ? el("strong", {}, fill(_("Paid until {date}"), { date: date(member.expires) }))
+                             : own && el("span", {}, _("No expiry date")),
+              member.mail?.toLowerCase() === "no" && el("span", {}, _("Unsubscribed from mailings")));
+}
+
+function drawPendingTransfer(report, nameOf) {
+    const offer = report.transfers.find(({ chapter, from, state }) =>
+        chapter === report.chapter && from === chapter && state === "offered");
+
+    return offer && el("p", { class: "note" },
+        fill(_("A transfer to {chapter} was requested."), { chapter: nameOf(offer.to) }), " ",
+        el("a", { href: "#/transfers" }, _("Show transfers")));
+}
+
+function drawMember(main, page, { member, revoked }, seen, nameOf) {
+    const { id, name = _("(no name)") } = member;
+    const own = member.chapter === page.chapter;
+    const editable = own && !page.readOnly;
+    const erasable = (own || (page.isHq && revoked)) && !page.readOnly;
+    const chapter = nameOf(member.chapter);
+    const act = (text, work, look) => action(text, () => work({ page, ids: [id], name, changed: () => redraw(id) }), look);
+    const notes = el("div", {},
+        revoked && el("p", { class: "note" }, fill(_("{chapter} is revoked, so this member is not counted and gets no mail."), { chapter })),
+        !revoked && !own && el("p", { class: "detail" },
+            fill(_("This member belongs to {chapter}. Only that chapter can make changes."), { chapter })));
+    const history = el("div", {}, el("p", { class: "hint" }, _("Loading the history")));
+
+    replace(main, backLink(lastTableAddress(), _("Members")),
+        el("div", { class: "heading" },
+           el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own)),
+           editable && el("div", { class: "tools" }, act(_("Renew"), renewMembers, "main"),
+                          el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")))),
+        notes,
+        el("div", { class: "member-page" },
+           el("div", {}, drawDetails(member, seen)),
+           el("div", {},
+              el("section", { class: "card screen-only" }, el("h2", {}, _("More actions")),
+                 el("div", { class: "more-actions" }, drawDataLink(id),
+                    editable && [act(_("Transfer"), transferMembers), act(_("Remove"), removeMembers)],
+                    erasable && drawEraseButton(id, name))),
+              own && el("section", { class: "card" }, el("h2", {}, _("History")), history))));
+    if (own) {
+        fetchReport(id).then((report) => {
+            replace(history, drawHistory(report));
+            replace(notes, [...notes.children], drawPendingTransfer(report, nameOf));
+        }).catch((error) => replace(history, trouble(error)));
+    }
+}
+
+/* Draw the page again when someone else has changed the member. */
+function watchMember(main, page, found) {
+    const { id } = found.member;
+    let isFirstLook = true;
+
+    return follow(main, page, async () => {
+        const now = isFirstLook ? found : await lookUp(id);
+
+        isFirstLook = false;
+        if (JSON.stringify(now) !== JSON.stringify(found) && !page.signal.aborted && !document.querySelector("dialog[open]")) {
+            redraw(id);
+        }
+    }, LOOK_MS);
+}
+
+/* --- a former member --- */
+
+async function drawFormerMember(main, page, report, nameOf) {
+    const { id, own } = report;
+    const name = nameIn(report) ?? _("Former member");
+    const editable = own && !page.readOnly;
+    const removed = report.state === "removed";
+    const restorable = own && removed && await isRestorable(id);
+    const destination = !removed && destinationOf(report);
+    const restore = async () => {
+        await ask("members.restore", { id });
+        redraw(id);
+        say(fill(_("{name} was restored."), { name }));
+    };
+
+    replace(main, backLink(lastTableAddress(), _("Members")), heading(el("bdi", {}, name)),
+        el("section", { class: "card former-member" },
+           el("p", {}, el("strong", {}, describeAbsence(report, nameOf))),
+           report.removed && el("p", { class: "hint" }, time(report.removed)),
+           own && removed && el("p", {}, restorable
+               ? _("You can restore the member for a limited time. Their details stay in the history until you erase them or the history expires.")
+               : _("The member can no longer be restored. If they rejoin, add them as a new member.")),
+           el("div", { class: "tools" },
+              editable && restorable && action(_("Restore"), restore, "main"),
+              destination && el("a", { class: "button", href: `#/member/${destination.id}` }, _("Show the new membership")),
+              drawDataLink(id), editable && drawEraseButton(id, name))),
+        report.changes.length > 0 && el("section", { class: "card former-member" }, el("h2", {}, _("History")), drawHistory(report)));
+}
+
+export async function showMember(main, page, id) {
+    /* The second request fails whenever the first finds nobody, so its error counts only later. */
+    const [found, [seen], nameOf] = await Promise.all([
+        lookUp(id), Promise.allSettled([ask("members.who_sees", { id })]), chapterNames()]);
+
+    if (found.member !== undefined) {
+        drawMember(main, page, found, seen.value ?? await ask("members.who_sees", { id }), nameOf);
+        await watchMember(main, page, found);
+        return;
+    }
+    const report = await fetchReport(id);
+
+    if (report === null || report.state === "none") {
+        replace(main, backLink(lastTableAddress(), _("Members")), heading(_("Member not found")),
+                el("p", {}, describeAbsence(report, nameOf)), report && el("div", { class: "tools" }, drawDataLink(id)));
+    } else if (isErased(report)) {
+        await showErasure(main, page, report, nameOf);
+    } else {
+        await drawFormerMember(main, page, report, nameOf);
+    }
+}
