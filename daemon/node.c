@@ -279,7 +279,7 @@ static void set_limits(struct node_config *config)
     X(day_start) X(beats) X(vector) X(delivery) X(link_log) X(walks) X(peer_limits)            \
     X(reach_probe) X(broadcast_tree) X(hints) X(tier_config) X(announcement) X(horizon)        \
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
-    X(follow_up) X(made_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
+    X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) \
     X(dissolution)
 /* clang-format on */

@@ -784,11 +784,14 @@
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl health rules set members_min=25 offices=chair,treasurer\n")                \
-    X(RECOVERY, command_backup, "backup", "", "FILE",                                          \
+    X(RECOVERY, command_backup, "backup", "", "[FILE]",                                        \
       "save data and keys to a file, for \"chapterd restore\"", 0,                             \
       "FILE must not exist yet. The daemon writes the file and keeps working\n"                \
       "meanwhile. A backup contains this node's secret keys, so keep it where no one\n"        \
       "else can read it. To restore it, run chapterd restore FILE --dir DIR.\n"                \
+      "\n"                                                                                     \
+      "Without FILE, the daemon chooses the directory and the name. It keeps one such\n"       \
+      "backup per day, and deletes all but the newest three.\n"                                \
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl backup /var/backups/chapterd/2027-07-01.backup\n")                         \

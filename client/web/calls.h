@@ -15,6 +15,7 @@
     X("bulk.limits", "count", false)                                                           \
     X("bulk.list", "cursor limit", false)                                                      \
     X("bulk.undo", "bulk", true)                                                               \
+    X("backup.place", "", false)                                                               \
     X("chapters.list", "", false)                                                              \
     X("counts", "by", false)                                                                   \
     X("days.close", "date without", true)                                                      \
@@ -68,6 +69,8 @@
     X("transfers.list", "chapter to limit cursor", false)                                      \
     X("transfers.offer", "ids to without bulk", true)                                          \
     X("transfers.preview", "id ids to", false)                                                 \
+    X("web.list", "", false)                                                                   \
+    X("web.revoke", "name", true)                                                              \
     X("trend", "", false)
 
 struct call {

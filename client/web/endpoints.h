@@ -22,12 +22,14 @@
     X("roll.look_up", endpoint_roll_look_up, ENDPOINT_SMALL, false)                            \
     X("roll.quorum", endpoint_quorum, ENDPOINT_SMALL, false)                                   \
     X("roll.summary", endpoint_roll_summary, ENDPOINT_SMALL, false)                            \
+    X("backup", endpoint_backup, ENDPOINT_SMALL, true)                                         \
     X("currency", endpoint_currency, ENDPOINT_SMALL, false)                                    \
     X("effects", endpoint_effects, ENDPOINT_SMALL, false)                                      \
     X("sync", endpoint_sync, ENDPOINT_SMALL, false)                                            \
     X("export", endpoint_export, ENDPOINT_LARGE, false)                                        \
     X("page", endpoint_page, ENDPOINT_SMALL, false)                                            \
-    X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)
+    X("spreadsheet", endpoint_spreadsheet, ENDPOINT_LARGE, false)                              \
+    X("web.invite", endpoint_web_invite, ENDPOINT_SMALL, true)
 
 typedef void endpoint_handler(const struct visitor *visitor, struct reply *reply, json_t *args,
                               struct http_answer *out);

@@ -159,6 +159,7 @@ struct request {
     uint64_t hellos;         /* the hello counter at that time */
     uint64_t asked;          /* the compaction counter when one was requested */
     uint64_t backup_bytes;   /* the size of the finished backup; 0: not finished */
+    int32_t backup_date;     /* the date in its name, if the daemon chose the name */
 };
 
 /* A command handler writes its result and returns OK.  To park the request, it sets due_ms and

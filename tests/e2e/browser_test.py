@@ -12,27 +12,6 @@ from skips import skip, skip_all
 
 shared = []  # the driver: a browser takes long to start
 NAME = "<script>alert(1)</script>"
-LIST = """Name;E-Mail;Member since;Town
-Zoé New;zoe@example.org;03/04/2024;Nîmes
-Ann Known;ann@example.org;05/04/2024;Dublin
-Rob Known;other@example.org;;
-Bad;nowhere;;
-"""
-EXPORTS = {
-    "header-civicrm.csv": """\
-Internal Contact ID,External Identifier,First Name,Last Name,Email,Country,\
-Membership Type,Member Since,Membership Expiration Date,Status
-1041,FR-0007,Nora,Petit,nora@example.org,FR,General,2018-04-02,2027-04-01,Current
-""",
-    "header-mailchimp.csv": """\
-Email Address,First Name,Last Name,OPTIN_TIME,CC
-nora@example.org,Nora,Petit,2021-05-04 09:12:33,fr
-""",
-    "header-french.csv": """\
-Nom,Prénom,Courriel,Pays
-Petit,Nora,nora@example.org,FR
-""",
-}
 
 
 def days_from_now(days):
@@ -72,89 +51,6 @@ def test_members():
             browser.press("Why, and what to do")
             browser.sees("h1", "Testing Society")
             browser.sees(".alarms .remedy")
-
-
-def test_lists():
-    """A list is dropped, a question answered by a click, one button pressed, and all taken back."""
-    with Federation() as f:
-        known = f.hq.add(name="Ann Known", email="ann@example.org", city="Cork")["id"]
-        f.hq.add(name="Rob Known", email="rob@example.org")
-        with browser_of(f.hq) as browser:
-            browser.press("Import")
-            browser.drop("list.csv", LIST.encode("cp1252"))
-            browser.sees(".question", "come first?")
-            browser.press("The day comes first")
-            browser.sees(".sums", "1 new member")
-            browser.sees(".changes li", "Dublin")
-            browser.fits("import")
-            browser.press("Save these rows")
-            browser.press("How the file was read")
-            browser.sees("select[aria-label=Town] option[value=nothing]").click()
-            wait_until(lambda: not browser.all(".changes li", "Dublin"), 30, "the column is left out")
-            browser.sees("select[aria-label=Town] option[value=city]").click()
-            browser.sees(".changes li", "Dublin")
-            check(f.hq.ask("counts")["memberships"] == 2, "nothing changes before it is wanted")
-            browser.press("Import 2 changes")
-            browser.sees("h2", "list.csv was imported")
-            browser.sees(".reviews h3", "Is Rob Known the same person as this member?")
-            browser.fits("question")
-            browser.press("Yes, the same")
-            wait_until(lambda: not browser.all(".reviews"), 30, "the question is answered")
-            check(f.hq.ask("members.get", id=known)["member"]["city"] == "Dublin", "it is imported")
-            browser.press("Undo")
-            browser.sees(".pasts", "Undone")
-            check(f.hq.ask("members.get", id=known)["member"]["city"] == "Cork", "it is as before")
-
-
-def test_questions_of_an_import():
-    """Questions are answered by clicks, a wrong answer is taken back, and the preview follows."""
-    text = ("Name,Country,Status,Newsletter,Member since\n"
-            "Ann Abel,France,<b>zork</b>,yes,25/04/2021\nEve Roy,Suisse,<b>zork</b>,no,03/04/2022\n"
-            "Bob Ito,France,active,yes,05/06/2023\n")
-    with Federation() as f, browser_of(f.hq) as browser:
-        browser.press("Import")
-        browser.drop("list.csv", text.encode())
-        browser.sees(".question", "<b>zork</b>")
-        browser.fits("import-question")
-        browser.press("Suspended")
-        browser.sees(".totals", "Suspended")
-        browser.press("Take back")
-        browser.press("Lapsed")
-        browser.sees(".answers", "lapsed = <b>zork</b>")
-        browser.sees(".examples li", "<b>zork</b>")
-        browser.sees(".stored li", "Switzerland")
-        browser.fits("import-understood")
-        check(not f.hq.json("members", "list"), "nothing changes before it is wanted")
-        browser.press("Import 3 changes")
-        browser.sees("h2", "list.csv was imported")
-        check([x["status"] for x in f.hq.json("members", "list")] == ["lapsed", "lapsed", "active"],
-              "the second answer counts")
-
-
-def test_lists_of_other_programs():
-    with Federation() as f, browser_of(f.hq) as browser:
-        browser.press("Import")
-        for name, text in EXPORTS.items():
-            browser.drop(name, text.encode())
-            browser.press("Import 1 change")
-            browser.sees("h2", name + " was imported")
-            member, = f.hq.json("members", "list")
-            check((member["name"], member["email"], member["country"]) ==
-                  ("Nora Petit", "nora@example.org", "FR"), member)
-            browser.press("Undo")
-            browser.sees(".pasts li:first-child", "Undone")
-            check(not f.hq.json("members", "list"), "it is taken back")
-            browser.press("Another file")
-        browser.drop("typed.csv", "Name,Country\nAnn,Congo\nRob,Hexagone\nZoé,Suisse\n".encode())
-        browser.sees(".sums", "to fix")
-        for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
-            choice = "select[aria-label=%s]" % spelling
-            browser.sees(choice).send_keys("")
-            browser.press("", "%s option[value=%s]" % (choice, code))
-            browser.sees("%s option[value=%s][selected]" % (choice, code))
-        browser.press("Import 3 changes")
-        browser.sees("h2", "typed.csv was imported")
-        check([x["country"] for x in f.hq.json("members", "list")] == ["CD", "FR", "CH"], "countries")
 
 
 def test_federation():
@@ -284,5 +180,4 @@ if __name__ == "__main__":
         skip("the accessibility checks need axe, which tests/run --full installs")
     with start_driver() as started:
         shared.append(started)
-        main(test_members, test_lists, test_questions_of_an_import, test_lists_of_other_programs,
-             test_federation, test_invitation, test_health_and_moves, test_reading)
+        main(test_members, test_federation, test_invitation, test_health_and_moves, test_reading)

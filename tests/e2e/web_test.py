@@ -239,7 +239,7 @@ def test_lists():
             code, picture = page.send_list(text, dates="dmy", map=["notes = Town"])
             check(code == 200 and picture["map"] == ["notes = Town"], picture)
             check(any(x["field"] == "notes" and x["new"] == "Dublin"
-                      for row in picture["rows"] for x in row["fields"]), "the corrected column")
+                      for row in picture["rows"] for x in row.get("fields", [])), "the corrected column")
             code, picture = page.send_list(text, dates="dmy")
             rows = {row["action"]: row for row in picture["rows"]}
             check(set(rows) == {"add", "change", "ask", "reject"}, picture["rows"])

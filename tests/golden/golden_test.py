@@ -270,7 +270,7 @@ COMMANDS = [
     ("backup", "lu", ["backup", "BACKUP"], 0),
     ("backup-json", "fr", ["--json", "backup", "BACKUP-2"], 0),
     ("backup-there", "lu", ["backup", "BACKUP"], 1),
-    ("backup-no-file", "lu", ["backup"], 2),
+    ("backup-two-files", "lu", ["backup", "a", "b"], 2),
     ("feeds-export", "hq", ["feeds", "export", "FEEDS"], 0),
     ("feeds-export-json", "fr", ["--json", "feeds", "export", "FEEDS-2"], 0),
     ("feeds-export-there", "fr", ["feeds", "export", "FEEDS"], 1),

@@ -22,6 +22,7 @@ export const routes = [
     [/^removed$/, "removed", "showRemoved", "members"],
 
     [/^lists$/, "lists", "showLists", "lists"],
+    [/^settings$/, "settings", "showSettings", "settings"],
 
     [/^days$/, "days", "showDays", "days"],
     [/^day\/(\d{4}-\d\d-\d\d)$/, "day", "showDay", "days"],
