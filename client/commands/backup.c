@@ -50,16 +50,20 @@ enum exit_code command_backup(struct session *session, int argc, char **argv)
     json_t *result = NULL;
     enum exit_code code;
 
-    if (!arguments_parse(options, argc, argv, NULL, 0, 1, 1, &arguments))
+    if (!arguments_parse(options, argc, argv, NULL, 0, 0, 1, &arguments))
         return EXIT_USAGE;
-    if (!absolute(arguments.words[0], path)) {
+    const bool named = arguments.word_count == 1;
+
+    if (named && !absolute(arguments.words[0], path)) {
         report_error(options, "give a shorter path that starts with /", "the path is too long");
         return EXIT_USAGE;
     }
-    (void)json_object_set_new(arguments.args, "file", json_string(path));
+    if (named)
+        (void)json_object_set_new(arguments.args, "file", json_string(path));
     code = ask(session, "backup", &arguments, &result);
     if (code == EXIT_OK && options->form == OUTPUT_TEXT) {
-        print_line("%s: %" JSON_INTEGER_FORMAT " bytes", arguments.words[0],
+        print_line("%s: %" JSON_INTEGER_FORMAT " bytes",
+                   named ? arguments.words[0] : json_text(result, "file"),
                    json_count(result, "bytes"));
         report_notice(options,
                       "The backup contains this node's secret keys. Keep it where no one else "

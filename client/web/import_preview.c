@@ -14,8 +14,8 @@
 #include "client/output/json.h"
 #include "proto/country.h"
 
-#define ROWS_MAX 300 /* per action */
-#define NOTICES_MAX 100
+#define ROWS_MAX 300      /* per action */
+#define NOTICES_MAX 50    /* per code, so that a frequent notice cannot hide a rare one */
 #define SPELLINGS_MAX 300 /* of countries */
 #define EXAMPLE_ROWS 100  /* rows to search for a sample cell */
 
@@ -147,10 +147,12 @@ static void on_notices(void *context, struct import *import)
 {
     struct import_preview *preview = context;
     json_t *notices = json_object_get(preview->object, "notices");
+    json_t *counts = json_object_get(preview->object, "notice_counts");
     struct notice notice;
 
     while (notices_next(&import->notices, &preview->noticed, &notice) == OK) {
-        if (json_array_size(notices) < NOTICES_MAX)
+        add_one(counts, notice.code);
+        if (json_count(counts, notice.code) <= NOTICES_MAX)
             (void)json_array_append_new(notices, json_pack("{s:I, s:s?, s:s, s:s}", "line",
                                                            (json_int_t)notice.line, "column",
                                                            notice.column, "code", notice.code,
@@ -212,7 +214,8 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
                       import->doubtful        ? question_of(import->plan.reason)
                       : action == PLAN_REJECT ? import->plan.reason
                                               : "",
-                      "fields", draw_fields(import));
+                      action == PLAN_ADD ? "stored" : "fields",
+                      action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
     if (json_array_append_new(json_object_get(preview->object, "rows"), drawn) != 0)
         preview->failed = true;
 }
@@ -244,6 +247,8 @@ static void on_finished(void *context, struct import *import)
         if (values_holds(import->row_values, i) == HOLDS_COUNTRY)
             (void)json_object_set_new(object, "countries", draw_countries(import, i));
     (void)json_object_set_new(object, "preview", preview_describe(import));
+    if (import->sheet.count > 1)
+        (void)json_object_set_new(object, "sheet", text_of(slice_of_text(import->sheet.name)));
     set_count(object, "read", counts->rows);
     set_count(object, "added", counts->added);
     set_count(object, "changed", counts->changed);
@@ -257,8 +262,8 @@ static void on_finished(void *context, struct import *import)
 bool import_preview_init(struct import_preview *preview)
 {
     memset(preview, 0, sizeof *preview);
-    preview->object =
-        json_pack("{s:i, s:[], s:[], s:[]}", "doubtful", 0, "notices", "refused", "rows");
+    preview->object = json_pack("{s:i, s:{}, s:[], s:[], s:[]}", "doubtful", 0, "notice_counts",
+                                "notices", "refused", "rows");
     return preview->object != NULL;
 }
 

@@ -17,9 +17,13 @@
  *   map        [line], the column map in use
  *   countries  {name in the file: its code, or ""}
  *   rows       [{action: add|change|ask|reject, line, id, name, reason,
- *                fields: [{field, old, new}]}]
+ *                fields: [{field, old, new}]}]; a new member has stored: {field: value} instead
  *   refused    [{line, reason}], the rows that the daemon refused
  *   notices    [{line, column, code, text}]
+ *   notice_counts
+ *              {code: how many notices there are in the whole file}
+ *   preview    {columns, rows, totals}, as in plan/preview.h
+ *   sheet      the sheet that was read, if the file has several
  *   read, added, changed, same, rejected, absent
  *              counts for the whole file
  *   doubtful   how many of the rejected rows need a review

@@ -136,6 +136,8 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
     struct column_map map = { 0 };
 
     settings.apply = json_is_true(json_object_get(choices, "apply"));
+    if (json_is_true(json_object_get(choices, "fill")))
+        settings.mode = PLAN_FILL;
     settings.read_only = read_only;
     settings.path = name_of(choices);
     settings.encoding = text_or_null(choices, "encoding");

@@ -9,6 +9,7 @@
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/date.h"
 
 #include <ctype.h>
 #include <stdio.h>
@@ -19,17 +20,24 @@
 
 /* --- backups ------------------------------------------------------------------------------ */
 
-void files_note_backup(struct node *node, const char *path)
+static uint64_t purged_seq(const struct node *node, struct store_txn *txn)
 {
-    struct made_backup *backup = node->made_backup;
-    struct store_txn *txn = turn_read(node);
     struct store_purged purged;
 
     if (txn == NULL || store_get_purged(txn, node->self->code, node->self->code, &purged) != OK)
-        purged.seq = 0;
+        return 0;
+    return purged.seq;
+}
+
+void files_note_backup(struct node *node, const struct backup_job *job)
+{
+    struct made_backup *backup = &node->new_backup->made;
+
     backup->time_ms = (uint64_t)clock_wall_ms();
-    backup->purged = purged.seq;
-    (void)snprintf(backup->path, sizeof backup->path, "%s", path);
+    backup->purged = purged_seq(node, turn_read(node));
+    (void)snprintf(backup->path, sizeof backup->path, "%s", job->path);
+    node->new_backup->in_series = job->in_series;
+    node->new_backup->series = job->series;
 }
 
 static enum status put_backup(struct store_txn *txn, const struct made_backup *backup)
@@ -67,6 +75,34 @@ enum status files_next_backup(struct store_txn *txn, char key[META_NAME_SIZE],
                : STORE_DAMAGED;
 }
 
+int32_t files_outdated_backup(const struct node *node, struct store_txn *txn)
+{
+    const uint64_t purged = purged_seq(node, txn);
+    char key[META_NAME_SIZE] = "";
+    struct made_backup backup;
+    int32_t date = 0;
+
+    while (files_next_backup(txn, key, &backup) == OK)
+        if (backup.purged < purged)
+            date = (int32_t)(backup.time_ms / 1000 / DATE_SECONDS);
+    return date;
+}
+
+static enum status forget_dropped(struct store_txn *txn, const struct new_backup *latest)
+{
+    char key[META_NAME_SIZE] = "";
+    struct made_backup backup;
+    enum status status;
+
+    if (!latest->in_series)
+        return OK;
+    while ((status = files_next_backup(txn, key, &backup)) == OK)
+        if (backup_series_dropped(&latest->series, backup.path) &&
+            (status = store_delete_meta(txn, key)) != OK)
+            return status;
+    return status == NOT_FOUND ? OK : status;
+}
+
 static enum status make_room(struct store_txn *txn)
 {
     char key[META_NAME_SIZE] = "";
@@ -85,18 +121,20 @@ static enum status make_room(struct store_txn *txn)
 
 void files_turn(struct node *node)
 {
-    struct made_backup *backup = node->made_backup;
+    struct new_backup *backup = node->new_backup;
 
-    if (backup->time_ms == 0)
+    if (backup->made.time_ms == 0)
         return;
-    if (turn_write(node) != NULL && turn_check(node, make_room(&node->turn->txn)) == OK)
-        (void)turn_check(node, put_backup(&node->turn->txn, backup));
+    if (turn_write(node) != NULL &&
+        turn_check(node, forget_dropped(&node->turn->txn, backup)) == OK &&
+        turn_check(node, make_room(&node->turn->txn)) == OK)
+        (void)turn_check(node, put_backup(&node->turn->txn, &backup->made));
     memset(backup, 0, sizeof *backup);
 }
 
 int64_t files_next_ms(const struct node *node)
 {
-    return node->made_backup->time_ms == 0 ? INT64_MAX : turn_now(node);
+    return node->new_backup->made.time_ms == 0 ? INT64_MAX : turn_now(node);
 }
 
 /* --- names -------------------------------------------------------------------------------- */

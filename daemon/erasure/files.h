@@ -18,8 +18,18 @@ struct made_backup {
     char path[BACKUP_PATH_SIZE];
 };
 
-/* Report a finished backup.  files_turn() stores it. */
-void files_note_backup(struct node *node, const char *path);
+/* A finished backup that is not stored yet. */
+struct new_backup {
+    struct made_backup made;
+    bool in_series;
+    struct backup_series series;
+};
+
+/* Report a finished backup.  files_turn() stores it, and forgets those that it has replaced. */
+void files_note_backup(struct node *node, const struct backup_job *job);
+/* Return the date of the newest backup that may hold a person whose erasure has since been
+ * completed here, or 0 if there is none. */
+int32_t files_outdated_backup(const struct node *node, struct store_txn *txn);
 void files_turn(struct node *node);
 int64_t files_next_ms(const struct node *node);
 /* Read the backup after `key`, oldest first, and advance `key`.  Start with "".  Returns

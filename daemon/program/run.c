@@ -276,6 +276,8 @@ static int run_node(struct run *run)
     if (listen != NULL && strcmp(listen, SETTINGS_DIAL_ONLY) == 0)
         listen = "";
     config.listen = listen;
+    config.backup_dir = run->settings.backup_dir_text[0] != '\0' ? run->settings.backup_dir_text
+                                                                 : service_backup_dir(run->dir);
     store_on_broken(end_broken);
     config.advertise = run->settings.advertise_text;
     if (run->settings.sandbox)

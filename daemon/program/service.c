@@ -213,6 +213,11 @@ static bool is_system_directory(const char *dir)
            strcmp(dir, COMMAND_SYSTEM_DIRECTORY "/") == 0;
 }
 
+const char *service_backup_dir(const char *dir)
+{
+    return is_system_directory(dir) ? "/var/backups/chapterd" : NULL;
+}
+
 bool service_owns(const char *dir)
 {
     const struct passwd *user;

@@ -16,6 +16,9 @@ bool service_is_meant(const char *dir_given);
 /* Return true if the caller is root and `dir` is the service's directory.  Returns false if the
  * node in it belongs to a user other than the service's. */
 bool service_owns(const char *dir);
+/* Return the only directory outside `dir` to which the service can write a backup, or NULL if
+ * `dir` is not the service's directory. */
+const char *service_backup_dir(const char *dir);
 /* Switch this process permanently to the service's user.  A file owned by root in DIR would
  * prevent the service from starting.  Prints an error and returns COMMAND_FAILED on failure. */
 int service_become(void);

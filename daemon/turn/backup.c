@@ -15,7 +15,12 @@ static void *write_backup(void *context)
 {
     struct backup_job *job = context;
 
-    job->status = backup_write(job->store, job->identity, &job->header, job->path, &job->size);
+    if (job->in_series)
+        job->status = backup_series_write(&job->series, job->store, job->identity, &job->header,
+                                          &job->size);
+    else
+        job->status =
+            backup_write(job->store, job->identity, &job->header, job->path, &job->size);
     atomic_store(&job->done, true);
     return NULL;
 }

@@ -10,12 +10,10 @@
 #include <pthread.h>
 #include <stdatomic.h>
 
-#include "daemon/io/backup.h"
+#include "daemon/io/backup_series.h"
 
 struct node;
 struct store;
-
-#define BACKUP_PATH_SIZE 1100 /* the longest text argument, plus a NUL */
 
 /* What a backup holds. */
 struct backup_facts {
@@ -32,6 +30,8 @@ struct backup_job {
     const struct identity *identity;
     struct backup_header header;
     char path[BACKUP_PATH_SIZE];
+    bool in_series; /* the daemon has chosen the path */
+    struct backup_series series;
     const void *asker; /* the request that started the backup */
     int32_t roll;      /* the date of the newest roll that no earlier backup has; 0: none */
     struct backup_facts facts;

@@ -55,6 +55,7 @@ struct node_config {
     const char *listen;    /* "HOST:PORT"; NULL: as stored by init or join; "": do not listen */
     const char *advertise; /* HOST or HOST:PORT announced to peers; NULL or "": as stored */
     const char *control_path; /* NULL: DIR/control.sock; "": none */
+    const char *backup_dir;   /* for backups without a file name; NULL: DIR/backups */
     uint64_t store_size;      /* bytes; 0: STORE_SIZE_DEFAULT */
     bool sets_history_days;   /* false: HISTORY_DAYS */
     unsigned history_days;

@@ -38,7 +38,7 @@ struct expiry;
 struct transfers;
 struct dissolution;
 struct follow_up;
-struct made_backup;
+struct new_backup;
 struct last_backup;
 struct offers;
 struct own_batch;
@@ -111,7 +111,7 @@ struct node {
     struct transfers *transfers;
     struct dissolution *dissolution;
     struct follow_up *follow_up;
-    struct made_backup *made_backup;
+    struct new_backup *new_backup;
     struct compaction *compaction;
     struct daily *daily;
     struct server *server;

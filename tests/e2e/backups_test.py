@@ -248,6 +248,47 @@ def test_file_copies():
         check(not told(fr.start(), "notices"), "a copy of a stopped node is sound")
 
 
+def test_backups_without_a_file_name():
+    """They take bounded space, spare other files, and do not outlive an erasure."""
+    with Dated(begins="2031-06-02 12:00") as f:
+        hq = f.hq
+        folder = os.path.join(os.path.realpath(hq.dir), "backups")
+        member = hq.add(name="Quirin Vogel")["id"]
+
+        def back_up():
+            path = hq.json("backup")["file"]
+            check(os.path.dirname(path) == folder and hq.ask("backup.place")["file"] == path, path)
+            return sorted(x[-12:-7] for x in os.listdir(folder) if x.startswith("auto-"))
+
+        def reported():
+            remains = hq.ask("members.erase", id=member)["remains"]
+            return [x["text"] for x in remains if x["kind"] == "backup"]
+
+        check(back_up() == back_up() == ["06-02"], "one file per day")
+        check(os.stat(folder).st_mode & 0o777 == 0o700, "the folder is private")
+        named = os.path.join(folder, "hq-2031-06-02.backup")
+        hq.ctl("backup", named)
+        for day in (3, 4, 5):
+            pass_to(f, "2031-06-%02d 12:00" % day)
+            kept = back_up()
+        check(kept == ["06-03", "06-04", "06-05"], kept)
+
+        check(len(reported()) == 4, "an erasure lists the files that exist: %s" % reported())
+        wait_until(lambda: hq.ask("members.erase", id=member)["done"], MENDED, "the erasure")
+        check(back_up() == ["06-05"] and os.path.exists(named), os.listdir(folder))
+        wait_until(lambda: len(reported()) == 1, MENDED, "only the named backup is listed")
+
+        place = os.path.join(f.dir, "disk")
+        hq.stop()
+        with open(os.path.join(hq.dir, "chapterd.conf"), "w") as file:
+            file.write("backup_dir = %s\n" % place)
+        check(hq.start().ctl("backup", check=False)[0] == 1, "a missing backup_dir is not created")
+        hq.stop()
+        os.mkdir(place)
+        check(os.path.dirname(hq.start().json("backup")["file"]) == place, "backup_dir is used")
+
+
 if __name__ == "__main__":
     main(test_when_a_backup_is_due, test_a_restore_and_a_wrong_clock,
-         test_a_backup_from_the_future, test_a_backup_that_cannot_be_recorded, test_file_copies)
+         test_a_backup_from_the_future, test_a_backup_that_cannot_be_recorded, test_file_copies,
+         test_backups_without_a_file_name)

@@ -208,8 +208,7 @@ static void set_stored_fields(json_t *fields, struct slice member)
     }
 }
 
-/* Return the member's fields after the import: the name, the standard fields, then the rest. */
-static json_t *describe_fields(const struct import *import, const struct import_member *member)
+json_t *preview_fields(const struct import *import, const struct import_member *member)
 {
     json_auto_t *fields = json_pack("{s:s, s:s}", "kind", member_kind_name(KIND_INDIVIDUAL),
                                     "status", member_status_name(MEMBER_ACTIVE));
@@ -247,7 +246,7 @@ static void keep_sample(struct import *import, const struct facts *facts,
         (struct sample){ facts->line, sort,
                          json_pack("{s:I, s:s, s:o}", "line", (json_int_t)facts->line, "action",
                                    add ? "add" : "change", "fields",
-                                   describe_fields(import, member)) };
+                                   preview_fields(import, member)) };
 }
 
 /* Prefer rows of different sorts, because they show more. */

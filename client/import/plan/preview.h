@@ -27,6 +27,9 @@ enum status preview_add(struct import *import, const struct csv_row *row,
 /* Take back the current row of a later pass.  Call this in line order. */
 enum status preview_withdraw(struct import *import) MUST_CHECK;
 
+/* Return the fields that the row in import->plan leaves its member with: the name, the standard
+ * fields, then the rest.  member is NULL for a new member. */
+json_t *preview_fields(const struct import *import, const struct import_member *member);
 /* Return {columns, rows, totals} as client/doc/json.md describes them, or NULL if memory runs
  * out. */
 json_t *preview_describe(struct import *import);

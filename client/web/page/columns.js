@@ -1,117 +1,129 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* columns.js - how a list was read: its columns, countries, dates and letters, each to be corrected. */
-import { el } from "./dom.js";
-import { fieldName } from "./fields.js";
-import { _, countries, country } from "./language.js";
+/* columns.js - Show how a file's columns, countries, dates and characters are read, and let the
+ * user correct that. */
+import { el, fill } from "./dom.js";
+import { fieldName, fieldValue } from "./fields.js";
+import { _, countries, country, n_, number } from "./language.js";
+import { table } from "./table.js";
 
-/* What a column can hold, in the words of the import's own table (headers.h). */
-const meanings = {
-    own: _("Keep, for this chapter only"),
-    nothing: _("Leave it out"),
-    first_name: _("First name"),
-    middle_name: _("Middle name"),
-    last_name: _("Last name"),
-    second_last_name: _("Second last name"),
-    organization_name: _("Organization name"),
-    chapter: _("Chapter"),
-    id: _("ID assigned by chapterd"),
-    opt_out: _("Opt-out (yes means no mail)"),
-    opt_in: _("Opt-in (no means no mail)"),
-    unsubscribed: _("Has unsubscribed"),
-    cleaned: _("Mail bounces"),
-    gone: _("Has left (yes or no)"),
-    enrolled: _("Is a member (yes or no)"),
-    paused: _("Is suspended (yes or no)"),
-    paid: _("Has paid (yes or no)"),
-    left_on: _("Date of leaving"),
-    term_start: _("Start of the current term"),
-    country_guess: _("Country, as guessed by a program"),
-    recorded: _("When the row was written"),
-    year: _("Membership year"),
-    row_number: _("Row number"),
-    birth_name: _("Name at birth"),
-    nickname: _("Nickname"),
-    birth_date: _("Date of birth"),
-};
-const fields = ["name", "first_name", "last_name", "middle_name", "second_last_name",
-                "organization_name", "email", "phone", "city", "country", "language", "kind",
-                "status", "joined", "expires", "external_id", "notes", "mail", "opt_out", "opt_in",
-                "unsubscribed", "cleaned", "gone", "enrolled", "paused", "paid", "left_on",
-                "term_start", "country_guess", "recorded", "year", "row_number", "birth_name",
-                "nickname", "birth_date", "chapter", "id", "own", "nothing"];
+const standard = (...fields) => Object.fromEntries(fields.map((field) => [field, fieldName(field)]));
+
+/* What a column can hold, in groups.  The keys are those of the importer's table (headers.h). */
+const groups = [
+    [_("No standard field"), { own: _("Keep as a custom field"), nothing: _("Do not import") }],
+    [_("Name"), { name: _("Full name"), first_name: _("First name"), middle_name: _("Middle name"),
+                  last_name: _("Last name"), second_last_name: _("Second last name"),
+                  organization_name: _("Organization name"), birth_name: _("Name at birth"),
+                  nickname: _("Nickname") }],
+    [_("Contact details"), { ...standard("email", "phone", "city", "country", "language"),
+                             country_guess: _("Country (estimated)") }],
+    [_("Membership"), { ...standard("external_id", "kind", "status", "joined", "expires"),
+                        term_start: _("Start of the current term"), year: _("Membership year"),
+                        left_on: _("Date of resignation"), enrolled: _("Is a member (yes or no)"),
+                        paid: _("Has paid (yes or no)"), paused: _("Is suspended (yes or no)"),
+                        gone: _("Has resigned (yes or no)"), chapter: _("Chapter") }],
+    [_("Mailings"), { ...standard("mail"), opt_in: _("Subscribed (yes or no)"), opt_out: _("Unsubscribed (yes or no)"),
+                      unsubscribed: _("Unsubscribed, if filled in"), cleaned: _("E-mail bounces, if filled in") }],
+    [_("Other"), { ...standard("notes"), birth_date: _("Date of birth"), recorded: _("Date of the entry"),
+                   row_number: _("Row number"), id: _("ID assigned by chapterd") }],
+];
+
+export const meanings = new Map(groups.flatMap(([, choices]) => Object.entries(choices)));
 
 const encodings = ["UTF-8", "UTF-16", "Windows-1252", "Windows-1250", "Windows-1251", "Windows-1253",
                    "Windows-1254", "Windows-1255", "Windows-1256", "Windows-1257", "ISO-8859-15",
                    "IBM850", "IBM852", "Macintosh", "GB18030", "Big5", "Shift_JIS", "EUC-JP", "EUC-KR",
                    "Windows-874", "Windows-1258"];
 
-function drawSelect(id, label, options, chosen, choose) {
-    return el("select", { id, "aria-label": label, onchange: (event) => choose(event.target.value) },
-              options.map(([value, text]) => el("option", { value, selected: value === chosen },
-                                                text)));
-}
+const drawOptions = (options, chosen) =>
+    options.map(([value, text]) => el("option", { value, selected: value === chosen }, text));
+const drawSelect = (id, label, options, choose) =>
+    el("select", { id, "aria-label": label, onchange: (event) => choose(event.target.value) }, options);
 
 /* Write a line of the import's map, which has no line breaks and reads \uXXXX as an escape. */
-function mapLine(left, name) {
-    return `${left} = ${name.replaceAll("\\", "\\u005c").replace(/[\r\n]+/g, " ")}`;
+const mapLine = (left, name) => `${left} = ${name.replaceAll("\\", "\\u005c").replace(/[\r\n]+/g, " ")}`;
+
+const drawRowCount = (rows) => el("span", { class: "small" }, " ",
+                                  fill(n_("({count} row)", "({count} rows)", rows), { count: number(rows) }));
+
+/* Dates are spelled out, so that a swapped day and month can be seen. */
+function storedText({ field }, stored) {
+    if (stored === "") {
+        return _("no effect");
+    }
+    return stored === "mail=no" ? _("Unsubscribed") : fieldValue(field, stored);
+}
+
+function drawExamples(column) {
+    const drawOne = (file, stored, rows) => el("li", {}, el("bdi", {}, file),
+        stored !== null && storedText(column, stored) !== file && [" → ", el("bdi", {}, storedText(column, stored))],
+        rows !== null && drawRowCount(rows));
+
+    return el("ul", { class: "examples" },
+              column.examples.map(({ file, stored, rows }) => drawOne(file || _("(empty)"), stored, rows)),
+              column.other_rows > 0 && drawOne(_("other values"), column.other_stored, column.other_rows));
+}
+
+function drawMeaning(list, { name, holds, at, read }) {
+    const options = groups.map(([label, choices]) =>
+        el("optgroup", { label }, drawOptions(Object.entries(choices), holds)));
+
+    return el("div", {},
+        drawSelect(`column-${at}`, name, [!meanings.has(holds) && drawOptions([[holds, fieldName(holds)]], holds),
+                                          options], (chosen) => list.answer(mapLine(chosen, name), `#column-${at}`)),
+        read?.fill_only && el("p", { class: "hint" }, _("Only fills in an empty field.")));
+}
+
+function drawFormat(list, picture) {
+    const { dates = "", encoding = picture.encoding } = list.choices;
+    const found = encodings.includes(encoding) ? encodings : [encoding, ...encodings];
+    const orders = [["", _("Detect from the file")], ["dmy", _("Day first: 25/12/2020")],
+                    ["mdy", _("Month first: 12/25/2020")]];
+    const drawChoice = (name, label, options, chosen) => el("label", {}, label,
+        drawSelect(name, label, drawOptions(options, chosen), (value) => list.choose({ [name]: value }, `#${name}`)));
+
+    return el("div", { class: "tools format" },
+        picture.sheet && el("label", {}, _("Sheet"), el("input", { id: "sheet", value: picture.sheet,
+            onchange: (event) => list.answer(mapLine("sheet", event.target.value), "#sheet") })),
+        drawChoice("dates", _("Dates"), orders, dates),
+        encoding !== undefined && !/\.(xlsx|xlsm|ods)$/i.test(list.draft.name) &&
+            drawChoice("encoding", _("Character encoding"), found.map((name) => [name, name]), encoding));
 }
 
 export function drawColumns(list, picture) {
-    return el("table", { class: "columns" },
-              el("thead", {}, el("tr", {}, el("th", { scope: "col" }, _("Column")),
-                                 el("th", { scope: "col" }, _("For example")),
-                                 el("th", { scope: "col" }, _("Is read as")))),
-              el("tbody", {}, picture.columns.map((column, at) => column.name !== "" && el("tr", {},
-                  el("th", { scope: "row" }, el("bdi", {}, column.name)),
-                  el("td", {}, el("bdi", {}, column.example ?? "")),
-                  el("td", {}, drawSelect(`column-${at}`, column.name,
-                      fields.map((field) => [field, meanings[field] ?? fieldName(field)]),
-                      column.holds,
-                      (holds) => list.answer(mapLine(holds, column.name), `#column-${at}`)))))));
+    const columns = (picture.columns ?? []).map((column, at) => ({ ...column, at, read: picture.preview?.columns[at] }))
+        .filter(({ name }) => name !== "");
+
+    return columns.length > 0 && el("section", { class: "columns" },
+        el("h2", { id: "columns", tabindex: "-1" }, _("How the file is read")), drawFormat(list, picture),
+        table(_("Columns"), [
+            [_("Column"), ({ name }) => el("bdi", {}, name)],
+            [_("Import as"), (column) => drawMeaning(list, column)],
+            [_("Examples"), ({ read, example }) => read ? drawExamples(read) : el("bdi", {}, example ?? "")],
+        ], columns, { download: false }));
 }
 
-/* A list of all countries is long: each choice gets its own only when somebody comes to it. */
-function drawCountry(list, [name, code], at) {
+/* The list of all countries is long, so a choice gets it only when the user comes to it. */
+function drawCountry(list, { name, code, at }) {
     const id = `country-${at}`;
-    const select = drawSelect(id, name, [[code, code ? country(code) : _("unknown")]], code,
-        (chosen) => list.answer(mapLine(chosen, name), `#${id}`));
-    const offerAll = () => select.length === 1 && select.append(
-        ...countries().map(([value, text]) => el("option", { value }, text)));
+    const select = drawSelect(id, name, drawOptions([[code, code ? country(code) : _("Not recognized")]], code),
+                              (chosen) => list.answer(mapLine(chosen, name), `#${id}`));
+    const offerAll = () => select.length === 1 && select.append(...drawOptions(countries(), null));
 
     select.addEventListener("focus", offerAll);
     select.addEventListener("pointerdown", offerAll);
-    return el("tr", {}, el("th", { scope: "row" }, el("bdi", {}, name)), el("td", {}, select));
+    return select;
 }
 
 export function drawCountries(list, picture) {
-    const spellings = Object.entries(picture.countries ?? {});
+    const spellings = Object.entries(picture.countries ?? {}).map(([name, code], at) => ({ name, code, at }));
 
     return spellings.length > 0 && el("details", {
-        open: list.correcting ?? spellings.some(([, code]) => code === ""),
-        ontoggle: (event) => { list.correcting = event.target.open; },
-    }, el("summary", {}, _("Countries")), el("table", { class: "spellings" },
-        el("thead", {}, el("tr", {}, el("th", { scope: "col" }, _("In the list")),
-                           el("th", { scope: "col" }, _("Is read as")))),
-        el("tbody", {}, spellings.map((spelling, at) => drawCountry(list, spelling, at)))));
-}
-
-export function drawReading(list, picture) {
-    const { dates = "", encoding = picture.encoding } = list.choices;
-    const found = encodings.includes(encoding) ? encodings : [encoding, ...encodings];
-    const isText = encoding !== undefined && !/\.(xlsx|xlsm|ods)$/i.test(list.file.name);
-
-    return el("details", { open: list.reading, ontoggle: (event) => {
-        list.reading = event.target.open;
-    } },
-    el("summary", {}, _("How the file was read")),
-    el("p", {}, _("If a column was read incorrectly, choose what it contains. Then check the changes again.")),
-    drawColumns(list, picture),
-    el("div", { class: "tools" },
-       el("label", {}, _("Dates"), " ", drawSelect("dates", _("Dates"),
-           [["", _("Detect from the file")], ["dmy", _("Day first: 25/12/2020")],
-            ["mdy", _("Month first: 12/25/2020")]], dates,
-           (value) => list.choose({ dates: value }, "#dates"))),
-       isText && el("label", {}, _("Character encoding"), " ", drawSelect("encoding", _("Character encoding"),
-           found.map((name) => [name, name]), encoding,
-           (value) => list.choose({ encoding: value }, "#encoding")))));
+        class: "spellings",
+        open: list.draft.showsCountries ?? spellings.some(({ code }) => code === ""),
+        ontoggle: (event) => { list.draft.showsCountries = event.target.open; },
+    }, el("summary", {}, _("Countries")), table(_("Countries"), [
+        [_("In the file"), ({ name }) => el("bdi", {}, name)],
+        [_("Import as"), (spelling) => drawCountry(list, spelling)],
+    ], spellings, { download: false }));
 }

@@ -12,10 +12,13 @@ export const currentDraft = () => draft;
 
 /* Read the file now, because it may be changed or gone later. */
 export async function startDraft(file) {
-    draft = { name: file.name, bytes: await file.arrayBuffer(),
+    draft = { name: file.name, bytes: await file.arrayBuffer(), labels: new Map(),
               choices: { file: file.name, modified: Math.floor(file.lastModified / 1000), answers: [] } };
 }
 
-export function discardDraft() {
-    draft = null;
+/* A slow import may end after the user has dropped the next file, which must stay. */
+export function discardDraft(finished) {
+    if (draft === finished) {
+        draft = null;
+    }
 }

@@ -27,7 +27,7 @@ export function drawDropZone(signal, taken) {
                                 onchange: () => take(input.files) });
     const zone = el("div", { class: "drop" }, drawIcon(),
         el("p", { class: "invitation" }, _("Drop your member list here")),
-        input, el("label", { for: "file", class: "button main" }, _("Choose a file")),
+        input, el("label", { for: "file", class: "button" }, _("Choose a file")),
         el("p", { class: "hint" }, _("You can use files from Excel, LibreOffice, CiviCRM, Mailchimp and other"
           + " programs. You will see a preview before anything is changed.")));
 

@@ -3,40 +3,52 @@
  *
  * The server supplies each question's text, samples and choices.  Every answer is a line of the
  * import's map, and import.js sends the list again with that line. */
+import { meanings } from "./columns.js";
 import { busy, button, el, fillText } from "./dom.js";
-import { _ } from "./language.js";
+import { kinds, statuses } from "./fields.js";
+import { _, country } from "./language.js";
 
 const capitalized = (text) => text.replace(/^\p{Ll}/u, (letter) => letter.toUpperCase());
 
-function drawQuestion(list, { text, samples, choices }, at) {
+function drawQuestion(list, { text, samples, choices, blocking }, at) {
     const id = `question-${at}`;
     const saysMore = samples.length > 1 || samples.some((sample) => !text.includes(sample));
+    const drawChoice = ({ label, answer }) => button(capitalized(label), (event) => {
+        list.draft.labels.set(answer, capitalized(label));
+        return busy(event.currentTarget, () => list.answer(answer));
+    });
 
     return el("div", { class: "card question", role: "group", "aria-labelledby": id },
               el("p", { id }, capitalized(text)),
               saysMore && el("ul", { class: "samples", "aria-label": _("For example") },
                   samples.map((sample) => el("li", {}, el("bdi", {}, sample)))),
-              el("div", { class: "tools" }, choices.map(({ label, answer }) => button(
-                  capitalized(label), (event) => busy(event.currentTarget, () => list.answer(answer))))));
+              !blocking && el("p", { class: "hint" }, _("Some rows are left out unless you answer.")),
+              el("div", { class: "tools" }, choices.map(drawChoice)));
 }
 
 export function drawQuestions(list, picture) {
     return (picture.questions ?? []).map((question, at) => drawQuestion(list, question, at));
 }
 
-/* List the map in use, including remembered lines.  Taking a line back asks its question again. */
+/* Put a line of the map into words, where its meaning is known. */
+function describe(list, line) {
+    const [, left, text] = line.match(/^(\S+) = (.*)$/s) ?? [];
+    const meaning = meanings.get(left) ?? statuses[left] ?? kinds[left] ?? (/^[A-Z]{2}$/.test(left) && country(left));
+
+    return meaning ? `\u2068${text}\u2069 → ${meaning}` : list.draft.labels.get(line) ?? line;
+}
+
+/* List the map in use, including remembered lines.  Removing a line asks its question again. */
 export function drawAnswers(list, picture) {
     const lines = picture.map ?? [...list.choices.map ?? [], ...list.choices.answers];
+    const drawAnswer = (line) => el("li", {}, el("span", {}, describe(list, line)), el("button", {
+        type: "button", class: "quiet",
+        "aria-label": fillText(_("Reset: {answer}"), { answer: describe(list, line) }),
+        onclick: () => list.choose({ map: lines.filter((other) => other !== line), answers: [] }),
+    }, _("Reset")));
 
-    return lines.length > 0 && el("details", { open: true },
-        el("summary", {}, _("Your answers")),
-        el("p", {}, _("When you import the file, these answers are remembered for the next file with"
+    return lines.length > 0 && el("section", {}, el("h2", {}, _("Your answers")),
+        el("p", { class: "hint" }, _("When you import the file, these answers are remembered for the next file with"
           + " the same columns.")),
-        el("ul", { class: "answers" }, lines.map((line) => el("li", {},
-            el("bdi", {}, line),
-            el("button", {
-                type: "button", class: "quiet",
-                "aria-label": fillText(_("Take back: {answer}"), { answer: line }),
-                onclick: () => list.choose({ map: lines.filter((other) => other !== line), answers: [] }),
-            }, _("Take back"))))));
+        el("ul", { class: "card answers" }, lines.map(drawAnswer)));
 }

@@ -1,76 +1,108 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* understood.js - Show what an import has understood: totals, columns and a few whole members. */
-import { el, fill } from "./dom.js";
-import { fieldName, fieldValue, fieldsOf } from "./fields.js";
+/* understood.js - Show what an import does with each row, and the totals. */
+import { button, el, fill, replace } from "./dom.js";
+import { drawStatus, fieldName, fieldValue, fieldsOf } from "./fields.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
 import { table } from "./table.js";
 
-const COUNTRIES_SHOWN = 8;
+const ROWS_SHOWN = 5;
+const COUNTRIES_SHOWN = 5;
 
-function drawTotals({ status, country: countries, no_mail: noMail }) {
+const rowsOf = (picture, action) => picture.rows.filter((row) => row.action === action);
+const acceptedRows = (picture, action) =>
+    rowsOf(picture, action).filter((row) => !picture.refused.some(({ line }) => line === row.line));
+const lineColumn = [_("Row"), (row) => number(row.line), "line"];
+const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
+const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
+
+export function drawSums({ added, changed, same, doubtful, rejected }) {
+    const wrong = rejected - doubtful;
+    const sums = [
+        [added, n_("{count} new member", "{count} new members", added), "active"],
+        [changed, n_("{count} updated", "{count} updated", changed), "pending"],
+        [same, n_("{count} unchanged", "{count} unchanged", same), ""],
+        [doubtful, n_("{count} possible duplicate", "{count} possible duplicates", doubtful), "lapsed"],
+        [wrong, n_("{count} row with errors", "{count} rows with errors", wrong), "suspended"],
+    ];
+
+    return el("ul", { class: "sums" }, sums.filter(([count]) => count > 0).map(
+        ([count, text, look]) => el("li", { class: `badge ${look}` }, fill(text, { count: number(count) }))));
+}
+
+/* Draw the first few rows, and the others that the server has sent on request. */
+function drawRows({ look, title, hint, tool }, columns, rows, total) {
+    const body = el("div", {});
+    const show = (count) => replace(body, table(title, columns, rows.slice(0, count), { download: false }),
+        total > count && el("p", { class: "detail more" },
+            fill(_("Showing {count} of {total} rows."), { count: number(count), total: number(total) }),
+            rows.length > count &&
+            button(_("Show more"), () => show(rows.length).querySelector(".scrolls").focus(), "quiet")));
+
+    return total > 0 && el("section", { class: `rows ${look}` },
+        el("div", { class: "apart" },
+           el("div", {}, el("h2", {}, title), hint && el("p", { class: "hint" }, hint)), tool),
+        show(Math.min(ROWS_SHOWN, rows.length)));
+}
+
+export function drawAdded(picture) {
+    const rows = acceptedRows(picture, "add");
+    const filledFields = ({ stored }) => Object.entries(stored).filter(([, value]) => value !== "");
+    const drawCell = (field, value) => value && (field === "status" ? drawStatus(value)
+                                                                    : el("bdi", {}, fieldValue(field, value)));
+    const columns = fieldsOf(Object.fromEntries(rows.flatMap(filledFields))).map(
+        (field) => [fieldName(field), (row) => drawCell(field, row.stored[field] || null)]);
+
+    return drawRows({ look: "added", title: _("New members") }, columns, rows, picture.added);
+}
+
+function drawChange({ field, old, new: value }) {
+    return el("li", {}, el("bdi", { class: "detail" }, fieldName(field)), " ",
+              old !== "" && [el("del", {}, el("bdi", {}, fieldValue(field, old))), " → "],
+              el("ins", {}, el("bdi", {}, fieldValue(field, value))));
+}
+
+/* Rows that overwrite a newer change come first. */
+export function drawChanged(picture) {
+    const reverts = new Set(picture.notices.filter(({ code }) => code === "reverts-edit").map(({ line }) => line));
+    const rows = acceptedRows(picture, "change").sort((a, b) => reverts.has(b.line) - reverts.has(a.line));
+    const drawName = (row) => [el("bdi", {}, row.name),
+        reverts.has(row.line) && [" ", el("span", { class: "badge lapsed" }, _("Newer here"))]];
+
+    return drawRows({ look: "changed", title: _("Updated members") }, [
+        [_("Name"), drawName], lineColumn,
+        [_("Changes"), (row) => el("ul", { class: "changes" }, row.fields.map(drawChange)), "long"],
+    ], rows, picture.changed);
+}
+
+export const drawDoubtful = (picture) => drawRows(
+    { look: "doubtful", title: _("Possible duplicates"),
+      hint: _("After the import, you decide for each row whether it is an existing member.") },
+    [nameColumn, lineColumn, reasonColumn], rowsOf(picture, "ask"), picture.doubtful);
+
+/* The daemon may refuse a row that passed the importer's own checks. */
+export function drawRejected(picture, tool) {
+    const names = new Map(picture.rows.map(({ line, name }) => [line, name]));
+    const rows = [...rowsOf(picture, "reject"),
+                  ...picture.refused.map((row) => ({ ...row, name: names.get(row.line) ?? "" }))];
+
+    return drawRows({ look: "rejected", title: _("Rows with errors"), tool,
+                      hint: _("These rows are left out. Correct them in your file and import it again.") },
+                    [[_("Name"), (row) => el("bdi", {}, row.name || _("(empty)"))], lineColumn, reasonColumn],
+                    rows, picture.rejected - picture.doubtful);
+}
+
+export function drawTotals({ members, status, country: countries, no_mail: noMail }) {
     const all = Object.entries(countries);
     const others = all.slice(COUNTRIES_SHOWN).reduce((sum, [, count]) => sum + count, 0);
 
-    return el("section", { class: "card totals", "aria-labelledby": "totals" },
-        el("h2", { id: "totals" }, _("The members in this file, after the import")),
-        figures(...Object.entries(status).map(([word, count]) => [fieldValue("status", word), count]),
-                [_("Want no mail"), noMail]),
-        all.some(([code]) => code !== "") && figures(
-            ...all.slice(0, COUNTRIES_SHOWN).map(
-                ([code, count]) => [code === "" ? _("No country") : country(code), count]),
-            [_("Other countries"), others > 0 ? others : null]));
-}
-
-const rowCount = (rows) => el("span", { class: "small" }, " ",
-                              fill(n_("({count} row)", "({count} rows)", rows), { count: number(rows) }));
-
-/* Dates are spelled out, so that a swapped day and month can be seen. */
-function drawStored({ field }, stored) {
-    if (stored === "") {
-        return _("no effect");
-    }
-    return stored === "mail=no" ? _("Wants no mail") : fieldValue(field, stored);
-}
-
-function drawExample(column, { file, stored, rows }) {
-    const shown = drawStored(column, stored);
-
-    return el("li", {}, el("bdi", {}, file === "" ? _("(empty)") : file),
-              shown !== file && [" → ", el("bdi", {}, shown)], rows !== null && rowCount(rows));
-}
-
-function drawExamples(column) {
-    const others = column.other_stored ?? null;
-
-    return el("ul", { class: "examples" },
-              column.examples.map((example) => drawExample(column, example)),
-              column.other_rows > 0 && el("li", {}, _("other values"),
-                  others !== null && [" → ", el("bdi", {}, drawStored(column, others))],
-                  rowCount(column.other_rows)));
-}
-
-function drawMember({ line, fields }) {
-    return el("li", {},
-              el("bdi", { class: "who" }, fields.name), " ",
-              el("span", { class: "small" }, fill(_("Row {line}"), { line: number(line) })),
-              el("dl", {}, fieldsOf(fields).filter((field) => field !== "name").map(
-                  (field) => el("div", {}, el("dt", {}, el("bdi", {}, fieldName(field))),
-                                el("dd", {}, el("bdi", {}, fieldValue(field, fields[field])))))));
-}
-
-export function drawUnderstood({ columns, rows, totals }) {
-    return [
-        totals.members > 0 && drawTotals(totals),
-        el("details", { open: true, class: "understood" },
-           el("summary", {}, _("What each column means")),
-           table(_("What each column means"), [
-               [_("Column"), (column) => el("bdi", {}, column.column)],
-               [_("Is read as"), (column) => column.meaning],
-               [_("For example"), drawExamples],
-           ], columns)),
-        rows.length > 0 && el("details", { open: true },
-            el("summary", {}, _("A few members, as they will be stored")),
-            el("ul", { class: "stored" }, rows.map(drawMember))),
-    ];
+    return members > 0 && el("section", { class: "totals" },
+        el("h2", {}, _("The members in this file, after the import")),
+        el("div", { class: "card apart" },
+           figures(...Object.entries(status).map(([word, count]) => [fieldValue("status", word), count]),
+                   [_("Unsubscribed"), noMail || null]),
+           all.some(([code]) => code !== "") && figures(
+               ...all.slice(0, COUNTRIES_SHOWN).map(
+                   ([code, count]) => [code === "" ? _("No country") : country(code), count]),
+               [_("Other countries"), others || null])));
 }

@@ -1,27 +1,71 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* backup.c - Handle "backup" and "compact", which both wait for a long operation.
+/* backup.c - Handle "backup", "backup.place" and "compact".
  *
  * A separate thread writes a backup from a snapshot.  Compaction pauses all other work. */
 #include "daemon/turn/backup.h"
 #include "daemon/control/commands.h"
 #include "daemon/control/request.h"
+#include "daemon/control/values.h"
 #include "daemon/days/roll_custody.h"
 #include "daemon/erasure/files.h"
 #include "daemon/erasure/purge.h"
+#include "daemon/io/clock.h"
 #include "daemon/own/last_backup.h"
 #include "daemon/records/today.h"
 #include "daemon/turn/full.h"
 #include "daemon/turn/jobs.h"
 #include "daemon/turn/log.h"
+#include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/date.h"
 
+#include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define POLL_MS 100
+
+/* Get the directory for backups without a file name.  Return false if its path is too long. */
+static bool find_directory(const struct node *node, char out[BACKUP_PATH_SIZE])
+{
+    const char *given = node->self->config.backup_dir;
+    char own[PATH_MAX];
+
+    if (given != NULL)
+        return snprintf(out, BACKUP_PATH_SIZE, "%s", given) < BACKUP_PATH_SIZE;
+    return snprintf(out, BACKUP_PATH_SIZE, "%s/backups",
+                    realpath(node->self->dir, own) != NULL ? own : node->self->dir) <
+           BACKUP_PATH_SIZE;
+}
+
+static enum status choose_path(struct request *request, struct store_txn *txn,
+                               struct backup_job *job)
+{
+    const struct node *node = request->node;
+    struct backup_series *series = &job->series;
+
+    if (ARGUMENT(request, file)->given) {
+        if (slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) &&
+            job->path[0] == '/')
+            return OK;
+        return request_error(request, USAGE, "give the full path, starting with /",
+                             "the backup file must be given as an absolute path");
+    }
+    job->in_series = true;
+    series->creates_directory = node->self->config.backup_dir == NULL;
+    series->today = (int32_t)(clock_wall_s() / DATE_SECONDS);
+    series->outdated = files_outdated_backup(node, txn);
+    backup_series_name(series, node->self->code, node->self->federation);
+    if (find_directory(node, series->directory) &&
+        backup_series_path(series, series->today, job->path))
+        return OK;
+    return request_error(request, TOO_LARGE, "set backup_dir to a shorter path",
+                         "the path of the backup directory is too long");
+}
 
 static enum status begin(struct request *request)
 {
@@ -41,11 +85,9 @@ static enum status begin(struct request *request)
     job->asker = request;
     job->facts = facts;
     job->roll = roll_custody_unsaved(node);
-    if (!slice_copy_text(ARGUMENT(request, file)->text, job->path, sizeof job->path) ||
-        job->path[0] != '/') {
+    if ((status = choose_path(request, txn, job)) != OK) {
         free(job);
-        return request_error(request, USAGE, "give the full path, starting with /",
-                             "the backup file must be given as an absolute path");
+        return status;
     }
     if ((status = backup_begin(node, job)) == NO_MEMORY)
         return request_error(request, NO_MEMORY, "try again later",
@@ -77,14 +119,36 @@ static enum status finish(struct request *request, const struct backup_job *job)
 
     if (status == OK) {
         log_event(LOG_NOTICE, "event=backup_written bytes=%llu", (unsigned long long)job->size);
-        files_note_backup(node, job->path);
+        files_note_backup(node, job);
         last_backup_note(node, &job->facts);
         if (job->roll != 0 && full_effect(node) == NULL)
             (void)turn_check(node, roll_custody_note_backup(node, job->roll));
+        if (job->in_series && !job->series.rotated)
+            log_event(LOG_WARNING,
+                      "event=old_backups_left remedy=\"delete the older backups in %s\"",
+                      job->series.directory);
         request->backup_bytes = job->size;
+        request->backup_date = job->series.today;
     }
     backup_end(node);
     return status == OK ? OK : refuse(request, status);
+}
+
+/* The job is gone when a request runs again after a failed turn, so build the path anew. */
+static void write_file(const struct request *request, struct mp_writer *writer)
+{
+    const struct node *node = request->node;
+    struct backup_series series = { .directory = "" };
+    char path[BACKUP_PATH_SIZE];
+
+    backup_series_name(&series, node->self->code, node->self->federation);
+    if (ARGUMENT(request, file)->given)
+        mp_write_str(writer, ARGUMENT(request, file)->text);
+    else if (find_directory(node, series.directory) &&
+             backup_series_path(&series, request->backup_date, path))
+        mp_write_text(writer, path);
+    else
+        mp_write_nil(writer);
 }
 
 enum status control_backup(struct request *request, struct mp_writer *writer)
@@ -116,7 +180,33 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "bytes", request->backup_bytes);
     mp_write_text(writer, "file");
-    mp_write_str(writer, ARGUMENT(request, file)->text);
+    write_file(request, writer);
+    mp_map_end(writer, map);
+    return OK;
+}
+
+enum status control_backup_place(struct request *request, struct mp_writer *writer)
+{
+    const struct node *node = request->node;
+    struct made_backup last = node->new_backup->made;
+    char directory[BACKUP_PATH_SIZE];
+    char key[META_NAME_SIZE] = "";
+    struct store_txn *txn;
+    enum status status;
+
+    if ((status = request_read(request, &txn)) != OK)
+        return status;
+    while (node->new_backup->made.time_ms == 0 && files_next_backup(txn, key, &last) == OK)
+        ;
+    /* A restored store lists only the backups before the one that it came from. */
+    if (last.time_ms / 1000 < node->last_backup->facts.time_s || last.path[0] != '/')
+        last.path[0] = '\0';
+    if (!find_directory(node, directory))
+        directory[0] = '\0';
+    const size_t map = mp_map_begin(writer);
+    value_write_key_text(writer, "directory", slice_of_text(directory));
+    value_write_key_text(writer, "file", slice_of_text(last.path));
+    mp_write_key_uint(writer, "kept", BACKUP_SERIES_KEPT);
     mp_map_end(writer, map);
     return OK;
 }

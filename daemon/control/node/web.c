@@ -7,6 +7,7 @@
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/authors.h"
+#include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
@@ -78,6 +79,30 @@ static enum status find_named(struct request *request, struct personal_link *lin
     return store_get_meta(txn, link->key, &link->value);
 }
 
+/* Copy a name without double quotes, which could end its value in the log. */
+static const char *unquoted(struct slice name, char out[AUTHOR_SIZE])
+{
+    if (name.size == 0 || !slice_copy_text(name, out, AUTHOR_SIZE))
+        out[0] = '\0';
+    for (char *quote; (quote = strchr(out, '"')) != NULL;)
+        *quote = '\'';
+    return out;
+}
+
+/* Log who has changed a link, if `status` says that it was changed.  Return `status`. */
+static enum status log_change(const struct request *request, const char *event,
+                              enum status status)
+{
+    char name[AUTHOR_SIZE];
+    char who[AUTHOR_SIZE];
+
+    if (status == OK)
+        log_personal(LOG_NOTICE, "event=%s name=\"%s\" by=\"%s\" uid=%lld", event,
+                     unquoted(ARGUMENT(request, name)->text, name),
+                     unquoted(ARGUMENT(request, who)->text, who), (long long)request->uid);
+    return turn_check(request->node, status);
+}
+
 enum status control_web_invite(struct request *request, struct mp_writer *writer)
 {
     struct store_txn *txn = &request->node->turn->txn;
@@ -110,7 +135,8 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
     mp_write_key_uint(&value, "created", clock_wall_s());
     mp_write_key_text(&value, "hash", hash_secret(request, hash));
     mp_write_key_uint(&value, "read_only", ARGUMENT(request, read_only)->flag);
-    return turn_check(request->node, store_put_meta(txn, link.key, mp_writer_bytes(&value)));
+    return log_change(request, "web_link_created",
+                      store_put_meta(txn, link.key, mp_writer_bytes(&value)));
 }
 
 enum status control_web_revoke(struct request *request, struct mp_writer *writer)
@@ -124,7 +150,8 @@ enum status control_web_revoke(struct request *request, struct mp_writer *writer
     if (status != OK)
         return status;
     write_link(writer, &link);
-    return turn_check(request->node, store_delete_meta(&request->node->turn->txn, link.key));
+    return log_change(request, "web_link_revoked",
+                      store_delete_meta(&request->node->turn->txn, link.key));
 }
 
 /* If the request has a secret, list only the link with that secret. */

@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* access.js - List the personal links to the web UI, invite a colleague, and revoke a link. */
+import { openDialog } from "./dialog.js";
+import { el, fill, fillText, replace } from "./dom.js";
+import { field, FieldError } from "./forms.js";
+import { _, time } from "./language.js";
+import { action, say } from "./message.js";
+import { guardLeaving } from "./navigation.js";
+import { ask } from "./server.js";
+import { table } from "./table.js";
+
+const levelOf = (readOnly) => readOnly ? _("Read-only") : _("Full access");
+
+const drawLocalOnly = () => el("p", { class: "local-only" },
+    _("Links work only in a browser on this computer. For access from elsewhere, ask your administrator"
+      + " to give these pages an HTTPS address."));
+
+async function createLink({ name = "", level }) {
+    try {
+        return { name, ...await ask("web.invite", { name, read_only: level !== "full" }) };
+    } catch (error) {
+        const text = { EXISTS: _("This name already has a link. Revoke that link first, or use another name."),
+                       USAGE: _("This name cannot be used. Try a shorter or different one.") }[error.status];
+
+        throw text === undefined ? error : new FieldError("name", text);
+    }
+}
+
+function askWhom(isLocal) {
+    const drawLevel = (value, hint) => el("label", { class: "choice level" },
+        el("input", { type: "radio", name: "level", value, checked: value === "read" }),
+        el("span", {}, levelOf(value === "read"), el("span", { class: "hint" }, hint)));
+
+    return openDialog({
+        title: _("Invite a colleague"),
+        content: [field("name", _("Name"), { required: true }),
+                  el("fieldset", { class: "levels" }, el("legend", {}, _("Access")),
+                     drawLevel("read", _("Can see and download all member details, but change nothing.")),
+                     drawLevel("full", _("Can also edit and erase members, and give or revoke access."))),
+                  isLocal && drawLocalOnly()],
+        confirm: _("Create link"),
+        run: createLink,
+    });
+}
+
+/* The daemon keeps only a hash, so this is the one time that the link can be shown. */
+async function showLink({ name, link, local_only: isLocal }) {
+    const shown = new AbortController();
+    const text = el("textarea", { id: "link", readonly: true, rows: 3, "aria-label": _("Personal link") }, link);
+    const outcome = el("span", { role: "status" });
+    const copy = async () => {
+        text.select();
+        try {
+            await navigator.clipboard.writeText(link);
+            outcome.textContent = _("Copied.");
+        } catch {
+            outcome.textContent = _("The link is selected. Press Ctrl+C to copy it.");
+        }
+    };
+
+    guardLeaving(shown.signal, () => outcome.textContent === "");
+    await openDialog({
+        title: fill(_("Personal link for {name}"), { name }),
+        content: [el("p", {}, _("Copy the link now, because it will not be shown again. Anyone who has it can sign"
+                    + " in, so send it privately.")),
+                  text, el("div", { class: "tools" }, action(_("Copy link"), copy, "main"), outcome),
+                  isLocal && drawLocalOnly()],
+    });
+    shown.abort();
+}
+
+async function revoke({ name }, page, redraw) {
+    const isOwn = name === page.who;
+    const done = await openDialog({
+        title: isOwn ? _("Revoke your own link?") : fill(_("Revoke the link for {name}?"), { name }),
+        content: el("p", {}, isOwn ? _("You will be signed out at once. You will need a new link from a colleague"
+          + " to sign in again.") : _("The link stops working at once. You can create a new one later.")),
+        confirm: _("Revoke link"),
+        danger: true,
+        run: () => ask("web.revoke", { name }),
+    });
+
+    if (done !== null && isOwn) {
+        location.reload();
+    } else if (done !== null) {
+        say(fill(_("The link for {name} was revoked."), { name }));
+        await redraw();
+    }
+}
+
+export async function drawAccess(place, page) {
+    const [{ links }, { local_only: isLocal }] = await Promise.all([ask("web.list"), ask("page")]);
+    const redraw = async () => {
+        await drawAccess(place, page);
+        place.querySelector("button").focus();
+    };
+    const invite = async () => {
+        const created = await askWhom(isLocal);
+
+        if (created !== null) {
+            await showLink(created.result);
+            await redraw();
+        }
+    };
+    const drawRevoke = (link) => {
+        const control = action(_("Revoke"), () => revoke(link, page, redraw), "danger");
+
+        control.ariaLabel = fillText(_("Revoke: {name}"), { name: link.name });
+        return control;
+    };
+
+    replace(place, el("div", { class: "card" },
+        el("div", { class: "apart" }, el("h3", {}, _("Personal links")),
+           !page.readOnly && action(_("Invite a colleague"), invite)),
+        links.length === 0 ? el("p", { class: "detail" }, _("Nobody has a personal link yet."))
+            : table(_("Personal links"), [
+                [_("Name"), ({ name }) => [el("bdi", {}, name),
+                                           name === page.who && [" ", el("span", { class: "badge" }, _("You"))]]],
+                [_("Access"), (link) => levelOf(link.read_only)],
+                [_("Created"), (link) => time(link.created)],
+                !page.readOnly && [_("Action"), drawRevoke, "figure screen-only"],
+            ], links, { download: false })));
+}

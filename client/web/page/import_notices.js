@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* import_notices.js - Show the importer's notices: warnings above the rows, and the rest below. */
+import { button, el, fill } from "./dom.js";
+import { fieldName } from "./fields.js";
+import { _, language, n_, number } from "./language.js";
+
+const SHOWN = 3; /* notices of one kind, before the others are folded */
+
+/* Notices that the page shows in another way, or that ask nothing of the user. */
+const shownElsewhere = new Set(["encoding-guessed", "columns-read", "column-kept", "column-not-read", "country-read",
+                                "map-remembered", "reviews-wait", "reverts-edit", "sheet-chosen"]);
+/* Notices that only explain.  Any other one is a warning, so that a new kind is not missed. */
+const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date-completed", "calendar-read",
+                          "text-repaired", "status-empty", "matched-by-name", "column-shortened", "joined-kept",
+                          "row-is-header", "encoding-ignored"]);
+
+/* The importer's own texts for these give advice for the command line. */
+const texts = {
+    "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
+    "renewal-kept": _("The file has an earlier date in \"Paid until\", so it seems older than a renewal. The"
+      + " renewal is kept."),
+    "calendar-remembered": _("The dates are not read in the Gregorian calendar, because of an earlier answer."
+      + " You can change it under \"Your answers\"."),
+    "no-mail-for-all": _("Everyone in this file is marked as unsubscribed, because of the file's name."),
+    "erased-unknown": _("This computer was restored from an older copy, so it may not recognize people who were"
+      + " erased since. Check that the file does not add them again."),
+};
+
+export const revertCount = (picture) => picture.notice_counts["reverts-edit"] ?? 0;
+
+const listOf = (items) => new Intl.ListFormat(language).formatToParts(items)
+    .map(({ type, value }) => type === "element" ? el("bdi", { class: "who" }, value) : value);
+const moreOf = (count) => fill(_("and {count} more"), { count: number(count) });
+
+function drawKind(picture, code, notices) {
+    const drawOne = ({ line, text }) => {
+        const name = picture.rows.find((row) => row.line === line)?.name;
+
+        return el("li", {}, line > 0 && el("span", { class: "where" },
+                                           fill(_("Row {line}"), { line: number(line) }),
+                                           name ? [" · ", el("bdi", {}, name)] : null),
+                  el("span", { class: "sentence" }, texts[code] ?? text));
+    };
+    const total = picture.notice_counts[code];
+
+    return [notices.slice(0, SHOWN).map(drawOne), total > SHOWN && el("li", {}, el("details", {},
+        el("summary", {}, fill(n_("{count} more like this", "{count} more like this", total - SHOWN),
+                               { count: number(total - SHOWN) })),
+        el("ul", { class: "findings" }, notices.slice(SHOWN).map(drawOne),
+           total > notices.length && el("li", {}, moreOf(total - notices.length)))))];
+}
+
+function drawNotices(picture, isWanted) {
+    const codes = Object.keys(picture.notice_counts).filter((code) => !shownElsewhere.has(code) && isWanted(code));
+
+    return codes.map((code) => drawKind(picture, code, picture.notices.filter((notice) => notice.code === code)));
+}
+
+function drawReverts(list, picture) {
+    const count = revertCount(picture);
+    const onchange = (event) => list.choose({ fill: event.target.checked }, "#fill");
+
+    return (count > 0 || list.choices.fill === true) && el("div", { class: "card question reverts" },
+        el("p", {}, el("strong", {}, count === 0 ? _("The values that are stored here are kept.")
+            : fill(n_("This file would overwrite newer changes to {count} member.",
+                      "This file would overwrite newer changes to {count} members.", count),
+                   { count: number(count) }))),
+        el("label", { class: "choice" },
+           el("input", { type: "checkbox", id: "fill", checked: list.choices.fill, onchange }),
+           _("Keep what is stored here: only add new members and fill in empty fields")));
+}
+
+function drawColumnFindings(picture) {
+    const custom = picture.preview.columns
+        .filter(({ holds, extra, field }) => holds === "own" && extra && fieldName(field) === field)
+        .map(({ column }) => column);
+    const dropped = picture.preview.columns.filter(({ holds, filled }) => holds === "nothing" && filled > 0)
+        .map(({ column }) => column || _("(empty)"));
+    const check = (text) => button(text, () => document.getElementById("columns").focus(), "quiet");
+
+    return [
+        custom.length > 0 && el("li", {}, el("span", {}, fill(
+            n_("{count} column was not recognized and is kept as a custom field:",
+               "{count} columns were not recognized and are kept as custom fields:", custom.length),
+            { count: number(custom.length) }), " ", listOf(custom), ". ",
+            check(_("Check the columns")))),
+        dropped.length > 0 && el("li", {}, el("span", {}, fill(
+            n_("{count} column is not imported:", "{count} columns are not imported:", dropped.length),
+            { count: number(dropped.length) }), " ", listOf(dropped), ".")),
+        picture.sheet && el("li", {}, el("span", {},
+            fill(_("The file has several sheets. Only \"{sheet}\" is imported."), { sheet: picture.sheet }), " ",
+            check(_("Choose another sheet")))),
+    ].filter(Boolean);
+}
+
+export function drawWarnings(list, picture) {
+    const findings = [...drawColumnFindings(picture), ...drawNotices(picture, (code) => !harmless.has(code))];
+
+    return [drawReverts(list, picture), findings.length > 0 &&
+        el("section", { class: "card question warnings", "aria-label": _("Warnings") },
+           el("ul", { class: "findings" }, findings))];
+}
+
+export function drawNotes(picture) {
+    const notes = drawNotices(picture, (code) => harmless.has(code));
+
+    return notes.length > 0 && el("section", {}, el("h2", {}, _("Good to know")),
+                                  el("div", { class: "card" }, el("ul", { class: "findings" }, notes)));
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* reviews.js - Ask, one row at a time, whether an imported row is an existing member. */
+import { busy, button, el, fill, replace } from "./dom.js";
+import { fieldName, fieldsOf, fieldValue } from "./fields.js";
+import { _, n_, number } from "./language.js";
+import { say, trouble } from "./message.js";
+import { ask, pages } from "./server.js";
+import { drawConsequences } from "./written.js";
+
+function drawPair({ fields: row, member }) {
+    const sides = [[_("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
+    const differs = (field) => member?.[field] && row[field] && member[field] !== row[field];
+    const drawRow = (field) => el("tr", { class: differs(field) ? "differs" : null },
+        el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
+        sides.map(([, who]) => el("td", {}, el("bdi", {}, fieldValue(field, who[field] ?? "")))));
+
+    return el("table", { class: "pair" },
+        el("thead", {}, el("tr", {}, el("td", {}), sides.map(([title]) => el("th", { scope: "col" }, title)))),
+        el("tbody", {}, fieldsOf({ ...member, ...row }).map(drawRow)));
+}
+
+function drawReview(review, answered) {
+    const problems = el("div", {});
+    const name = review.fields.name ?? "";
+    const answer = (text, word) => button(text, (event) => busy(event.target, async () => {
+        const notes = drawConsequences(await ask("review.answer", { id: review.id, answer: word }));
+
+        if (notes.length > 0) {
+            say(fill(_("{name} was saved."), { name }), ...notes);
+        }
+        await answered();
+    }).catch((error) => replace(problems, trouble(error))));
+
+    return el("div", { class: "card question review" },
+        el("h3", {}, fill(review.member ? _("Is {name} the same person as this member?")
+                                        : _("Is {name} a new member?"), { name })),
+        el("p", { class: "detail sentence" }, review.reason), drawPair(review), problems,
+        el("div", { class: "tools" },
+           review.member && answer(_("Same person: update the member"), "same"),
+           answer(_("Add as a new member"), "new"), answer(_("Skip this row"), "skip")));
+}
+
+/* changed() is called after each answer. */
+export async function drawReviews(place, changed) {
+    const reviews = [];
+
+    for await (const page of pages("review.list")) {
+        reviews.push(...page.reviews);
+    }
+    replace(place, reviews.length > 0 && [
+        el("h2", { tabindex: "-1" }, fill(n_("One row needs your answer", "{count} rows need your answer",
+                                             reviews.length), { count: number(reviews.length) })),
+        drawReview(reviews[0], async () => {
+            await Promise.all([drawReviews(place, changed), changed()]);
+            (place.querySelector("h2") ?? place).focus();
+        }),
+    ]);
+}

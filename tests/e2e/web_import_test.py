@@ -1,0 +1,170 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The import page in a real browser: the preview, its questions, undo and redo."""
+
+import time
+
+from browser import browser_of, run
+from federation import Federation, check, wait_until
+from page_server import page_of
+
+LIST = """Name;E-Mail;Member since;Town;Team
+Zoé New;zoe@example.org;03/04/2024;Nîmes;Choir
+Ann Known;ann@example.org;05/04/2024;Dublin;
+Rob Known;other@example.org;;;
+Bad;nowhere;;;
+"""
+EXPORTS = {
+    "header-civicrm.csv": """\
+Internal Contact ID,External Identifier,First Name,Last Name,Email,Country,\
+Membership Type,Member Since,Membership Expiration Date,Status
+1041,FR-0007,Nora,Petit,nora@example.org,FR,General,2018-04-02,2027-04-01,Current
+""",
+    "header-mailchimp.csv": """\
+Email Address,First Name,Last Name,OPTIN_TIME,CC
+nora@example.org,Nora,Petit,2021-05-04 09:12:33,fr
+""",
+    "header-french.csv": """\
+Nom,Prénom,Courriel,Pays
+Petit,Nora,nora@example.org,FR
+""",
+}
+
+
+def undo(browser):
+    browser.press("Undo", ".past-imports button:enabled")
+    browser.press("Undo import")
+    browser.sees(".past-imports tbody tr:first-child", "Undone")
+
+
+def check_preview_and_undo(node, browser):
+    known = node.add(name="Ann Known", email="ann@example.org", city="Cork")["id"]
+    node.add(name="Rob Known", email="rob@example.org")
+
+    def state():
+        city = node.ask("members.get", id=known)["member"]["city"]
+        return city, node.ask("counts")["memberships"]
+
+    browser.drop("list.csv", LIST.encode("cp1252"))
+    browser.sees(".question", "come first?")
+    browser.press("The day comes first")
+    browser.sees(".sums", "1 new member")
+    browser.sees(".added tr", "Apr 3, 2024")
+    browser.sees(".changes li", "Dublin")
+    browser.sees(".warnings", "not recognized and is kept as a custom field: Team")
+    browser.sees(".rejected tr", "Bad")
+    browser.fits("import")
+    _, rejects = browser.download(lambda: browser.press("Download these rows"))
+    check(b"nowhere" in rejects, rejects)
+
+    browser.choose("select[aria-label=Town]", "nothing")
+    browser.sees(".warnings", "1 column is not imported: Town")
+    browser.press("Settings")
+    browser.sees("h1", "Settings")
+    browser.driver.back()
+    browser.sees(".warnings", "1 column is not imported: Town")
+    browser.choose("select[aria-label=Town]", "city")
+    browser.sees(".changes li", "Dublin")
+    check(state() == ("Cork", 2), "the preview changes nothing")
+
+    browser.press("Import 2 changes")
+    browser.sees(".receipt h2", "list.csv was imported")
+    browser.sees(".review h3", "Is Rob Known the same person as this member?")
+    browser.sees(".past-imports")
+    browser.fits("import-done")
+    browser.press("Skip this row")
+    wait_until(lambda: not browser.all(".review"), 60, "the question is answered")
+
+    browser.press("Undo", ".past-imports button:enabled")
+    browser.sees("dialog", "1 member that it added will be removed.")
+    check(state() == ("Dublin", 3), "undo asks first")
+    browser.press("Undo import")
+    browser.sees("#message", "was undone for 2 members")
+    browser.sees(".past-imports", "Undone")
+    check(state() == ("Cork", 2) and not browser.all(".receipt"), "undone, with its message")
+    browser.press("Redo", ".past-imports button:enabled")
+    browser.sees("dialog", "1 member will be added again.")
+    browser.press("Redo import")
+    browser.sees("#message", "was applied again to 2 members")
+    check(state() == ("Dublin", 3), "the import is back")
+
+
+def check_older_file(node, browser):
+    """The file is older than an edit, so the page warns, asks, and can keep the edit."""
+    known = node.add(name="Old Row", email="old@example.org", city="Metz")["id"]
+    node.apply([{"op": "put", "id": known, "fields": {"city": "Lille"}}])
+    browser.drop("old.csv", b"Name,Email,City,Last modified\n"
+                 b"Old Row,old@example.org,Metz,2020-01-01\n"
+                 b"New Row,new@example.org,Pau,2020-01-01\n")
+    browser.sees(".reverts", "overwrite newer changes to 1 member")
+    browser.sees(".changed tr", "Newer here")
+    browser.press("Import 2 changes")
+    browser.sees("dialog", "Overwrite newer changes?")
+    browser.press("Cancel", "dialog button")
+    browser.press("Keep what is stored here", "label")
+    browser.sees(".reverts", "are kept")
+    browser.press("Import", "#import:enabled")
+    browser.sees(".receipt h2", "old.csv was imported")
+    check(node.ask("members.get", id=known)["member"]["city"] == "Lille", "the edit is kept")
+
+
+def check_questions(node, browser):
+    browser.drop("words.csv", "Name,Country,Status\nAnn Abel,Congo,<b>zork</b>\n"
+                 "Eve Roy,Suisse,<b>zork</b>\nBob Ito,Hexagone,active\n".encode())
+    browser.sees(".question", "<b>zork</b>")
+    browser.press("Suspended")
+    browser.sees(".totals", "Suspended")
+    browser.press("Reset")
+    browser.press("Lapsed")
+    browser.sees(".answers", "Lapsed")
+    browser.sees(".examples li", "<b>zork</b>")
+    browser.sees(".added tr", "Switzerland")
+    browser.sees(".sums", "with errors")
+    for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
+        choice = "select[aria-label=%s]" % spelling
+        browser.sees(choice).send_keys("")
+        browser.press("", "%s option[value=%s]" % (choice, code))
+        browser.sees("%s option[value=%s][selected]" % (choice, code))
+    browser.press("Import 3 members")
+    browser.sees(".receipt h2", "words.csv was imported")
+    stored = [(x["country"], x["status"]) for x in node.json("members", "list")]
+    check(stored == [("CD", "lapsed"), ("CH", "lapsed"), ("FR", "active")], stored)
+    undo(browser)
+
+
+def check_other_programs(node, browser):
+    for name, text in EXPORTS.items():
+        browser.drop(name, text.encode())
+        browser.press("Import 1 member")
+        browser.sees(".receipt h2", name + " was imported")
+        member, = node.json("members", "list")
+        check((member["name"], member["email"], member["country"]) ==
+              ("Nora Petit", "nora@example.org", "FR"), member)
+        browser.sees(".past-imports tbody tr:first-child", name)
+        undo(browser)
+        check(not node.json("members", "list"), "the import is undone")
+
+
+def test_import_page():
+    with Federation() as f, browser_of(f.hq) as browser:
+        browser.press("Import")
+        check_other_programs(f.hq, browser)
+        check_questions(f.hq, browser)
+        check_preview_and_undo(f.hq, browser)
+        check_older_file(f.hq, browser)
+
+
+def test_frequent_notices_hide_no_warning():
+    rows = "".join("Person %d,p%d@example.org,#REF!,\n" % (i, i) for i in range(150))
+    with Federation() as f, page_of(f.hq) as page:
+        page.enter()
+        known = f.hq.add(name="Ann", email="ann@example.org", city="Metz")["id"]
+        f.hq.apply([{"op": "put", "id": known, "fields": {"city": "Lille"}}])
+        text = "Name,Email,Phone,City\n%sAnn,ann@example.org,,Metz\n" % rows
+        code, preview = page.send_list(text.encode(), modified=int(time.time()) - 7 * 86400)
+        counts = preview["notice_counts"]
+        check(code == 200 and max(counts.values()) == 150 and counts["reverts-edit"] == 1, counts)
+        check("reverts-edit" in [x["code"] for x in preview["notices"]], "the warning is listed")
+
+
+if __name__ == "__main__":
+    run(test_import_page, test_frequent_notices_hide_no_warning)

@@ -1,0 +1,145 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The settings page: backups, the copy of the member list, personal links and the language."""
+
+import json
+import os
+import shutil
+from urllib.parse import urlsplit
+
+from browser import browser_of, run
+from federation import Federation, check, wait_until
+from page_server import page_of
+
+PRIVATE = {"phone": "+33 1 23 45 67 89", "notes": "Two\nlines", "Team": "Choir"}
+
+
+def check_backup(node, browser):
+    folder = os.path.join(os.path.realpath(node.dir), "backups")
+    browser.sees("#backup h3", "No backup yet")
+    with open(folder, "w"):  # a file in the way
+        pass
+    browser.press("Back up now")
+    browser.sees("#backup .trouble", "No backup was made.")
+    os.unlink(folder)
+    browser.press("Back up now")
+    browser.sees("#backup h3", "Last backup: ")
+    name, = os.listdir(folder)
+    browser.sees("#backup code", os.path.join(folder, name))
+    check(not browser.all("#backup .trouble"), "the failure is no longer shown")
+    restored = os.path.join(node.federation.dir, "restored")
+    node.federation.daemon("restore", os.path.join(folder, name), "--dir", restored)
+    shutil.rmtree(restored)
+
+
+def check_copy(node, browser):
+    """The importer takes the downloaded list back, with its private fields."""
+    member = node.add(name="Ann", email="ann@example.org", **PRIVATE)["id"]
+    name, data = browser.download(lambda: browser.press("Download the member list"))
+    node.apply([{"op": "put", "id": member, "fields": dict.fromkeys(PRIVATE)}])
+    with page_of(node) as page:
+        page.enter()
+        code, result = page.send_list(data, file=name, apply=True)
+    stored = node.ask("members.get", id=member)["member"]
+    check(code == 200 and PRIVATE.items() <= stored.items(), (result, stored))
+
+
+def invite(browser, name, level):
+    browser.press("Invite a colleague")
+    browser.type("#field-name", name)
+    browser.press(level, "dialog label")
+    browser.press("Create link")
+
+
+def take_link(browser):
+    link = browser.sees("#link").get_attribute("value")
+    browser.sees("dialog .local-only", "only in a browser on this computer")
+    browser.press("Copy link")
+    browser.sees("dialog [role=status]:not(:empty)")
+    browser.press("Close", "dialog button")
+    return link
+
+
+def sign_in(browser, link):
+    browser.driver.get("about:blank")
+    browser.driver.get(link)
+    browser.press("Settings")
+
+
+def revoke(browser, name, question):
+    browser.press("Revoke", "#access button[aria-label*='%s']" % name)
+    browser.sees("dialog h2", question)
+    browser.press("Revoke link")
+
+
+def check_access(node, browser):
+    invite(browser, "Marie", "Full access")
+    sign_in(browser, take_link(browser))
+    invite(browser, "Marie", "Read-only")
+    browser.sees("dialog .field-error", "already has a link")
+    browser.type("#field-name", "<b>Paul")
+    browser.press("Create link")
+    link = take_link(browser)
+    browser.sees("#access tr", "<b>Paul")
+    browser.fits("settings")
+    check([(x["name"], x["read_only"]) for x in node.ask("web.list")["links"]] ==
+          [("<b>Paul", True), ("Marie", False)], "the levels of access")
+    check(urlsplit(link).fragment[-43:] not in browser.driver.page_source, "the link is shown once")
+
+    revoke(browser, "Paul", "Revoke the link for <b>Paul?")
+    browser.sees("#message", "was revoked")
+    browser.choose("#field-language", "fr")
+    browser.press("Sauvegarder maintenant")
+    browser.sees("#message", "La sauvegarde")
+    browser.choose("#field-language", "en")
+    revoke(browser, "Marie", "Revoke your own link?")
+    wait_until(lambda: browser.all("main h1") and not browser.all("#menu a"), 60, "signing out")
+    check(not node.ask("web.list")["links"], "both links are revoked")
+
+    with open(node.log) as file:
+        log = file.read()
+    for event in ("web_link_created", "web_link_revoked"):
+        check("event=%s name=<b>Paul by=Marie" % event in log, "%s is logged" % event)
+    check("Marie" not in str(node.ask("report")), "a troubleshooting report names nobody")
+
+
+def test_settings_page():
+    with Federation() as f, browser_of(f.hq) as browser:
+        browser.press("Settings")
+        check_backup(f.hq, browser)
+        check_copy(f.hq, browser)
+        check_access(f.hq, browser)
+
+
+def post(page, call, arguments):
+    code, _, body = page.request("POST", "/api/" + call, json.dumps(arguments).encode())
+    return code, json.loads(body)
+
+
+def test_direct_requests():
+    """A browser supplies no path and no secret, and a reader changes nothing."""
+    def check_refused(page):
+        for name, arguments in (("backup", {}), ("web.invite", {"name": "Eve", "read_only": True}),
+                                ("web.revoke", {"name": "Paul"})):
+            check(post(page, name, arguments)[0] == 403, "a reader may use " + name)
+        link, = page.ask("web.list")[1]["links"]
+        check(set(link) == {"name", "read_only", "created"}, link)
+
+    with Federation() as f:
+        with page_of(f.hq) as page:
+            page.enter()
+            secret = {"secret": "x" * 43}
+            for name, arguments in (("backup", {"file": os.path.join(f.dir, "chosen")}),
+                                    ("web.invite", {"name": "Eve", "read_only": True, **secret}),
+                                    ("web.invite", {"name": "Eve"}), ("web.list", secret)):
+                check(post(page, name, arguments)[0] == 400, "%s takes %s" % (name, arguments))
+            page.address = post(page, "web.invite", {"name": "Paul", "read_only": True})[1]["link"]
+            page.enter()
+            check_refused(page)
+        with page_of(f.hq, "--read-only") as page:
+            page.enter()
+            check_refused(page)
+        check(f.hq.ask("backup.place")["file"] is None, "no backup was made")
+
+
+if __name__ == "__main__":
+    run(test_settings_page, test_direct_requests)
