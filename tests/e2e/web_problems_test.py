@@ -6,7 +6,7 @@ import os
 import re
 
 from browser import browser_of, run
-from federation import Federation, check
+from federation import Federation, check, wait_until
 from page_server import page_of
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
@@ -77,10 +77,17 @@ def test_refusals_have_causes():
             check([keys_of(x) for x in results] == wanted, results)
         for name, arguments, keys in (
                 ("offices.add", {"fields": {"holder": "Ann"}}, ["USAGE", "required", "seat", None]),
+                ("invite", {"chapter": "be", "country": "Belgium"},
+                 ["USAGE", "not-a-country", "country", None]),
+                ("invite", {"chapter": "hq"}, ["INVALID", "invalid", "chapter", None]),
                 ("explain", {"chapter": "x"}, ["NOT_FOUND", "no-chapter", None, {"chapter": "x"}]),
                 ("offices.list", {"cursor": 1}, ["USAGE", None, None, None])):
             code, answer = page.ask(name, **arguments)
             check(code == 422 and keys_of(answer) == keys and answer["error"], answer)
+
+
+def wait_for_alarm(node, code):
+    wait_until(lambda: code in [x["code"] for x in node.status()["alarms"]], 60, code, 0.1)
 
 
 def sees_one_banner(browser, status, text):
@@ -109,6 +116,16 @@ def check_proxy_errors(browser):
     check("ne répond pas" in text and "enregistr" not in text, text)
     text = message_of(browser, "members.apply", ops=1)
     check(text.endswith("Rien n'a été enregistré.") and not ENGLISH_OR_JARGON.search(text), text)
+
+
+def check_root_cause(browser):
+    """The effects of a suspension would say that changes are saved."""
+    codes = ["hq-offline", "backup-due", "hq-refuses", "suspended"]
+    shown = browser.driver.execute_async_script("""
+        const [codes, done] = arguments;
+        import("/alarms.js").then(({ problemsOf }) =>
+            done(problemsOf(codes.map((code) => ({ code }))).map(({ code }) => code)));""", codes)
+    check(shown == ["suspended", "backup-due"], shown)
 
 
 def check_messages(browser):
@@ -144,14 +161,18 @@ def test_problems_in_french():
             browser.speak("fr")
             browser.sees("#sync", "À jour")
             check(not browser.all("#banner *"), "a banner although all is well")
-            check_proxy_errors(browser)
-            check_messages(browser)
-
-            browser.press("", "#sync a")
-            health = browser.sees(".health", "Fonctions vacantes").text
-            check("Trésor" in health and "depuis" not in health, health)  # the date would move
+            browser.press("Suspendre", "footer label")
+            browser.sees("#sync", "En pause")
             f.hq.stop()
             fr.add(name="Zoé Durand")
+            check_proxy_errors(browser)
+            check_messages(browser)
+            wait_for_alarm(fr, "hq-offline")
+            browser.press("Suspendre", "footer label")
+
+            browser.press("Hors ligne", "#sync a")
+            health = browser.sees(".health", "Fonctions vacantes").text
+            check("Trésor" in health and "depuis" not in health, health)  # the date would move
             browser.sees(".alarms", "Le siège est hors ligne")
             browser.fits("status")
             browser.open("members")
@@ -170,9 +191,10 @@ def test_problems_in_french():
             browser.sees("main > :not(.not-shown) h1")  # without a click
             f.agree()
             f.hq.ask("chapters.suspend", chapter="fr")
+            wait_for_alarm(fr, "suspended")
             browser.open("status")
             browser.sees(".alarms", "Le siège a suspendu ce chapitre")
-            check(not browser.all(".alarms", "Vos modifications"), "the page contradicts itself")
+            check_root_cause(browser)
             text = message_of(browser, "offices.add", fields={"seat": "chair", "holder": "Ann"})
             check(text.endswith("le siège a suspendu ce chapitre."), text)
 

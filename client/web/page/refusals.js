@@ -38,9 +38,11 @@ const texts = new Map(Object.entries({
     "many-removals": _("An unusually large number of members would be removed in one day, so this needs to be confirmed."),
     "matches-erased": _("This matches a person who was erased permanently. Check that they want to be a member again."),
     "member-too-large": _("This member's record is too long. Shorten the notes or other long fields."),
+    "moved-away": _("This member was transferred to another chapter. Ask that chapter to transfer them back."),
     "no-member": _("This member is no longer in the chapter. They may have been removed or transferred."),
     "other-chapter": _("This member belongs to another chapter. Only that chapter can make changes."),
     "too-many-fields": _("This member has too many fields. Empty one before you add another."),
+    "too-old": _("This was too long ago and can no longer be undone."),
 
     /* A transfer */
     "cannot-receive": _("This chapter cannot receive these members. Choose another one."),

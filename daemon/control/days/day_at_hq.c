@@ -28,18 +28,18 @@
 enum status day_may_act(struct request *request)
 {
     if (!request->node->self->is_hq)
-        return request_error(request, REFUSED,
-                             "ask HQ. To see the existing count dates: chapterctl days list",
-                             "only HQ can declare, withdraw, open and close count dates");
+        return request_refuse(request, REFUSAL("hq-only"), REFUSED,
+                              "ask HQ. To see the existing count dates: chapterctl days list",
+                              "only HQ can declare, withdraw, open and close count dates");
     return server_may_write(request);
 }
 
 enum status day_answer(struct request *request, enum status status, struct mp_writer *writer)
 {
     if (status == TOO_LARGE)
-        return request_error(request, status,
-                             "chapterctl chapters edit hq --records-max N --bytes-max SIZE",
-                             "HQ's own data has reached its size limit");
+        return request_refuse(request, REFUSAL("chapter-full"), status,
+                              "chapterctl chapters edit hq --records-max N --bytes-max SIZE",
+                              "HQ's own data has reached its size limit");
     return status == OK ? day_show(request, writer) : status;
 }
 
@@ -58,14 +58,14 @@ enum status control_days_open(struct request *request, struct mp_writer *writer)
     if (node->self->is_hq && calendar_is_opened(node->calendar, date))
         return day_show(request, writer);
     if (node->self->is_hq && date > today_by_clock())
-        return request_error(request, REFUSED,
-                             "wait for the count to start automatically at 00:00 UTC, or "
-                             "correct this machine's clock",
-                             "%s has not begun yet according to HQ's clock",
-                             date_format(date, text));
+        return request_refuse(request, REFUSAL("count-not-begun"), REFUSED,
+                              "wait for the count to start automatically at 00:00 UTC, or "
+                              "correct this machine's clock",
+                              "%s has not begun yet according to HQ's clock",
+                              date_format(date, text));
     if (node->self->is_hq && today_peers_deny(node, date))
-        return request_error(
-            request, REFUSED, CLOCK_DOUBT_REMEDY,
+        return request_refuse(
+            request, REFUSAL("clock"), REFUSED, CLOCK_DOUBT_REMEDY,
             "%s was not opened, because it has not begun by the chapters' clocks",
             date_format(date, text));
     if (node->self->is_hq)
@@ -154,16 +154,18 @@ static enum status check_without(struct request *request, const struct day *day,
 
         if (ledger_get_counting(request->node, day, i, &entry, &slot) != OK ||
             (strcmp(code, "hq") == 0 && !hq_keys_have(request->node, entry.record.tally.key)))
-            return request_error(
-                request, REFUSED, "declare another count date",
+            return request_refuse(
+                request, REFUSAL("no-figures", .chapter = code), REFUSED,
+                "declare another count date",
                 "HQ has no valid signed figures from %s and no count of its own to use instead",
                 code);
         if (slot == LEDGER_FIRST && without[i] &&
             (entry.comparison.verdict != VERDICT_NOT_HELD ||
              ledger_get(request->node, day->result.terms.date, code, LEDGER_HQ_DRAFT, &entry) !=
                  OK))
-            return request_error(request, REFUSED, remedy,
-                                 "%s has signed its figures and cannot be left out", code);
+            return request_refuse(request, REFUSAL("has-signed", .chapter = code), REFUSED,
+                                  remedy, "%s has signed its figures and cannot be left out",
+                                  code);
         missing[i] = slot != LEDGER_FIRST;
         named &= !missing[i] || without[i];
         if (missing[i] && used < sizeof codes)
@@ -177,8 +179,9 @@ static enum status check_without(struct request *request, const struct day *day,
                        "chapterctl days close %s --without %s   (permanently uses HQ's own "
                        "count instead; %s)",
                        text, codes, alternative(request->node, missing, day));
-    return request_error(request, REFUSED, remedy, "valid signed figures are missing from %s%s",
-                         codes, used < sizeof codes ? "" : "...");
+    return request_refuse(request, REFUSAL("figures-missing"), REFUSED, remedy,
+                          "valid signed figures are missing from %s%s", codes,
+                          used < sizeof codes ? "" : "...");
 }
 
 static enum status check_dues(struct request *request, const struct day *day,
@@ -199,10 +202,10 @@ static enum status check_dues(struct request *request, const struct day *day,
     }
     if (day_dues_fit(&day->result.terms, active))
         return OK;
-    return request_error(request, REFUSED,
-                         "chapterctl help days declare   (shows how to correct the rates)",
-                         "the dues at these rates are too large to compute exactly. The count "
-                         "date is still open.");
+    return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
+                          "chapterctl help days declare   (shows how to correct the rates)",
+                          "the dues at these rates are too large to compute exactly. The count "
+                          "date is still open.");
 }
 
 enum status control_days_close(struct request *request, struct mp_writer *writer)
@@ -217,18 +220,18 @@ enum status control_days_close(struct request *request, struct mp_writer *writer
         (status = day_of_request(request, DAY_OPENED, &held)) != OK)
         return status;
     if (held.day.closed)
-        return request_error(
-            request, EXISTS,
+        return request_refuse(
+            request, REFUSAL("count-closed"), EXISTS,
             "to correct the figures, declare a new count date: chapterctl help days declare",
             "that count is already closed and cannot be changed");
     if (days_await_surplus(node))
-        return request_error(request, REFUSED, "try again in a minute",
-                             "HQ has just recovered, and a chapter may still send back an "
-                             "earlier result of this count");
+        return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a minute",
+                              "HQ has just recovered, and a chapter may still send back an "
+                              "earlier result of this count");
     if (memcmp(hq_keys_at(node, mine->epoch, mine->seq), node->self->identity.sign.public_key,
                KEY_SIZE) != 0)
-        return request_error(request, REFUSED, "try again in a second",
-                             "HQ's signing key is being replaced");
+        return request_refuse(request, REFUSAL("busy"), REFUSED, "try again in a second",
+                              "HQ's signing key is being replaced");
     if ((status = read_without(request, &held, without)) != OK ||
         (status = check_without(request, &held.day, without)) != OK ||
         (status = check_dues(request, &held.day, without)) != OK)

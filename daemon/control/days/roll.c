@@ -34,12 +34,13 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
     if (status != OK)
         return status;
     if (held.day.result.terms.purpose != FOR_ELECTION)
-        return request_error(
-            request, NOT_FOUND, "chapterctl days list",
+        return request_refuse(
+            request, REFUSAL("no-roll"), NOT_FOUND, "chapterctl days list",
             "that count date has no voter roll because HQ did not declare it for an election");
     if (ledger_has_group(&held, node->self->code))
-        return request_error(
-            request, NOT_FOUND, "ask the member's own chapter for the proof",
+        return request_refuse(
+            request, REFUSAL("no-roll"), NOT_FOUND,
+            "ask the member's own chapter for the proof",
             "%s was counted as an interest group on that date, so it has no voter "
             "roll. Its members vote through their chapters.",
             node->self->code);
@@ -47,20 +48,21 @@ static enum status open_roll(struct request *request, const uint8_t *id, struct 
     if (index == held.day.result.count ||
         ledger_get_counting(node, &held.day, index, &entry, &slot) != OK ||
         !entry.record.tally.has_roll)
-        return request_error(request, NOT_FOUND, "chapterctl days show DATE",
-                             "this chapter has no valid voter roll for that date. Either it "
-                             "did not sign one, or HQ closed the count without it.");
+        return request_refuse(request, REFUSAL("no-roll"), NOT_FOUND,
+                              "chapterctl days show DATE",
+                              "this chapter has no valid voter roll for that date. Either it "
+                              "did not sign one, or HQ closed the count without it.");
     status = rolls_prove(node, &entry.record.tally, id, out);
     if (status == MISMATCH)
-        return request_error(request, NOT_FOUND,
-                             "restore a backup made after that date to get the roll. Proofs "
-                             "that were already handed out remain valid.",
-                             "this node does not have the voter roll. A roll is kept for %d "
-                             "days, and only in the node directory that made the count.",
-                             ROLL_KEPT_DAYS);
+        return request_refuse(request, REFUSAL("no-roll"), NOT_FOUND,
+                              "restore a backup made after that date to get the roll. Proofs "
+                              "that were already handed out remain valid.",
+                              "this node does not have the voter roll. A roll is kept for %d "
+                              "days, and only in the node directory that made the count.",
+                              ROLL_KEPT_DAYS);
     if (status == NOT_FOUND)
-        return request_error(
-            request, NOT_FOUND, "chapterctl roll export DATE",
+        return request_refuse(
+            request, REFUSAL("not-on-roll"), NOT_FOUND, "chapterctl roll export DATE",
             "that id is not on the voter roll. The person was not an active member of this "
             "chapter when the count date began, or has been erased.");
     return status == OK ? OK : request_store_error(request, status);

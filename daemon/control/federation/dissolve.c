@@ -52,30 +52,34 @@ static enum status check_receiver(struct request *request, const struct plan *pl
     if (place == NULL)
         return request_unknown_chapter(request, plan->into);
     if (strcmp(plan->into, code) == 0)
-        return request_error(request, USAGE, HELP, "%s cannot receive its own members", code);
+        return request_refuse(request, REFUSAL("cannot-receive", .field = "to"), USAGE, HELP,
+                              "%s cannot receive its own members", code);
     if (place->entry.state != CHAPTER_ENROLLED)
-        return request_error(request, REFUSED, "chapterctl chapters list",
-                             "%s is suspended or revoked, so it cannot receive members",
-                             plan->into);
+        return request_refuse(request, REFUSAL("cannot-receive", .field = "to"), REFUSED,
+                              "chapterctl chapters list",
+                              "%s is suspended or revoked, so it cannot receive members",
+                              plan->into);
     if (dissolve_report_cannot_answer(request->node, plan->into))
-        return request_error(request, REFUSED, "ask that chapter to upgrade, then try again",
-                             "%s runs a version of chapterd that cannot accept transfers",
-                             plan->into);
+        return request_refuse(request, REFUSAL("needs-upgrade", .field = "to"), REFUSED,
+                              "ask that chapter to upgrade, then try again",
+                              "%s runs a version of chapterd that cannot accept transfers",
+                              plan->into);
     if (place->entry.is_group != plan->chapter->is_group)
-        return request_error(request, REFUSED, "chapterctl chapters list",
-                             place->entry.is_group
-                                 ? "%s is an interest group, so the members of %s would no "
-                                   "longer be counted there"
-                                 : "%s is a chapter, so the members of the interest group %s "
-                                   "would be counted twice there",
-                             plan->into, code);
+        return request_refuse(
+            request, REFUSAL("other-type", .field = "to"), REFUSED, "chapterctl chapters list",
+            place->entry.is_group ? "%s is an interest group, so the members of %s would no "
+                                    "longer be counted there"
+                                  : "%s is a chapter, so the members of the interest group %s "
+                                    "would be counted twice there",
+            plan->into, code);
     if ((status = write_usage(request->node, &usage)) != OK)
         return request_store_error(request, status);
     if (write_room(request->node, &usage).records < RECORDS_PER_MEMBER * plan->members)
-        return request_error(request, TOO_LARGE, "chapterctl chapters edit hq --records-max N",
-                             "HQ needs room for %llu more records to pass these members on. "
-                             "Nothing was changed.",
-                             (unsigned long long)(RECORDS_PER_MEMBER * plan->members));
+        return request_refuse(request, REFUSAL("chapter-full"), TOO_LARGE,
+                              "chapterctl chapters edit hq --records-max N",
+                              "HQ needs room for %llu more records to pass these members on. "
+                              "Nothing was changed.",
+                              (unsigned long long)(RECORDS_PER_MEMBER * plan->members));
     return OK;
 }
 
@@ -104,9 +108,9 @@ static enum status choose_receiver(struct request *request, struct plan *plan)
         (chapter->into[0] != '\0' && plan->members != 0))
         return OK;
     if (!purges)
-        return request_error(request, REFUSED, "chapterctl chapters list",
-                             "%s is already dissolved, and has no members left to pass on",
-                             chapter->code);
+        return request_refuse(
+            request, REFUSAL("already-done"), REFUSED, "chapterctl chapters list",
+            "%s is already dissolved, and has no members left to pass on", chapter->code);
     memcpy(plan->into, chapter->into, CODE_SIZE);
     plan->decides = false;
     return OK;
@@ -232,10 +236,10 @@ static enum status carry_out(struct request *request, const struct plan *plan)
     if (!plan->decides)
         return OK;
     if (plan->into[0] != '\0' && is_still_sending(node, plan))
-        return request_error(request, REFUSED,
-                             "try again when chapterctl status shows it as "
-                             "current, or suspend it first to go without those changes",
-                             "%s is still sending changes to HQ. Nothing was changed.", code);
+        return request_refuse(request, REFUSAL("still-sending"), REFUSED,
+                              "try again when chapterctl status shows it as "
+                              "current, or suspend it first to go without those changes",
+                              "%s is still sending changes to HQ. Nothing was changed.", code);
     if ((status = dissolution_decide(node, code, plan->into, &error)) != OK)
         return request_error(request, status, "try again", "%s", error);
     log_event(LOG_NOTICE, "event=dissolved chapter=%s into=%s members=%llu uid=%lld", code,

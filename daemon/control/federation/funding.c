@@ -152,7 +152,8 @@ static enum status read_fields(struct request *request, struct income *out_incom
         (status = form_text(request, "source", SEAT_TEXT_MAX, false, &source)) != OK)
         return status;
     if (!income_read(&record, out_income))
-        return form_wrong(request, "year", "is required and must be a number such as 2026");
+        return form_refuse(request, REFUSAL("not-a-year"), "year",
+                           "is required and must be a number such as 2026");
     if (out_income->currency[0] == '\0')
         return form_wrong(
             request, "amount",

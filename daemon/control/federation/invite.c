@@ -50,6 +50,23 @@ static void write_token(struct request *request, struct mp_writer *writer, uint6
     mp_map_end(writer, map);
 }
 
+/* Name the cause of a failure of enrol_invite(). */
+static struct refusal refusal_of(const struct request *request, enum status status)
+{
+    switch (status) {
+    case INVALID:
+        return roster_invalid_argument(request);
+    case EXISTS:
+        return REFUSAL("code-taken", .field = "chapter");
+    case TOO_LARGE:
+        return REFUSAL("too-many-chapters");
+    case REFUSED:
+        return REFUSAL("no-address");
+    default:
+        return (struct refusal){ 0 };
+    }
+}
+
 enum status control_invite(struct request *request, struct mp_writer *writer)
 {
     const struct argument *ttl = ARGUMENT(request, ttl_s);
@@ -70,13 +87,14 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
     enum status status;
 
     if (!node->self->is_hq)
-        return request_error(request, REFUSED, "ask HQ to run: chapterctl invite CHAPTER",
-                             "only HQ can invite chapters, and this node is %s",
-                             node->self->code);
+        return request_refuse(
+            request, REFUSAL("hq-only"), REFUSED, "ask HQ to run: chapterctl invite CHAPTER",
+            "only HQ can invite chapters, and this node is %s", node->self->code);
     if (!text_argument(ARGUMENT(request, name), code, name, sizeof name) ||
         !text_argument(ARGUMENT(request, country), "", country, sizeof country))
-        return request_error(request, USAGE, "use a shorter name and a two-letter country code",
-                             "the chapter's name or country is too long");
+        return request_refuse(request, roster_invalid_argument(request), USAGE,
+                              "use a shorter name and a two-letter country code",
+                              "the chapter's name or country is too long");
     if (ttl->given && (ttl->number == 0 || ttl->number > TTL_S_MAX))
         return request_error(request, USAGE, "omit --ttl to use the default of 72 hours",
                              "an invitation must be valid for between one second and one year");
@@ -90,8 +108,9 @@ enum status control_invite(struct request *request, struct mp_writer *writer)
         return status;
     status = enrol_invite(node, code, name, country, &terms, token, &expires, &error);
     if (status != OK)
-        return request_error(request, status, "chapterctl chapters list", "%s",
-                             error != NULL ? error : status_text(status));
+        return request_refuse(request, refusal_of(request, status), status,
+                              "chapterctl chapters list", "%s",
+                              error != NULL ? error : status_text(status));
     log_invitation(request, "invited", code);
     write_token(request, writer, expires, token);
     return OK;
@@ -224,13 +243,13 @@ static enum status find(struct request *request, uint8_t out_hash[HASH_SIZE],
     (void)slice_copy_text(ARGUMENT(request, invitation)->text, id, sizeof id);
     status = invitation_find(txn, id, out_hash, out_invitation);
     if (status == NOT_FOUND)
-        return request_error(request, NOT_FOUND, "chapterctl invite list",
-                             "there is no such invitation");
+        return request_refuse(request, REFUSAL("gone"), NOT_FOUND, "chapterctl invite list",
+                              "there is no such invitation");
     if (status != OK)
         return request_store_error(request, status);
     if (out_invitation->used)
-        return request_error(
-            request, REFUSED,
+        return request_refuse(
+            request, REFUSAL("invitation-used"), REFUSED,
             "to exclude the chapter permanently: chapterctl chapters revoke CHAPTER",
             "%s has already used that invitation to join", out_invitation->code);
     return OK;
@@ -256,8 +275,9 @@ enum status control_invite_approve(struct request *request, struct mp_writer *wr
     if ((status = find(request, hash, &invitation)) != OK)
         return status;
     if (!invitation.waiting)
-        return request_error(request, REFUSED, "wait until the chapter has run: chapterd join",
-                             "no chapter has asked to join with that invitation yet");
+        return request_refuse(request, REFUSAL("invitation-unused"), REFUSED,
+                              "wait until the chapter has run: chapterd join",
+                              "no chapter has asked to join with that invitation yet");
     status = enrol_approve(request->node, hash, &invitation, &error);
     if (status == AGAIN) {
         request->due_ms = turn_now(request->node);

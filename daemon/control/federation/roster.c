@@ -15,6 +15,8 @@
 #include "daemon/turn/log.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
+#include "proto/country.h"
+#include "proto/words.h"
 
 #include <stdio.h>
 
@@ -83,14 +85,46 @@ void roster_write_notes(struct request *request, struct mp_writer *writer)
         listing_write(writer, "notes", &notes);
 }
 
+struct refusal roster_invalid_argument(const struct request *request)
+{
+    const struct argument *name = ARGUMENT(request, name);
+    const struct argument *country = ARGUMENT(request, country);
+    char text[NAME_SIZE_MAX];
+
+    if (name->text.size >= sizeof text)
+        return REFUSAL("too-long", .field = "name", .limit = sizeof text - 1);
+    if (name->given && !(slice_copy_text(name->text, text, sizeof text) &&
+                         words_name_valid(text, sizeof text)))
+        return REFUSAL("invalid", .field = "name");
+    if (country->text.size != 0 && !country_valid(country->text))
+        return REFUSAL("not-a-country", .field = "country");
+    if (region_problem(ARGUMENT(request, region)->text) != NULL)
+        return REFUSAL("not-a-region", .field = "region");
+    return REFUSAL("invalid", .field = "chapter");
+}
+
+static struct refusal refusal_of(const struct request *request, enum status status)
+{
+    switch (status) {
+    case INVALID:
+        return roster_invalid_argument(request);
+    case EXISTS:
+        return REFUSAL("already-done");
+    case REFUSED:
+        return request->node->self->is_hq ? REFUSAL("chapter-revoked") : REFUSAL("hq-only");
+    default:
+        return (struct refusal){ 0 };
+    }
+}
+
 static enum status refuse(struct request *request, enum status status, const char *error)
 {
     if (status == NOT_FOUND)
         return request_unknown_chapter(request, ARGUMENT(request, chapter)->code);
-    return request_error(request, status,
-                         request->node->self->is_hq ? "chapterctl chapters list"
-                                                    : "ask HQ's operator to run this command",
-                         "%s", error != NULL ? error : status_text(status));
+    return request_refuse(request, refusal_of(request, status), status,
+                          request->node->self->is_hq ? "chapterctl chapters list"
+                                                     : "ask HQ's operator to run this command",
+                          "%s", error != NULL ? error : status_text(status));
 }
 
 /* Reply with the updated chapter. */
@@ -161,8 +195,9 @@ enum status control_chapters_edit(struct request *request, struct mp_writer *wri
                              "no change was specified");
     if ((name->given && !slice_copy_text(name->text, new_name, sizeof new_name)) ||
         (country->given && !slice_copy_text(country->text, new_country, sizeof new_country)))
-        return request_error(request, USAGE, "use a shorter name and a two-letter country code",
-                             "the chapter's name or country is too long");
+        return request_refuse(request, roster_invalid_argument(request), USAGE,
+                              "use a shorter name and a two-letter country code",
+                              "the chapter's name or country is too long");
     if ((status = roster_read_type(request, &edit.is_group)) != OK)
         return status;
     edit.name = name->given ? new_name : NULL;

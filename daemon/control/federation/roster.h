@@ -10,5 +10,7 @@ enum status roster_read_type(struct request *request, bool *out_is_group) MUST_C
 /* Write the key "notes".  It tells the operator if the argument "region" was respelled, and
  * if an open count date keeps the chapter's former type. */
 void roster_write_notes(struct request *request, struct mp_writer *writer);
+/* Find the argument for which a chapter's entry or invitation is invalid. */
+struct refusal roster_invalid_argument(const struct request *request);
 
 #endif

@@ -199,8 +199,9 @@ enum status control_review_answer(struct request *request, struct mp_writer *wri
     if (status != OK)
         return status;
     if (result.status != OK)
-        return request_error(request, result.status, "chapterctl import review", "%s%s%s",
-                             result.field, result.field[0] == '\0' ? "" : ": ", result.error);
+        return request_refuse(request, fields_refusal(&result), result.status,
+                              "chapterctl import review", "%s%s%s", result.field,
+                              result.field[0] == '\0' ? "" : ": ", result.error);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "import");
     if (import == 0)

@@ -77,21 +77,24 @@ static enum status withdraw(struct request *request, const struct transfer_view 
         return request_error(request, REFUSED, TRANSFERS_LISTER " refuse ID",
                              "only %s can withdraw its offer", view->old.from);
     if (view->old.dissolved[0] != '\0')
-        return request_error(
-            request, REFUSED, "chapterctl chapters dissolve CODE",
+        return request_refuse(
+            request, REFUSAL("part-of-dissolution"), REFUSED,
+            "chapterctl chapters dissolve CODE",
             "this transfer is part of dissolving %s and cannot be withdrawn by itself",
             view->old.dissolved);
     if (view->old.state == TRANSFER_WITHDRAWN)
-        return request_error(request, REFUSED, TRANSFERS_LISTER,
-                             "the transfer is already withdrawn. It stays in the list while "
-                             "the member might also be at %s.",
-                             view->old.to);
+        return request_refuse(request, REFUSAL("transfer-settled"), REFUSED, TRANSFERS_LISTER,
+                              "the transfer is already withdrawn. It stays in the list while "
+                              "the member might also be at %s.",
+                              view->old.to);
     if (released && (view->is_at_new || view->new.state == TRANSFER_ARRIVED))
-        return request_error(request, REFUSED, "ask that chapter to transfer the member back",
-                             "the member has already arrived at %s", view->old.to);
+        return request_refuse(request, REFUSAL("transfer-arrived"), REFUSED,
+                              "ask that chapter to transfer the member back",
+                              "the member has already arrived at %s", view->old.to);
     if (released && !ARGUMENT(request, confirm)->flag)
-        return request_error(
-            request, REFUSED, TRANSFERS_LISTER " withdraw ID --confirm",
+        return request_refuse(
+            request, REFUSAL("transfer-released"), REFUSED,
+            TRANSFERS_LISTER " withdraw ID --confirm",
             "this chapter has already released the member, and %s may have added them without "
             "this node knowing. If so, withdrawing would count the member twice.",
             view->old.to);
@@ -112,8 +115,8 @@ static enum status decide(struct request *request, const struct transfer_view *v
         return request_error(request, REFUSED, TRANSFERS_LISTER " withdraw ID",
                              "only %s can accept or refuse this transfer", view->old.to);
     if (!transfer_waits(view) && (view->new.state != TRANSFER_TAKEN || view->is_at_new))
-        return request_error(request, REFUSED, TRANSFERS_LISTER,
-                             "that transfer is no longer waiting for an answer");
+        return request_refuse(request, REFUSAL("transfer-settled"), REFUSED, TRANSFERS_LISTER,
+                              "that transfer is no longer waiting for an answer");
     status = accepts != NULL ? transfers_accept(node, view, accepts, result)
                              : transfers_refuse(node, view);
     return transfer_reply_explain(request, status, result);
@@ -147,8 +150,8 @@ enum status control_transfers_answer(struct request *request, struct mp_writer *
     if ((status = read_answer(request, &answer)) != OK)
         return status;
     if (!find(request->node, ARGUMENT(request, id)->id, &view))
-        return request_error(request, NOT_FOUND, TRANSFERS_LISTER,
-                             "no transfer from or to this chapter has that id");
+        return request_refuse(request, REFUSAL("transfer-settled"), NOT_FOUND, TRANSFERS_LISTER,
+                              "no transfer from or to this chapter has that id");
     if (answer == ANSWER_ACCEPT &&
         (status = addresses_read(request->node, &addresses, SIZE_MAX)) != OK)
         return request_store_error(request, status);
