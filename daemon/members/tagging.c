@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* tagging.c - Edit the fields that hold a member's tags. */
 #include "daemon/members/tagging.h"
-#include "daemon/members/tags.h"
 #include "daemon/own/batch.h"
 #include "daemon/own/write.h"
+#include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
 #include <string.h>
+
+#define SEARCHED_MAX 20000 /* members examined for the spelling of the field */
 
 /* Read the next field that holds tags.  Return false if the map has no more. */
 static bool next_list(struct mp_reader *reader, size_t *left, struct slice *name,
@@ -24,6 +26,37 @@ static bool next_list(struct mp_reader *reader, size_t *left, struct slice *name
     return false;
 }
 
+enum status tagging_choose_field(struct node *node, struct tagging *tagging)
+{
+    const uint32_t generation = feeds_own(node)->stored.tier[TIER_FEDERATION].generation;
+    struct store_txn *txn = turn_read(node);
+    uint8_t after[ID_SIZE] = { 0 };
+    uint8_t id[ID_SIZE];
+    enum status status = generation == 0 ? NOT_FOUND : OK;
+
+    if (txn == NULL)
+        return node->turn->error;
+    for (size_t i = 0; i < SEARCHED_MAX && status == OK &&
+                       (status = store_next_id(txn, generation, after, id)) == OK;
+         i++) {
+        struct slice name = SLICE_NONE;
+        struct mp_reader reader;
+        struct slice fields;
+        struct slice list;
+        size_t left;
+
+        memcpy(after, id, ID_SIZE);
+        if (store_get_private(txn, id, &fields) != OK)
+            continue;
+        mp_reader_init(&reader, fields);
+        left = mp_read_map(&reader, RECORD_FIELDS_MAX);
+        if (next_list(&reader, &left, &name, &list) &&
+            slice_copy_text(name, tagging->field, sizeof tagging->field))
+            break;
+    }
+    return turn_check(node, status == NOT_FOUND ? OK : status);
+}
+
 /* Write the map of the fields to change, and return their number.  A new tag goes into the
  * member's last list, and a removed tag leaves all of them. */
 static size_t write_edit(struct mp_writer *writer, const struct tagging *tagging,
@@ -31,7 +64,8 @@ static size_t write_edit(struct mp_writer *writer, const struct tagging *tagging
 {
     char text[RECORD_SIZE_MAX + IMPORT_FILE_SIZE + 2];
     struct slice name = SLICE_NONE;
-    struct slice target = slice_of_text(TAGS_FIELD);
+    struct slice target =
+        slice_of_text(tagging->field[0] != '\0' ? tagging->field : TAGS_FIELD);
     struct slice list = SLICE_NONE;
     struct slice edited;
     struct mp_reader reader;

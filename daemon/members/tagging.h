@@ -7,13 +7,19 @@
 #define CHAPTERD_MEMBERS_TAGGING_H
 
 #include "daemon/members/imports.h"
+#include "daemon/members/tags.h"
 
 struct tagging {
     struct slice tag; /* valid and trimmed */
     bool add;
     struct import *bulk; /* may be NULL */
     const char *who;
+    char field[sizeof TAGS_FIELD]; /* for a member who has no tags yet; "": TAGS_FIELD */
 };
+
+/* Set tagging->field to the spelling that this chapter's members already use, such as "Tags",
+ * so that an export has one column of tags. */
+enum status tagging_choose_field(struct node *node, struct tagging *tagging) MUST_CHECK;
 
 /* `*out_changed` is false if the member's tags were already as requested. */
 enum status tagging_apply(struct node *node, const struct tagging *tagging,

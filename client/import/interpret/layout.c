@@ -89,11 +89,19 @@ static void copy_header(struct slice header, char out[FIELD_NAME_MAX + 1])
     out[size] = '\0';
 }
 
+/* An export can have both the field "tags" and an imported column "Tags", and must come back
+ * unchanged. */
+static bool is_other_tags(const char *name, const char *other)
+{
+    return (strcmp(name, "tags") == 0) != (strcmp(other, "tags") == 0);
+}
+
 static bool is_taken(const struct layout *layout, const char *name)
 {
     for (size_t i = 0; i < layout->count; i++)
         if (strlen(layout->column[i].name) == strlen(name) &&
-            claims_is_named(slice_of_text(layout->column[i].name), name))
+            claims_is_named(slice_of_text(layout->column[i].name), name) &&
+            !is_other_tags(layout->column[i].name, name))
             return true;
     return false;
 }

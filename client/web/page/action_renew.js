@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* action_renew.js - Renew the selected members, with an optional note of their payment. */
-import { counted, drawFailures, drawGroup, drawProgress, report, runBulk, titleOf } from "./bulk.js";
+import { counted, drawFailures, drawGroup, drawNote, drawProgress, report, runBulk, titleOf } from "./bulk.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText } from "./dom.js";
 import { field } from "./forms.js";
@@ -98,7 +98,7 @@ function conclude(selection, { run, results, terms }) {
         drawGroup(counted(n_("{count} member was skipped, because they already got this renewal in the last 24 hours.",
                              "{count} members were skipped, because they already got this renewal in the last 24 hours.",
                              repeated.length), repeated.length), repeated),
-        repeated.length > 0 && el("p", { class: "note" }, action(_("Renew anyway"), again)),
+        repeated.length > 0 && drawNote(action(_("Renew anyway"), again)),
         drawGroup([counted(n_("{count} member was already paid until that date.",
                               "{count} members were already paid until that date.", same.length), same.length),
                    noted && [" ", _("The payment was noted.")]], same),

@@ -5,9 +5,10 @@
  * given for a single member.  tags lists the existing tags, and columns the fields that the table shows.
  * changed() is called after a change, and again after its undo.  Each action reports its own outcome,
  * and resolves to true if it was done.  Its code is fetched when it is first used. */
-import { say, trouble } from "./message.js";
+import { hush, say, trouble } from "./message.js";
 
 const lazy = (file, name) => async (selection) => {
+    hush(); /* an old message must not pass for this action's outcome */
     try {
         return await (await import(`./${file}.js`))[name](selection);
     } catch (error) {

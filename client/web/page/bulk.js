@@ -50,7 +50,7 @@ export async function runBulk({ kind, name, ids, size = IDS_PER_REQUEST, progres
 
 /* --- reports --- */
 
-export const drawNote = (...content) => el("p", { class: "note" }, content);
+export const drawNote = (...content) => el("p", { class: "note report" }, content);
 
 function drawName({ id, name }, linked) {
     const text = el("bdi", {}, name ?? _("(no name)"));
@@ -67,7 +67,7 @@ export function drawGroup(sentence, members, linked = true) {
     }
     return el("details", { class: "affected" }, el("summary", {}, el("span", {}, sentence)),
               el("ul", {}, members.slice(0, NAMES_SHOWN).map((member) => drawName(member, linked)),
-                 rest > 0 && el("li", {}, counted(n_("and {count} more", "and {count} more", rest), rest))));
+                 rest > 0 && el("li", {}, counted(_("and {count} more"), rest))));
 }
 
 /* Draw the failed entries of the daemon's answers, grouped by their reason. */

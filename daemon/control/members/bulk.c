@@ -4,7 +4,10 @@
 #include "chapterd/control.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/io/store.h"
 #include "daemon/transfers/transfer_view.h"
+#include "daemon/turn/meta.h"
+#include "daemon/turn/turn.h"
 
 #include <inttypes.h>
 
@@ -54,6 +57,22 @@ enum status bulk_get(struct request *request, struct import *out_record)
     return status == OK ? OK : request_store_error(request, status);
 }
 
+/* Check whether a bulk change was begun but is already forgotten, as with history_days = 0. */
+static bool is_forgotten(struct request *request)
+{
+    const uint64_t number = ARGUMENT(request, bulk)->number;
+    struct store_txn *txn = turn_read(request->node);
+    struct import record;
+    uint64_t newest = 0;
+
+    if (txn == NULL || store_get_meta_uint(txn, META_BULKS, &newest) != OK || number == 0 ||
+        number > newest)
+        return false;
+    const enum status status = imports_get_bulk(txn, number, &record);
+
+    return status == NOT_FOUND || (status == OK && import_is_too_old(request->node, &record));
+}
+
 enum status bulk_open(struct request *request, enum bulk_action action, struct slice subject,
                       struct bulk *out_bulk)
 {
@@ -62,7 +81,7 @@ enum status bulk_open(struct request *request, enum bulk_action action, struct s
 
     record->number = 0;
     request_name_writer(request, out_bulk->who, sizeof out_bulk->who);
-    if (status != OK || !ARGUMENT(request, bulk)->given ||
+    if (status != OK || !ARGUMENT(request, bulk)->given || is_forgotten(request) ||
         (status = bulk_get(request, record)) != OK)
         return status;
     if (record->action != action || !slice_is_text(subject, record->file))

@@ -4,7 +4,6 @@
 #include "daemon/control/listing.h"
 #include "daemon/control/members/bulk.h"
 #include "daemon/members/tagging.h"
-#include "daemon/members/tags.h"
 #include "daemon/own/write.h"
 #include "daemon/records/removals.h"
 #include "daemon/turn/state.h"
@@ -34,6 +33,8 @@ static enum status tag_all(struct request *request, bool add, struct mp_writer *
                               "a tag must be short, and have no commas or semicolons");
     if ((status = bulk_ids_open(request, &ids)) != OK ||
         (status = bulk_open(request, add ? BULK_TAG : BULK_UNTAG, tagging.tag, &bulk)) != OK)
+        return status;
+    if (add && (status = tagging_choose_field(request->node, &tagging)) != OK)
         return status;
     tagging.bulk = bulk_record(&bulk);
     tagging.who = bulk.who;

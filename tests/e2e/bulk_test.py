@@ -1,0 +1,251 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Changes to many members at once and their undo, and the export of a selection."""
+
+import base64
+import csv
+import io
+import os
+import time
+import uuid
+
+from federation import Federation, check, main, wait_until
+from page_server import page_of
+from sheets import read_cells
+
+PAID = "2090-01-31"
+
+
+def add(node, *members):
+    """Add members, and return their ids."""
+    puts = [{"op": "put", "fields": x} for x in members]
+    results = node.ask("members.apply", ops=puts)["results"]
+    check(all(x["ok"] for x in results), results)
+    return [x["id"] for x in results]
+
+
+def people(name, count, **fields):
+    return [{"name": "%s %d" % (name, n), "email": "%s%d@example.org" % (name.lower(), n), **fields}
+            for n in range(count)]
+
+
+def get(node, member, *names):
+    found = node.ask("members.select", ids=[member])["members"][0]
+    return found and [found.get(name) for name in names]
+
+
+def edit(node, member, **fields):
+    result, = node.apply([{"op": "put", "id": member, "fields": fields}])
+    check(result["ok"], result)
+
+
+def change(node, kind, ids, **arguments):
+    """Make a bulk change.  Return its number and the result."""
+    subject = {"name": arguments.get("name") or arguments.get("to") or ""}
+    bulk = node.ask("bulk.begin", kind=kind, **subject)["bulk"]
+    command = "transfers.offer" if kind == "transfer" else "members." + kind
+    return bulk, node.ask(command, ids=ids, bulk=bulk, **arguments)
+
+
+def undo(node, bulk):
+    """Return how many members were changed back, and the code for each who was left alone."""
+    pages = [node.ask("bulk.undo", bulk=bulk)]
+    while pages[-1]["more"]:
+        pages.append(node.ask("bulk.undo", bulk=bulk))
+    return sum(x["done"] for x in pages), {y["id"]: y["code"] for x in pages for y in x["left"]}
+
+
+def export(page, ids, form, **more):
+    code, answer = page.ask("export", ids=ids, format=form, **more)
+    check(code == 200, answer)
+    return base64.b64decode(answer.pop("file")), answer
+
+
+def rows_of(data):
+    return list(csv.DictReader(io.StringIO(data.decode())))
+
+
+def left_out(answer):
+    return {reason: count for reason, count in answer["left_out"].items() if count}
+
+
+def renewals(fr):
+    paid, lapsed, edited, pending = add(
+        fr, {"name": "Paid", "expires": PAID, "notes": "mine"},
+        {"name": "Lapsed", "expires": "2020-01-31", "status": "lapsed"},
+        {"name": "Edited", "expires": "2020-01-31", "status": "lapsed"},
+        {"name": "Pending", "status": "pending"})
+    endless, = add(fr, {"name": "Endless"})
+    ids = [paid, lapsed, edited, pending, endless]
+    bulk, answer = change(fr, "renew", ids, amount="25 EUR", paid="2026-01-02")
+    check([(x["name"], x.get("status"), x.get("cause")) for x in answer["results"]] == [
+        ("Paid", "active", None), ("Lapsed", "active", None), ("Edited", "active", None),
+        ("Pending", "pending", None), ("Endless", None, "never-expires")], answer)
+    note = ("expires", "payment_amount", "payment_date", "notes")
+    check(get(fr, paid, *note) == ["2091-01-31", "25 EUR", "2026-01-02", "mine"], "the note")
+    tiers = {x["field"]: x["tier"] for x in fr.ask("members.who_sees", id=paid)["fields"]}
+    check(tiers["payment_amount"] == tiers["payment_date"] == "chapter", tiers)
+    last = fr.ask("members.history", id=paid)["changes"][0]
+    check((last["bulk"], last["import"], last["file"]) == ("renew", None, None), last)
+    check({x["field"] for x in last["fields"]} == set(note[:3]), last)
+    check(fr.ask("members.renew", ids=[paid])["results"][0]["repeated"], "a retry")
+    check(get(fr, paid, "payment_amount") == ["25 EUR"], "a retry keeps the note")
+
+    fr.ctl("members", "renew", edited, "--until", "2095-01-31", "--amount", "40")
+    check(undo(fr, bulk) == (3, {edited: "changed"}), "the undo")
+    check(get(fr, paid, *note) == [PAID, None, None, "mine"], "the renewal is undone")
+    check(get(fr, lapsed, "status", "expires") == ["lapsed", "2020-01-31"], "lapsed again")
+    check(get(fr, edited, "status", *note[:3]) == ["active", "2095-01-31", "40", None],
+          "no half of the renewal is undone")
+
+    _, answer = change(fr, "renew", [paid, lapsed], amount="25 EUR", paid="2026-01-02")
+    check(all(x["changed"] and not x["repeated"] for x in answer["results"]), answer)
+    check(undo(fr, bulk) == (0, {}), "a second undo takes back the new renewal")
+    fr.ctl("members", "renew", paid, "--again")
+    check(get(fr, paid, *note) == ["2092-01-31", None, None, "mine"], "the old note stays")
+
+
+def tags(fr):
+    ids = add(fr, {"name": "None"}, {"name": "Own", "Tags": "Youth; IPv6"},
+              {"name": "Has", "tags": "board"})
+    first, answer = change(fr, "tag", ids + [str(uuid.uuid4())], name="Board")
+    check(answer["changed"] == 2, answer)
+    check([x["cause"] for x in answer["failed"]] == ["no-member"], answer)
+    second, _ = change(fr, "untag", ids, name="youth")
+    change(fr, "tag", ids[:1], name="Donor")
+    check(undo(fr, first) == (2, {}), "the undo of a tag")
+    found = [get(fr, x, "tags", "Tags") for x in ids]
+    check(found == [[None, "Donor"], [None, "IPv6"], ["board", None]], found)
+    check(undo(fr, second) == (1, {}) and "youth" in get(fr, ids[1], "Tags")[0], "the tag is back")
+
+
+def removals(fr):
+    ids = add(fr, *people("Gone", 1100))
+    check(fr.ask("bulk.limits", count=1100) == {"days": 30, "needs_confirm": True}, "the limits")
+    bulk, answer = change(fr, "remove", ids[:1000])
+    check(answer["changed"] == 0 and answer["failed"][0]["cause"] == "many-removals", "the guard")
+    check(bulk not in [x["bulk"] for x in fr.ask("bulk.list")["changes"]], "nothing is listed")
+    for part in (ids[:1000], ids[1000:]):
+        fr.ask("members.remove", ids=part, bulk=bulk, confirm=True)
+    fr.ask("members.restore", id=ids[0])
+    edit(fr, ids[0], city="Nice")
+    fr.ask("members.remove", ids=ids[:1])
+    first = fr.ask("bulk.undo", bulk=bulk)
+    listed = fr.ask("bulk.list", limit=1)["changes"]
+    check([(x["members"], x["state"]) for x in listed] == [(1100, "partly-undone")], listed)
+    check(undo(fr, bulk) == (1099 - first["done"], {ids[0]: "removed"}), "the rest of the undo")
+    check(get(fr, ids[1], "email") == ["gone1@example.org"] and not get(fr, ids[0]), "restored")
+
+
+def imports_stay_apart(fr):
+    path = os.path.join(fr.federation.dir, "list.csv")
+    with open(path, "w") as file:
+        file.write("name,email,expires\nListed,listed@example.org,%s\n" % PAID)
+    fr.ctl("import", path, "--apply")
+    member = fr.ask("members.list", search="listed@example.org")["members"][0]["id"]
+    check(member not in [x["id"] for x in fr.ask("import.edits", since=0)["edits"]], "an import")
+    fr.ctl("export", "-o", path)
+    os.utime(path, (time.time() - 3600,) * 2)
+    bulk, _ = change(fr, "renew", [member])
+    check(fr.ask("import.edits", since=0)["edits"][0]["id"] == member, "a renewal is an edit")
+    warnings = fr.json("import", path, check=False)["warnings"]
+    check([x["code"] for x in warnings] == ["reverts-edit"], warnings)
+    imports = fr.json("import", "list")
+    check([(x["import"], x["file"]) for x in imports] == [(1, "list.csv")], imports)
+    listed = fr.ask("bulk.list")["changes"][0]
+    check((listed["bulk"], listed["member_name"]) == (bulk, "Listed"), listed)
+    undo(fr, bulk)
+    fr.ctl("import", "undo", "1")
+    check(not get(fr, member), "the numbers of imports and bulk changes are mixed up")
+
+
+def transfers(f, fr, lu):
+    ids = add(fr, *people("Mover", 3))
+    bulk, answer = change(fr, "transfer", ids, to="lu")
+    check(answer["offered"] == 3 and fr.ask("transfers.count")["offered"] == 3, answer)
+    wait_until(lambda: lu.ask("transfers.count")["waiting"] == [{"chapter": "fr", "count": 3}], 60,
+               "the offers")
+    offer, = [x for x in lu.ask("transfers.list")["transfers"] if x["name"] == "Mover 0"]
+    lu.ask("transfers.answer", id=offer["id"], answer="accept")
+    for node, other in ((fr, "lu"), (lu, "fr")):
+        done = wait_until(lambda: node.ask("transfers.finished")["transfers"], 60, "the transfer")
+        check([(x["name"], x["chapter"]) for x in done] == [("Mover 0", other)], done)
+        check(done[0]["incoming"] == (node is lu), done)
+    check(undo(fr, bulk) == (2, {ids[0]: "transferred"}), "the undo of a transfer")
+    check(fr.ask("transfers.list")["transfers"] == [], "the offers are withdrawn")
+    check([x["op"] for x in fr.ask("members.history", id=ids[1])["changes"]] == ["add"], "history")
+
+
+def selections(f, fr, lu):
+    ids = add(fr, {"name": "Zoe", "email": "zoe@example.org", "expires": PAID, "Tags": "Youth"},
+              {"name": "=1+1", "email": "late@example.org", "status": "lapsed", "phone": "007",
+               "tags": "Donor"},
+              {"name": "Twin", "email": "ZOE@example.org"}, {"name": "Silent"},
+              {"name": "No", "email": "no@example.org", "mail": "no"},
+              {"name": "Left", "email": "left@example.org", "status": "left"},
+              {"name": "Spouse", "email": "home@example.org"},
+              {"name": "Abroad", "email": "both@example.org"})
+    add(fr, {"name": "Not selected", "email": "home@example.org", "mail": "no"})
+    other, = add(lu, {"name": "Abroad", "email": "Both@example.org", "mail": "no",
+                      "notes": "secret"})
+    change(fr, "renew", ids[:1], amount="25,50", paid="2026-01-02")
+    change(fr, "tag", ids[:2], name="Board")
+    f.hq_has_all()
+    wait_until(lambda: all(get(f.hq, x, "name") == ["Abroad"] for x in (other, ids[7])), 60,
+               "the names at HQ")
+    chosen = ids[::-1] + [str(uuid.uuid4())]
+    with page_of(fr, "--read-only") as page:
+        page.enter()
+        _, answer = page.ask("addresses", ids=ids + chosen)
+        check(answer["addresses"] == [x + "@example.org" for x in ("zoe", "late", "both")], answer)
+        reasons = {"missing": 1, "no_address": 1, "sharing": 1, "unsubscribed": 2, "resigned": 1}
+        check(left_out(answer) == reasons, answer)
+        data, answer = export(page, chosen, "mailchimp")
+        check(len(rows_of(data)) == 3 and left_out(answer) == reasons, answer)
+        data, answer = export(page, chosen, "civicrm")
+        check([x["External Identifier"] for x in rows_of(data)] == ids[::-1], "the order")
+        data, _ = export(page, ids[:1], "plain", columns=["name", "payment_amount"])
+        check(rows_of(data) == [{"id": ids[0], "name": "Zoe", "payment_amount": "25,50"}], data)
+
+        data, answer = export(page, chosen, "excel")
+        check(answer["rows"] == 8 and left_out(answer) == {"missing": 1}, answer)
+        path = os.path.join(f.dir, "selection.xlsx")
+        with open(path, "wb") as file:
+            file.write(data)
+        check([row[0] for row in read_cells(path)[1:]] == ids[::-1], "the rows")
+        before = fr.ask("members.select", ids=ids)["members"]
+        fr.ctl("import", path, "--apply")
+        after = fr.ask("members.select", ids=ids)["members"]
+        check(after == before, [x for x in zip(before, after) if x[0] != x[1]])
+        edit(fr, ids[0], payment_amount=None, payment_date=None)
+        fr.ctl("import", path, "--apply")
+        note = get(fr, ids[0], "payment_amount", "payment_date")
+        check(note == ["25,50", "2026-01-02"], note)
+        for name in ("bulk.begin", "bulk.undo", "members.tag", "members.remove", "transfers.offer"):
+            check(page.ask(name)[0] == 403, name + " is allowed to a reader")
+    with page_of(f.hq) as page:
+        page.enter()
+        many = [x["id"] for x in fr.ask("members.list", search="gone")["members"]]
+        for more in ([], many):  # a long selection is looked up in another way
+            _, answer = page.ask("addresses", ids=[ids[0], ids[7]] + more)
+            check(len(answer["addresses"]) == 1 + len(more), "the addresses")
+            check(left_out(answer) == {"unsubscribed": 1},
+                  "an unsubscription in another chapter: %s" % answer["left_out"])
+        data, answer = export(page, [other, ids[0]], "plain")
+        check([x["chapter"] for x in rows_of(data)] == ["lu", "fr"], data)
+        check(b"secret" not in data and b"25,50" not in data, "private fields reach HQ")
+
+
+def test_bulk_changes():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.all_have_roster([fr, lu])
+        renewals(fr)
+        tags(fr)
+        removals(fr)
+        imports_stay_apart(fr)
+        transfers(f, fr, lu)
+        selections(f, fr, lu)
+
+
+if __name__ == "__main__":
+    main(test_bulk_changes)

@@ -1,0 +1,133 @@
+# SPDX-License-Identifier: MPL-2.0
+"""The dialogs and reports of the web UI's actions on selected members."""
+
+from browser import browser_of, run
+from bulk_test import PAID, add, get, people, rows_of
+from federation import Federation, check, wait_until
+
+START = """const [name, selection] = arguments;
+import("/actions.js").then((actions) => actions[name]({ changed() {}, ...selection }));"""
+CLIPBOARD = """const refuses = arguments[0];
+navigator.clipboard.writeText = async (text) => {
+    if (refuses) { throw new DOMException("refused", "NotAllowedError"); }
+    window.copied = text;
+};"""
+CUT_SECOND_REQUEST = """const real = window.fetch;
+let seen = 0;
+window.fetch = (address, options) => address.endsWith("members.tag") && ++seen === 2
+    ? Promise.reject(new TypeError("offline")) : real(address, options);"""
+
+
+def start(browser, action, ids, **more):
+    browser.driver.execute_script(START, action, {"page": {"chapter": "fr"}, "ids": ids, **more})
+
+
+def confirm(browser, label, outcome):
+    browser.press(label, "dialog button.main")
+    browser.sees("#message", outcome)
+
+
+def renew(browser, fr, ids):
+    odd = add(fr, {"name": "<b>Endless</b>"}, {"name": "Pending", "status": "pending"})
+    fr.ask("members.renew", ids=ids[:1])
+    start(browser, "renewMembers", ids + odd)
+    browser.type("dialog #field-amount", "25")
+    browser.fits("renew")
+    confirm(browser, "Renew", "40 members were renewed.")
+    browser.sees("#message", "1 member is still not active")
+    browser.press("never expires", "#message summary")
+    browser.sees("#message li", "<b>Endless</b>")
+    browser.fits("renewed")
+    check(all(get(fr, ids[1], "payment_amount", "payment_date")), "the note of the payment")
+    browser.press("Renew anyway")
+    browser.sees("#message", "1 member was renewed until Jan 31, 2092.")
+    browser.press("Undo", "#message button")
+    browser.sees("#message", "The change was undone for 1 member.")
+
+    fr.ask("members.renew", ids=ids[1:2], date="2099-01-31")
+    browser.driver.refresh()
+    browser.sees(".recent-changes li", "Renewal: 40 members")
+    browser.fits("changes")
+    browser.press("Undo", ".recent-changes button")
+    browser.sees("#message", "The change was undone for 39 members.")
+    browser.sees("#message", "1 member was left unchanged")
+    check(get(fr, ids[2], "expires") == [PAID], "the undo")
+
+
+def tag_and_remove(browser, fr):
+    many = add(fr, *people("Many", 1001))
+    start(browser, "tagMembers", many, tags=["Youth"])
+    browser.type("dialog #field-name", "a, b")
+    browser.press("Add tag", "dialog button.main")
+    browser.sees("dialog .field-error", "without commas")
+    browser.fits("tag")
+    browser.driver.execute_script(CUT_SECOND_REQUEST)
+    browser.type("dialog #field-name", "Board")
+    confirm(browser, "Add tag", "after the first 1,000 of 1,001")
+    browser.press("Undo", "#message button")
+    browser.sees("#message", "The change was undone for 1,000 members.")
+
+    start(browser, "removeMembers", many)
+    browser.sees("dialog", "restore them for 30 days")
+    browser.fits("remove")
+    check(browser.all("dialog input:invalid"), "a mass removal needs no confirmation")
+    browser.press("Yes, remove 1,001 members", "dialog label")
+    confirm(browser, "Remove", "1,001 members were removed.")
+
+
+def copy_and_export(browser, fr, ids):
+    chosen = ids[:2] + add(fr, {"name": "No", "email": "no@example.org", "mail": "no"})
+    addresses = "member0@example.org, member1@example.org"
+    browser.driver.execute_script(CLIPBOARD, False)
+    start(browser, "copyAddresses", chosen)
+    browser.sees("#message", "2 addresses were copied. Paste them into the Bcc field")
+    browser.sees("#message", "has unsubscribed")
+    check(browser.driver.execute_script("return copied") == addresses, "the clipboard")
+    browser.driver.execute_script(CLIPBOARD, True)
+    start(browser, "copyAddresses", chosen)
+    check(browser.sees("dialog textarea").get_property("value") == addresses, "the fallback")
+    browser.press("Close", "dialog button")
+
+    start(browser, "exportMembers", chosen[::-1], columns=["name"])
+    browser.press("CSV", "dialog label")
+    browser.fits("export")
+    name, data = browser.download(lambda: confirm(browser, "Download", "3 members were exported."))
+    check(name == "members-fr.csv" and [x["id"] for x in rows_of(data)] == chosen[::-1], data)
+
+
+def test_actions():
+    with Federation() as f:
+        fr, lu = f.join("fr"), f.join("lu")
+        f.all_have_roster([fr, lu])
+        ids = add(fr, *people("Member", 40, expires=PAID, notes="shy", phone="1", city="Lyon"))
+        with browser_of(fr) as browser:
+            browser.open("changes")
+            renew(browser, fr, ids)
+            tag_and_remove(browser, fr)
+            copy_and_export(browser, fr, ids)
+            start(browser, "transferMembers", ids[:3])
+            browser.choose("dialog #field-to", "lu")
+            browser.press("Phone", "dialog .private label")
+            browser.fits("transfer")
+            confirm(browser, "Request transfer", "Chapter lu was asked to accept 3 members.")
+        add(lu, {"name": "Namesake", "email": "member0@example.org"})
+        wait_until(lambda: lu.ask("transfers.count")["waiting"] == [{"chapter": "fr", "count": 3}],
+                   60, "the offers")
+        for offer in lu.ask("transfers.list")["transfers"]:
+            check("phone" in offer["fields"] and "notes" not in offer["fields"], offer)
+        with browser_of(lu) as browser:
+            browser.open("transfers")
+            browser.press("Accept all 3 from Chapter fr")
+            browser.sees("#message", "2 transfers were accepted.")
+            browser.sees("#message", "already has this e-mail address")
+            browser.press("Close", "#message button")
+            browser.sees("#finished", "Member 1")
+            browser.sees("#finished", "Member 2")
+            wait_until(lambda: len(browser.all("#incoming li")) == 1, 60, "one transfer is left")
+            browser.fits("transfers")
+            browser.press("Accept", "#incoming li button")
+            confirm(browser, "Accept anyway", "The transfer of Member 0 was accepted.")
+
+
+if __name__ == "__main__":
+    run(test_actions)
