@@ -16,7 +16,11 @@
     X("bulk.list", "cursor limit", false)                                                      \
     X("bulk.undo", "bulk", true)                                                               \
     X("backup.place", "", false)                                                               \
+    X("chapters.dissolve", "chapter to remaining confirm", true)                               \
+    X("chapters.edit", "chapter name country region type records_max bytes_max", true)         \
     X("chapters.list", "", false)                                                              \
+    X("chapters.resume", "chapter", true)                                                      \
+    X("chapters.suspend", "chapter", true)                                                     \
     X("counts", "by", false)                                                                   \
     X("days.close", "date without", true)                                                      \
     X("days.declare", "date purpose currency rates", true)                                     \
@@ -26,6 +30,10 @@
     X("dues", "date chapter", false)                                                           \
     X("dues.estimate", "date chapter", false)                                                  \
     X("explain", "chapter", false)                                                             \
+    X("funding", "by", false)                                                                  \
+    X("funding.add", "fields", true)                                                           \
+    X("funding.list", "", false)                                                               \
+    X("funding.remove", "id", true)                                                            \
     X("health", "chapter", false)                                                              \
     X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \

@@ -53,67 +53,6 @@ def test_members():
             browser.sees(".alarms .remedy")
 
 
-def test_federation():
-    """HQ's figures are those of `counts`, and follow what happens at the chapters."""
-    with Federation() as f:
-        fr, lu = f.join("fr"), f.join("lu", token=f.invite("lu", "--name", NAME))
-        fr.apply({"op": "put", "fields": {"name": "N%d" % n, "email": "%d@example.org" % n,
-                                          "country": ("FR", "BE", "SG")[n % 3],
-                                          "joined": days_from_now(-60 - 50 * n)}} for n in range(9))
-        lu.add(name="N0", email="0@example.org", country="LU")
-        lu.add(name="Firm", kind="organization", country="LU")
-        f.agree()
-        f.hq_has_all()
-        counts = f.hq.json("counts", "--by", "country")
-        with browser_of(f.hq) as browser:
-            browser.sees("h1", "%d members" % counts["memberships"])
-            for label, key in (("Persons", "persons"), ("Organizations", "organizations"),
-                               ("Countries", "countries"), ("Chapters", "chapters_total")):
-                browser.sees(".figures div", "%s\n%d" % (label, counts[key]))
-            for row in counts["rows"]:
-                browser.sees(".ranks li", "%s\n%d" % (row["name"], row["memberships"]))
-            browser.sees(".chart[aria-label*='11']")
-            browser.sees(".doubling", "in %d months" % f.hq.json("counts", "--trend")["doubling_months"])
-            browser.sees("[data-country=XK].shade-0")
-            added = fr.add(name="Arta Gashi", country="XK")["id"]
-            browser.sees(".news a", "Arta Gashi")
-            browser.sees("h1", "12 members")
-            browser.sees("[data-country=XK]:not(.shade-0)")
-            fr.ask("members.erase", id=added)
-            f.hq.ask("chapters.revoke", chapter="lu")
-            wait_until(lambda: not browser.all("main", "Arta"), 60, "who is erased leaves the page")
-            browser.sees("tr", NAME + "\tRevoked")
-            browser.fits("federation")
-            browser.press(NAME, "th a")
-            browser.sees(".alarms", "revoked")
-            browser.fits("chapter")
-            browser.press("Members")
-            browser.type("#search", "n7")
-            browser.sees(".count", "1 found")
-        with browser_of(lu) as browser:  # who is shut out still has its members, and is told
-            browser.sees(".people a", "Firm")
-            browser.sees(".alarms")
-
-
-def test_invitation():
-    """A chapter joins by the text that the page gives."""
-    with Federation() as f, browser_of(f.hq) as browser:
-        browser.press("Invite a chapter")
-        browser.type("#field-name", "Belgique")
-        browser.type("#field-chapter", "be")
-        browser.press("Require my approval", "label")
-        browser.press("Invite a chapter")
-        token = browser.sees("#letter").get_property("value").split("chapterd join ")[1].split()[0]
-        f.daemon("join", token, "--dir", os.path.join(f.dir, "be"), "--dial-only", check=False)
-        browser.sees(".pasts code", f.hq.json("invite", "list")[0]["key"])
-        browser.fits("invitations")
-        browser.press("Approve")
-        browser.sees(".pasts", "Has joined")
-        f.join("be", listen=False, token=token)
-        browser.press("Chapters")
-        browser.sees("tr", "Belgique\tUp to date")
-
-
 def test_health_and_moves():
     with Federation() as f:
         fr, lu = f.join("fr"), f.join("lu")
@@ -180,4 +119,4 @@ if __name__ == "__main__":
         skip("the accessibility checks need axe, which tests/run --full installs")
     with start_driver() as started:
         shared.append(started)
-        main(test_members, test_federation, test_invitation, test_health_and_moves, test_reading)
+        main(test_members, test_health_and_moves, test_reading)

@@ -84,6 +84,8 @@ export function button(text, onclick, look = "") {
 
 /* While work goes on its button cannot be pressed again. */
 export async function busy(control, work) {
+    const hadFocus = control === document.activeElement;
+
     control.disabled = true;
     control.setAttribute("aria-busy", "true");
     try {
@@ -91,5 +93,8 @@ export async function busy(control, work) {
     } finally {
         control.disabled = false;
         control.removeAttribute("aria-busy");
+        if (hadFocus && document.activeElement === document.body) { /* disabling took the focus away */
+            control.focus({ preventScroll: true });
+        }
     }
 }

@@ -19,8 +19,8 @@ export function chooseLanguage(code) {
 }
 
 /* A catalogue as msgfmt writes it: English -> the forms for one and for many. */
-async function readCatalogue() {
-    const view = new DataView(await (await fetch(`/${language}.mo`)).arrayBuffer());
+async function readCatalogue(code) {
+    const view = new DataView(await (await fetch(`/${code}.mo`)).arrayBuffer());
     const little = view.getUint32(0, true) === 0x950412de;
     const uint = (at) => view.getUint32(at, little);
     const text = (table, i) => new TextDecoder().decode(
@@ -32,11 +32,18 @@ async function readCatalogue() {
 
 document.documentElement.lang = language;
 /* Without its catalogue the page is in English. */
-const texts = language === "en" ? new Map() : await readCatalogue().catch(() => new Map());
+const texts = language === "en" ? new Map() : await readCatalogue(language).catch(() => new Map());
 const plurals = new Intl.PluralRules(language);
 
 export function _(text) {
     return texts.get(text)?.[0] ?? text;
+}
+
+/* Get a function like _() for another language than the page's. */
+export async function translatorInto(code) {
+    const catalogue = code === language ? texts : code === "en" ? new Map() : await readCatalogue(code);
+
+    return (text) => catalogue.get(text)?.[0] ?? text;
 }
 
 /* The form for that number of things. */

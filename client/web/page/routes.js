@@ -11,6 +11,8 @@ export const routes = [
     [/^chapters$/, "chapters", "showChapters", "chapters"],
     [/^chapter\/([a-z0-9-]+)$/, "chapter", "showChapter", "chapters"],
     [/^invitations$/, "invitations", "showInvitations", "chapters"],
+    [/^regions$/, "regions_page", "showRegions", "chapters"],
+    [/^funding$/, "funding", "showFunding", "funding"],
 
     [/^members$/, "members", "showMembers", "members"],
     [/^changes$/, "recent_changes", "showChanges", "members"],
