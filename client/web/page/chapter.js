@@ -1,44 +1,104 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* chapter.js - one chapter: why it is as it is, in the words of `explain`; its health and officers. */
-import { drawAlarms } from "./alarms.js";
+/* chapter.js - Show one chapter: its figures, its connection, its health and its officers. */
+import { drawExplanation } from "./alarms.js";
+import { editChapter, resumeChapter, suspendChapter } from "./chapter_dialogs.js";
 import { askChapters, markState } from "./chapters.js";
-import { el, fill, update } from "./dom.js";
+import { dissolveChapter, mergeChapter } from "./dissolve_dialog.js";
+import { drawDissolution } from "./dissolve_progress.js";
+import { el, fill, replace, update } from "./dom.js";
 import { drawHealth } from "./health.js";
-import { _, date } from "./language.js";
+import { _, country } from "./language.js";
 import { follow } from "./live.js";
-import { figures } from "./pieces.js";
+import { action } from "./message.js";
+import { addressOf } from "./navigation.js";
+import { backLink, figures, heading } from "./pieces.js";
 import { markGroup } from "./regions.js";
 import { askSeats, drawSeats } from "./seats.js";
 import { ask } from "./server.js";
 
-function sayDissolved({ dissolved, into }, nodes) {
-    const name = nodes.find((one) => one.chapter === into)?.name ?? into;
+function drawFacts(chapter) {
+    const { region, entry } = chapter;
+    const isInTouch = chapter.chapter !== "hq" && entry.state !== "revoked";
 
-    return dissolved && el("p", { class: "detail" }, fill(
-        into ? _("Dissolved on {day}. Its members were offered to {name}.") : _("Dissolved on {day}."),
-        { day: date(dissolved.slice(0, 10)), name }));
+    return el("p", { class: "chapter-facts" }, [
+        chapter.chapter !== "hq" && markState(chapter),
+        markGroup(chapter),
+        isInTouch && fill(_("Last contact: {when}"), { when: chapter.heard }),
+        entry.country && country(entry.country),
+        region && el("a", { href: addressOf("chapters", { region }) }, fill(_("Region: {name}"), { name: region })),
+        fill(_("Code: {code}"), { code: chapter.chapter }),
+    ].filter(Boolean).map((fact) => el("span", {}, fact)));
 }
 
-export function showChapter(main, page, code) {
-    return follow(main, page, async () => {
-        const [why, { nodes }, seats] = await Promise.all([
-            ask("explain", { chapter: code }), askChapters(), askSeats(code)]);
-        const chapter = nodes.find((one) => one.chapter === code);
+function drawFigures(chapter) {
+    const parts = figures([_("Individuals"), chapter.individuals], [_("Organizations"), chapter.organizations],
+                          [_("Affiliates"), chapter.affiliates || null]);
 
-        update(main,
-               el("div", { class: "apart" },
-                  el("div", {}, el("h1", {}, el("bdi", {}, chapter.name)), markState(chapter),
-                     markGroup(chapter), sayDissolved(chapter, nodes),
-                     chapter.region && el("p", { class: "detail" },
-                                          fill(_("Region: {name}"), { name: chapter.region })),
-                     el("p", { class: "detail" },
-                        fill(_("Last contact: {when}"), { when: chapter.heard }))),
-                  figures([_("Members"), chapter.members])),
-               why.cause !== "none" && drawAlarms([why]),
+    parts.classList.add("sum");
+    return el("section", { class: "card" },
+        el("div", { class: "totals" }, figures([_("Active members"), chapter.memberships]), parts,
+           figures([_("Not active"), Math.max(0, chapter.members - chapter.memberships)])),
+        chapter.left_out && el("p", { class: "small" }, _("These members are not in the federation's total.")));
+}
+
+/* Draw the actions that limit or end the chapter's part in the federation. */
+function drawManagement({ entry, dissolved }, act) {
+    const row = (text, control) => el("li", {}, el("div", {}, text), control);
+
+    return entry.chapter !== "hq" && !dissolved && el("section", { class: "screen-only" },
+        el("h2", {}, _("Manage this chapter")),
+        el("ul", { class: "pasts" },
+           entry.state === "enrolled" &&
+           row(_("Stop accepting its changes for a while. Its members are still counted."),
+               act(_("Suspend"), suspendChapter)),
+           row(_("Close the chapter and offer its members to another one."),
+               act(_("Merge into another chapter"), mergeChapter, "danger")),
+           row(_("Close the chapter. Its members become direct members of headquarters, or are deleted."),
+               act(_("Dissolve"), dissolveChapter, "danger"))));
+}
+
+export async function showChapter(main, page, code) {
+    const mayEdit = page.isHq && !page.readOnly;
+    const view = el("div", {});
+    let chapter = null;
+    let nodes = [];
+
+    /* A button outlives redraws, so it reads the chapter when it is pressed. */
+    const act = (text, open, look) => mayEdit && action(text, () => open(chapter, nodes).then(redraw), look);
+    const back = () => backLink("#/chapters", _("Chapters"));
+    const redraw = async () => {
+        ({ nodes } = await askChapters());
+        chapter = nodes.find((node) => node.chapter === code);
+        if (chapter === undefined) {
+            update(view, back(), heading(_("Chapter not found")));
+            return;
+        }
+        const isRevoked = chapter.entry.state === "revoked";
+        const isSuspended = chapter.entry.state === "suspended";
+        const [why, seats, report] = await Promise.all([
+            !chapter.dissolved && code !== page.chapter && ask("explain", { chapter: code }),
+            !isRevoked && askSeats(code),
+            mayEdit && chapter.dissolved && ask("chapters.dissolve", { chapter: code })]);
+
+        update(view, back(),
+               heading(el("bdi", {}, chapter.name),
+                       !chapter.dissolved && act(_("Edit"), editChapter),
+                       isSuspended && act(_("Resume"), resumeChapter, "main"),
+                       (page.isHq || code === page.chapter) && chapter.members > 0 &&
+                       el("a", { class: isSuspended || isRevoked ? "button" : "button main",
+                                 href: addressOf("members", { chapter: code }) }, _("View members"))),
+               drawFacts(chapter),
+               why && drawExplanation(why),
+               chapter.dissolved && drawDissolution(chapter, nodes, report, act),
+               (!chapter.dissolved || chapter.members > 0) && drawFigures(chapter),
                chapter.health && drawHealth(chapter.health),
-               el("h2", {}, _("Seats")),
-               chapter.state === "revoked" || chapter.hold_reason === "revoked"
-                   ? el("p", { class: "detail" }, _("All terms ended when the chapter was revoked."))
-                   : drawSeats(seats));
-    });
+               !chapter.dissolved && [
+                   el("h2", {}, _("Officers")),
+                   isRevoked ? el("p", { class: "detail" }, _("All terms ended when the chapter was revoked."))
+                             : drawSeats(seats)],
+               mayEdit && drawManagement(chapter, act));
+    };
+
+    await follow(view, page, redraw);
+    replace(main, view);
 }

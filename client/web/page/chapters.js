@@ -1,21 +1,22 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* chapters.js - the chapters with their state, size, health and last sign of life. */
+/* chapters.js - List the chapters with their status, size, health and last contact. */
 import { el, fill, replace, update } from "./dom.js";
 import { markHealth } from "./health.js";
-import { _, ago, number } from "./language.js";
+import { _, ago, locale, number } from "./language.js";
 import { follow } from "./live.js";
-import { mark, verdict } from "./pieces.js";
-import { drawRegions, markGroup, regionColumn } from "./regions.js";
+import { addressOf, record } from "./navigation.js";
+import { heading, mark, verdict } from "./pieces.js";
+import { markGroup, regionColumn, regionNames } from "./regions.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
 
-/* The colour, the word, and how much attention it needs. */
+/* The color, the word, and how much attention the state needs. */
 const states = {
     current: ["good", _("Up to date"), 0],
     behind: ["warn", _("Catching up"), 0],
-    stale: ["warn", _("No contact"), 2],
+    stale: ["warn", _("Offline"), 2],
     suspended: ["warn", _("Suspended"), 2],
-    forked: ["bad", _("Frozen"), 4],
+    forked: ["bad", _("Updates blocked"), 4],
     revoked: ["off", _("Revoked"), -2],
     dissolved: ["off", _("Dissolved"), -3],
 };
@@ -25,35 +26,36 @@ const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? 
 
 export const markState = (chapter) => mark(...stateOf(chapter));
 
-/* The active members of a chapter, also of an interest group or a revoked chapter. */
-export function membersOf({ rows, group_rows: groups = [], revoked_rows: revoked = [] }, code) {
-    return [...rows, ...groups, ...revoked].find((row) => row.key === code)?.memberships ?? 0;
-}
+export const sumOf = (rows, key) => rows.reduce((sum, row) => sum + row[key], 0);
 
-function sayMembers({ members, left_out: leftOut }) {
-    return leftOut && members > 0 ? fill(_("{count} (not in the total)"), { count: number(members) })
-                                  : number(members);
-}
-
-/* chapters: who needs attention first, then by size.  nodes: with headquarters. */
+/* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
+ * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
 export async function askChapters() {
     const [status, counts, { health, regions }, roster] = await Promise.all([
         ask("status"), ask("counts", { by: "chapter" }), ask("health"), ask("chapters.list")]);
-    const entryOf = (code) => {
-        const { region, type, dissolved, into } = roster.chapters.find((row) => row.chapter === code) ?? {};
+    const byCode = (rows, key) => new Map(rows.map((row) => [row[key], row]));
+    const entries = byCode(roster.chapters, "chapter");
+    const healths = byCode(health, "chapter");
+    const counted = byCode(counts.rows, "key");
+    const apart = byCode([...counts.group_rows ?? [], ...counts.revoked_rows ?? []], "key");
+    const nodes = status.feeds.map((feed) => {
+        const entry = entries.get(feed.chapter) ?? {};
+        const { memberships = 0, individuals = 0, organizations = 0, affiliates = 0 } =
+            counted.get(feed.chapter) ?? apart.get(feed.chapter) ?? {};
 
-        return { region, type, dissolved, into };
-    };
-    const nodes = status.feeds.map((feed) => ({
-        ...feed,
-        ...entryOf(feed.chapter),
-        name: feed.name || feed.chapter,
-        members: membersOf(counts, feed.chapter),
-        health: health.find((row) => row.chapter === feed.chapter),
-        heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
-    }));
+        return {
+            ...feed, entry, memberships, individuals, organizations, affiliates,
+            region: entry.region, type: entry.type, dissolved: entry.dissolved,
+            name: feed.name || feed.chapter,
+            counted: counted.has(feed.chapter) ? memberships : 0,
+            apart: apart.has(feed.chapter) ? memberships : 0,
+            health: healths.get(feed.chapter),
+            heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
+        };
+    });
 
-    nodes.sort((a, b) => attention(b) - attention(a) || b.members - a.members);
+    nodes.sort((a, b) => attention(b) - attention(a) || b.counted - a.counted ||
+                         a.name.localeCompare(b.name, locale));
     return { status, counts, regions, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
 }
 
@@ -67,35 +69,80 @@ export function inStep({ chapters_current: current, chapters_total: total, incom
                { current: number(current), total: number(total) }));
 }
 
-export function drawChapters(chapters) {
-    return chapters.length === 0 ? el("p", { class: "detail" }, _("No chapter has joined yet."))
-        : table(_("Chapters"), [
-            [_("Chapter"), (row) => [el("a", { href: `#/chapter/${row.chapter}` }, el("bdi", {}, row.name)),
-                                     markGroup(row)]],
-            regionColumn(chapters),
-            [_("State"), markState],
-            [_("Members"), sayMembers, "figure"],
-            [_("Health"), ({ health }) => health && markHealth(health)],
-            [_("Last contact"), ({ heard }) => heard, "detail"],
-        ], chapters);
+/* Draw a number of active members.  At HQ, which knows their names, it links to their list. */
+export function drawMembers(page, count, filter) {
+    return page.isHq && count > 0 && filter
+        ? el("a", { href: addressOf("members", { ...filter, status: "active" }) }, number(count))
+        : number(count);
+}
+
+/* Make a row that stands for several chapters. */
+const subtotal = (name, rows) => ({ name, counted: sumOf(rows, "counted"), apart: sumOf(rows, "apart") });
+
+function drawName(row) {
+    if (row.chapter === undefined) {
+        return row.name;
+    }
+    return [el("a", { href: `#/chapter/${row.chapter}` },
+               row.chapter === "hq" ? _("Headquarters (direct members)") : el("bdi", {}, row.name)),
+            markGroup(row)];
+}
+
+/* Draw nodes with their total.  Chapters beyond `most` share one row, so that the rows still add up. */
+export function drawChapters(page, nodes, most = Infinity) {
+    const chapters = nodes.filter((node) => node.chapter !== "hq");
+    const direct = nodes.filter((node) => node.chapter === "hq" && node.counted > 0);
+    const rest = chapters.length > most + 1 ? chapters.slice(most) : [];
+    const others = subtotal(fill(_("{count} others"), { count: number(rest.length) }), rest);
+    const isChapter = (row) => row.chapter !== undefined && row.chapter !== "hq";
+    const isInTouch = (row) => isChapter(row) && row.entry.state !== "revoked";
+    const members = (row, key) => drawMembers(page, row[key], row.chapter && { chapter: row.chapter });
+
+    return chapters.length + direct.length > 0 && table(_("Chapters"), [
+        [_("Chapter"), drawName],
+        regionColumn(nodes),
+        [_("Status"), (row) => isChapter(row) && markState(row)],
+        chapters.some(({ health }) => health?.rules.length > 0) &&
+        [_("Health"), ({ health }) => health && markHealth(health)],
+        [_("Last contact"), (row) => isInTouch(row) && row.heard, "detail screen-only",
+         (row) => isInTouch(row) ? row.head_time?.slice(0, 10) : null],
+        [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
+        nodes.some((node) => node.apart > 0) &&
+        [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],
+    ], [...rest.length > 0 ? [...chapters.slice(0, most), others] : chapters, ...direct],
+    { total: subtotal(_("Total"), nodes), download: [...chapters, ...direct] });
 }
 
 export async function showChapters(main, page) {
-    const list = el("div", {});
+    const [summary, filter, list] = [el("div", {}), el("div", {}), el("div", {})];
+    let region = page.query.get("region") ?? "";
+    let all = null;
+
+    const onchange = (event) => {
+        region = event.target.value;
+        record(addressOf("chapters", { region }));
+        draw();
+    };
+    const draw = () => {
+        const regions = [...new Set([...regionNames(all.nodes), region])].filter(Boolean);
+        const shown = all.nodes.filter((node) => region === "" || node.region === region);
+
+        update(summary, inStep(all.counts));
+        update(filter, regions.length > 0 && el("div", { class: "tools" }, el("label", {}, _("Region"),
+            el("select", { id: "region", onchange }, ["", ...regions].map((name) =>
+                el("option", { value: name, selected: name === region }, name || _("All regions")))))));
+        update(list, region && el("p", { class: "print-only" }, fill(_("Region: {name}"), { name: region })),
+               drawChapters(page, shown) || el("p", { class: "detail" },
+                   region ? _("This region has no chapters.") : _("No chapter has joined yet.")));
+    };
 
     await follow(list, page, async () => {
-        const { counts, regions, chapters } = await askChapters();
-
-        update(list, inStep(counts), drawChapters(chapters),
-               chapters.some(({ health }) => health?.rules.length > 0) &&
-               drawRegions(_("Health by region"), regions, [
-                   [_("Failing"), (row) => number(row.failing), "figure"],
-                   [_("At risk"), (row) => number(row.at_risk), "figure"],
-                   [_("Good"), (row) => number(row.good), "figure"],
-               ]));
+        all = await askChapters();
+        draw();
     });
     replace(main,
-            el("div", { class: "apart" }, el("h1", {}, _("Chapters")),
-               page.isHq && el("a", { class: "button main", href: "#/invitations" }, _("Invitations"))),
-            list);
+            heading(_("Chapters"), el("a", { class: "button", href: "#/regions" }, _("Regions")),
+                    page.isHq && el("a", { class: "button main", href: "#/invitations" },
+                                    page.readOnly ? _("Invitations") : _("Invite a chapter"))),
+            el("div", { class: "apart above-table" }, summary, filter), list);
 }

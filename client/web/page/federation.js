@@ -1,95 +1,126 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* federation.js - the federation at one glance: how many, where, how it grows, who is in step. */
-import { drawAlarms } from "./alarms.js";
-import { makeChanges } from "./changes.js";
+/* federation.js - Show the federation at a glance: its members, their countries, growth and chapters. */
 import { askChapters, drawChapters, inStep } from "./chapters.js";
-import { el, fill, replace, update } from "./dom.js";
+import { button, el, fill, replace, update } from "./dom.js";
 import { drawGrowth } from "./growth.js";
-import { _, n_, number } from "./language.js";
+import { _, n_, number, time } from "./language.js";
+import { makeLatestChanges } from "./latest_changes.js";
 import { follow } from "./live.js";
 import { makeMap } from "./map.js";
 import { trouble } from "./message.js";
 import { figures, headline } from "./pieces.js";
 import { drawReceiving } from "./progress.js";
+import { drawRegionTotals } from "./region_totals.js";
 import { askSeats, drawNext } from "./seats.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
 
 const CHAPTERS_SHOWN = 6;
 
-function sayApart({ groups, revoked }) {
+/* Count the memberships beyond each person's first.  Only HQ can tell people apart. */
+const extraOf = ({ individuals, persons }) =>
+    persons === null || persons > individuals ? null : individuals - persons;
+
+/* Draw the figures whose sum is the number of members. */
+function drawParts(counts) {
+    const extra = extraOf(counts);
+    const parts = figures(extra === null ? [_("Individuals"), counts.individuals] : [_("People"), counts.persons],
+                          [_("Organizations"), counts.organizations],
+                          [_("Affiliates"), counts.affiliates || null],
+                          [_("Extra memberships"), extra || null]);
+
+    parts.classList.add("sum");
+    return parts;
+}
+
+function drawNotes(counts) {
+    const note = (count, text) => count > 0 && el("p", { class: "small" }, fill(text, { count: number(count) }));
+    const { groups, revoked } = counts;
+    const extra = extraOf(counts);
+
+    return el("div", { class: "notes" },
+        note(extra, n_("{count} extra membership belongs to someone who is already counted, such as a member"
+                       + " of two chapters.",
+                       "{count} extra memberships belong to people who are already counted, such as members"
+                       + " of two chapters.", extra)),
+        note(groups, n_("Not included: {count} membership in an interest group.",
+                        "Not included: {count} memberships in interest groups.", groups)),
+        note(revoked, n_("Not included: {count} member of a revoked or dissolved chapter.",
+                         "Not included: {count} members of revoked or dissolved chapters.", revoked)));
+}
+
+function drawState({ counts, status }, countries) {
     return [
-        groups > 0 && el("p", { class: "small" }, fill(n_(
-            "Not included: {count} membership in an interest group.",
-            "Not included: {count} memberships in interest groups.",
-            groups), { count: number(groups) })),
-        revoked > 0 && el("p", { class: "small" }, fill(n_(
-            "Not included: {count} member of a revoked chapter.",
-            "Not included: {count} members of revoked chapters.",
-            revoked), { count: number(revoked) }))];
+        el("div", { class: "apart" },
+           el("div", {}, headline(counts.memberships), inStep(counts), drawReceiving(status.node)),
+           el("div", { class: "totals" }, drawParts(counts),
+              figures([_("Countries"), countries.rows.filter((row) => row.key).length],
+                      [_("Chapters"), counts.chapters_total]))),
+        drawNotes(counts)];
 }
 
-async function drawRegions(place) {
-    const { rows } = await ask("counts", { by: "region" });
-    const figure = (title, key) => [title, (row) => number(row[key]), "figure"];
+function drawChapterList(page, { nodes, chapters }) {
+    const isLong = chapters.length > CHAPTERS_SHOWN + 1;
+    const way = chapters.length > 0 ? ["#/chapters", _("All chapters")]
+        : page.isHq && !page.readOnly && ["#/invitations", _("Invite a chapter")];
 
-    update(place, rows.some((row) => row.key !== null) && [
-        el("h2", {}, _("Members by region")),
-        table(_("Members by region"), [
-            [_("Region"), ({ name }) => el("bdi", {}, name ?? _("(no region)"))],
-            figure(_("Members"), "memberships"),
-            figure(_("Organizations"), "organizations")], rows)]);
+    return [
+        el("div", { class: "apart" }, el("h2", {}, _("Chapters")),
+           way && el("a", { href: way[0], class: "screen-only" }, way[1])),
+        chapters.length === 0 ? el("p", { class: "detail" }, _("No chapter has joined yet."))
+            : el("div", { class: isLong && "screen-only" }, drawChapters(page, nodes, CHAPTERS_SHOWN)),
+        isLong && el("div", { class: "print-only" }, drawChapters(page, nodes))];
 }
 
-function drawState(place, { counts, status }) {
-    update(place,
-           el("div", { class: "apart" },
-              el("div", {}, headline(counts.memberships), inStep(counts), sayApart(counts),
-                 drawReceiving(status.node)),
-              figures([_("Persons"), counts.persons], [_("Organizations"), counts.organizations],
-                      [_("Countries"), counts.countries], [_("Chapters"), counts.chapters_total])),
-           drawAlarms(status.alarms));
+function drawRegionList(page, { nodes }) {
+    const totals = drawRegionTotals(page, nodes);
+
+    return totals && [el("div", { class: "apart" }, el("h2", {}, _("Members by region")),
+                         el("a", { href: "#/regions", class: "screen-only" }, _("Regions"))), totals];
 }
 
 async function drawBoard(place) {
     const next = drawNext(await askSeats("hq"));
 
-    update(place, next && [el("h2", {}, _("Seats of the federation")), next]);
+    update(place, next && [el("h2", {}, _("Officers of the federation")), next]);
 }
 
 export async function showFederation(main, page) {
     const state = el("section", { class: "state" });
-    const [world, growth, changes] = ["world", "growth", "news"].map(
+    const [world, growth, changes] = ["world", "growth", "news screen-only"].map(
         (look) => el("section", { class: `card ${look}` }));
-    const chapters = el("section", {});
-    const regions = el("section", {});
-    const board = el("section", {});
+    const [chapters, regions, board] = [el("section", {}), el("section", {}), el("section", {})];
+    const printedAt = el("p", { class: "print-only detail" });
     const drawMap = makeMap(world);
-    const drawChanges = makeChanges(changes);
+    const drawChanges = makeLatestChanges(changes, page);
+    let countries = null;
     let drawn = "";
 
-    replace(main, state, world, el("div", { class: "beside" }, growth, changes), regions,
-            chapters, board);
+    replace(main, el("div", { class: "overview" },
+        printedAt, state, world, el("div", { class: "beside" }, growth, changes), regions, chapters, board,
+        el("div", { class: "tools" }, button(_("Print this overview"), () => print()))));
     await follow(state, page, async () => {
         const all = await askChapters();
-        const now = all.status.feeds.map((feed) => feed.head_hash).join();
+        const { counts, status } = all;
+        const version = JSON.stringify([status.feeds.map((feed) => feed.head_hash), counts.rows,
+                                        counts.as_of.slice(0, 10)]);
+        const hasChanged = version !== drawn;
 
-        drawState(state, all);
+        if (hasChanged) {
+            countries = await ask("counts", { by: "country" });
+        }
+        update(printedAt, fill(_("Active members as of {time}"), { time: time(counts.as_of) }));
+        update(state, drawState(all, countries));
+        update(regions, drawRegionList(page, all));
+        update(chapters, drawChapterList(page, all));
         await Promise.all([
-            now !== drawn && drawMap(),
-            now !== drawn && ask("trend").then((trend) => drawGrowth(growth, trend),
-                                               (error) => replace(growth, trouble(error))),
-            now !== drawn && drawRegions(regions),
-            now !== drawn && drawBoard(board),
-            drawChanges(all.status.feeds, all.counts.as_of)]);
-        drawn = now;
-        update(chapters,
-               el("div", { class: "apart" }, el("h2", {}, _("Chapters")),
-                  all.chapters.length > 0 ? el("a", { href: "#/chapters" }, _("All chapters"))
-                      : el("a", { href: "#/invitations" }, _("Invite a chapter"))),
-               drawChapters(all.chapters.slice(0, CHAPTERS_SHOWN)));
+            hasChanged && drawMap(countries),
+            hasChanged && ask("trend").then((trend) => drawGrowth(growth, trend, counts),
+                                            (error) => replace(growth, trouble(error))),
+            hasChanged && drawBoard(board),
+            drawChanges(status.feeds, counts.as_of)]);
+        drawn = version;
     });
-    if (page.isHq) { /* so that the index is there when somebody looks for a member */
+    if (page.isHq) { /* so that the index is ready when someone searches for a member */
         await ask("members.find", { limit: 0 });
     }
 }

@@ -1,68 +1,124 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* growth.js - one line: the members over the years, and in what time they double. */
+/* growth.js - Chart the number of members over time, up to today. */
 import { el, fill, fillText, svg, update } from "./dom.js";
-import { _, n_, date, number } from "./language.js";
-import { table } from "./table.js";
+import { _, date, locale, n_, number } from "./language.js";
+import { downloadButton, table } from "./table.js";
 
-const SIZE = 1000; /* of the drawing, both ways: it is stretched to its place */
+const SIZE = 1000; /* of the drawing in both directions; it is stretched to fit */
+const TICKS_MAX = 5;
+const DOUBLING_MONTHS_MAX = 120; /* a longer forecast from one year's growth means nothing */
 
 function sayDoubling(months) {
-    return months < 24 ? fill(n_("Doubles in {count} month", "Doubles in {count} months", months),
-                              { count: number(months) })
-                       : fill(_("Doubles in {count} years"), { count: number(months / 12) });
+    return months < 24
+        ? fill(n_("At this rate, membership doubles in {count} month.",
+                  "At this rate, membership doubles in {count} months.", months), { count: number(months) })
+        : fill(_("At this rate, membership doubles in about {count} years."),
+               { count: number(Math.round(months / 12)) });
+}
+
+/* Compare today with 1 January, or with the nearest point if there is none for that day. */
+function sayGain(points) {
+    const today = points.at(-1);
+    const newYear = `${today.date.slice(0, 4)}-01-01`;
+    const base = points.findLast((point) => point.date <= newYear) ?? points[0];
+    const gain = new Intl.NumberFormat(locale, { signDisplay: "always" })
+        .format(today.memberships - base.memberships);
+
+    return fill(base.date === newYear ? _("{gain} this year") : _("{gain} since {day}"),
+                { gain, day: date(base.date) });
+}
+
+/* Choose round numbers from 0 to at least `most`. */
+function valueTicks(most) {
+    const unit = 10 ** Math.max(0, Math.floor(Math.log10(most / TICKS_MAX)));
+    const step = unit * [1, 2, 5, 10].find((factor) => most <= TICKS_MAX * factor * unit);
+
+    return Array.from({ length: Math.ceil(most / step) + 1 }, (unused, at) => at * step);
+}
+
+/* Choose round years or months between two dates, as [time, label] each. */
+function timeTicks(first, last) {
+    const monthOf = (day) => 12 * day.slice(0, 4) + Number(day.slice(5, 7)) - 1;
+    const [from, to] = [monthOf(first) + !first.endsWith("-01"), monthOf(last)];
+    const step = [1, 2, 3, 6, 12, 24, 60, 120].find((months) => to - from < TICKS_MAX * months) ?? 240;
+    const format = new Intl.DateTimeFormat(locale, { year: "numeric", month: step < 12 ? "short" : undefined,
+                                                     timeZone: "UTC" });
+    const ticks = [];
+
+    for (let month = Math.ceil(from / step) * step; month <= to; month += step) {
+        const time = Date.UTC(Math.floor(month / 12), month % 12);
+
+        ticks.push([time, format.format(time)]);
+    }
+    return ticks;
 }
 
 function drawLine(points) {
     const [first, last] = [points[0], points.at(-1)];
-    const most = Math.max(1, ...points.map((point) => point.memberships));
-    const unit = 10 ** Math.floor(Math.log10(most));
-    const top = Math.ceil(most / unit) * unit;
-    const age = (point) => Date.parse(point.date) - Date.parse(first.date);
-    const line = points.map((point) => [SIZE * age(point) / (age(last) || 1),
-                                        SIZE * (1 - point.memberships / top)].map(Math.round)).join(" ");
+    const values = valueTicks(Math.max(1, ...points.map((point) => point.memberships)));
+    const times = timeTicks(first.date, last.date);
+    const begin = Date.parse(first.date);
+    const xOf = (time) => Math.round(SIZE * (time - begin) / (Date.parse(last.date) - begin || 1));
+    const yOf = (value) => Math.round(SIZE * (1 - value / values.at(-1)));
+    const line = points.map((point) => [xOf(Date.parse(point.date)), yOf(point.memberships)]).join(" ");
     const label = fillText(_("Number of members: {first} on {begin}, {last} on {end}"), {
         first: number(first.memberships), begin: date(first.date),
         last: number(last.memberships), end: date(last.date) });
+    const drawTime = ([time, text]) => {
+        const tick = el("span", {}, text);
+
+        tick.style.setProperty("--at", `${100 * xOf(time) / SIZE}%`);
+        return tick;
+    };
 
     return el("div", { class: "chart small", role: "img", "aria-label": label },
-              el("div", { class: "scale" }, [top, top / 2, 0].map(
-                  (step) => el("span", {}, Number.isInteger(step) && number(step)))),
+              el("div", { class: "scale" }, values.map((value) => el("span", {}, number(value))).reverse()),
               svg("svg", { viewBox: `0 0 ${SIZE} ${SIZE}`, preserveAspectRatio: "none" },
                   svg("polygon", { points: `0,${SIZE} ${line} ${SIZE},${SIZE}` }),
-                  [0, SIZE / 2, SIZE].map((y) => svg("line", { x2: SIZE, y1: y, y2: y })),
+                  values.map(yOf).map((y) => svg("line", { x2: SIZE, y1: y, y2: y })),
+                  times.map(([time]) => svg("line", { x1: xOf(time), x2: xOf(time), y1: SIZE, y2: SIZE * 1.03 })),
                   svg("polyline", { points: line })),
-              el("div", { class: "apart" }, [first, last].map((end) => el("span", {}, date(end.date)))));
+              el("div", { class: "times" }, times.map(drawTime)));
 }
 
-export function drawGrowth(place, { points, doubling_months: months, chapters_revoked: revoked,
-                                    withholding }) {
+function drawNotes({ points, doubling_months: months, chapters_revoked: revoked, withholding }) {
     const estimated = points.some((point) => point.source === "joined");
-    const years = points.filter((point, at) => at === points.length - 1 ||
+
+    return [
+        months !== null && months <= DOUBLING_MONTHS_MAX && sayDoubling(months),
+        estimated && _("Figures before the first count date are based on the dates on which today's"
+          + " members joined."),
+        estimated && revoked > 0 && _("Those figures leave out revoked and dissolved chapters, except for members"
+          + " whom another chapter took in."),
+        estimated && withholding !== undefined && fill(
+            _("These chapters do not share those dates, so their members are shown from the"
+              + " start: {chapters}."), { chapters: withholding.join(", ") }),
+        points.at(-1)?.missing > 0 && _("Some chapters have not signed the latest count yet. They are shown with their"
+          + " previous figures."),
+    ].filter(Boolean).map((text) => el("p", { class: "small" }, text));
+}
+
+/* trend and counts are the daemon's replies.  The line ends at today's figure from counts. */
+export function drawGrowth(place, trend, counts) {
+    const today = { ...counts, date: counts.as_of.slice(0, 10) };
+    const points = [...trend.points.filter((point) => point.source === "tallies" || point.date < today.date), today];
+    const years = points.filter((point, at) => point === today ||
                                                point.date.slice(0, 4) !== points[at - 1]?.date.slice(0, 4));
+    const sources = { joined: _("Estimate"), tallies: _("Count date"), now: _("Today") };
+    const columns = [
+        [_("Date"), (point) => date(point.date), null, (point) => point.date],
+        [_("Based on"), (point) => sources[point.source], "detail"],
+        [_("Members"), (point) => number(point.memberships), "figure"],
+        points.some((point) => point.groups > 0) &&
+        [_("In interest groups"), (point) => number(point.groups), "figure"]];
 
     update(place,
            el("div", { class: "apart" }, el("h2", {}, _("Growth")),
-              months !== null && el("span", { class: "doubling" }, sayDoubling(months))),
-           points.length < 2 ? el("p", { class: "detail" }, _("The chart appears from the second"
-             + " month on.")) : [
-               drawLine(points),
-               estimated && el("p", { class: "small" },
-                   _("Figures before the first count date are based on the dates on which today's"
-                     + " members joined.")),
-               estimated && revoked > 0 && el("p", { class: "small" },
-                   _("Those figures leave out revoked and dissolved chapters, except for members"
-                     + " whom another chapter took in.")),
-               estimated && withholding !== undefined && el("p", { class: "small" }, fill(
-                   _("These chapters do not share those dates, so their members are shown from the"
-                     + " start: {chapters}."), { chapters: withholding.join(", ") })),
-               points.at(-1).missing > 0 && el("p", { class: "small" },
-                   _("Some chapters have not signed the latest count yet. They are shown with their"
-                     + " previous figures.")),
-               el("details", {}, el("summary", {}, _("Year by year")),
-                  table(_("Growth"), [[_("Date"), (point) => date(point.date)],
-                                      [_("Members"), (point) => number(point.memberships), "figure"],
-                                      years.some((point) => point.groups > 0) && [
-                                          _("In interest groups"), (point) => number(point.groups),
-                                          "figure"]],
-                        years.reverse()))]);
+              points.length > 1 && el("span", { class: "gain" }, sayGain(points))),
+           points.length < 2 ? el("p", { class: "detail" }, _("The chart appears from the second month on.")) : [
+               drawLine(points), drawNotes(trend),
+               el("div", { class: "below-chart screen-only" },
+                  el("details", {}, el("summary", {}, _("Year by year")),
+                     table(_("Growth"), columns, years.reverse(), { download: false })),
+                  downloadButton(_("Growth"), columns, points))]);
 }

@@ -1,39 +1,42 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* invitations.js - a new chapter: its token with the three steps, as a text to send; who was invited. */
+/* invitations.js - Invite a chapter with a letter to send, and list the invitations. */
 import { el, fill, replace, update } from "./dom.js";
-import { field, form } from "./forms.js";
-import { _, countries, date, time } from "./language.js";
+import { field, form, guardForm } from "./forms.js";
+import { letterOf } from "./invitation_letter.js";
+import { _, countries, language, languages, time } from "./language.js";
 import { follow } from "./live.js";
-import { action, say } from "./message.js";
-import { mark } from "./pieces.js";
+import { action, say, trouble } from "./message.js";
+import { backLink, heading, mark } from "./pieces.js";
+import { regionField } from "./regions.js";
 import { ask } from "./server.js";
 
-const states = { waiting: ["warn", _("Awaiting approval")], open: ["good", _("Open")],
+const states = { waiting: ["warn", _("Awaiting approval")], open: ["good", _("Invited")],
                  expired: ["off", _("Expired")], used: ["off", _("Has joined")] };
 
-function letterOf(page, name, { token, expires }) {
-    const values = { federation: page.name, name, /* its reader may live in another zone */
-                     time: `${date(expires.slice(0, 10))}, ${expires.slice(11, 16)} UTC` };
+/* write(language) makes the letter. */
+async function drawLetter(place, write) {
+    const text = el("textarea", { id: "letter", readonly: true, rows: 16 });
+    const choice = field("letter-language", _("Language of the letter"),
+                         { value: language, onchange: () => rewrite().catch((error) => say(trouble(error))) },
+                         Object.entries(languages));
+    const rewrite = async () => {
+        const { value } = choice.querySelector("select");
+        const letter = await write(value);
 
-    return [
-        _("{federation} invites {name} to join. This invitation can be used once and expires on {time}.")
-            .replace(/\{(\w+)\}/g, (whole, key) => values[key]),
-        `1. ${_("Install the package on a computer that stays on:")}\nsudo apt install ./chapterd_*.deb`,
-        `2. ${_("Join the federation:")}\nsudo chapterd join ${token}`,
-        `3. ${_("Open the web UI and import your list of members:")}\nsudo chapterctl web`,
-    ].join("\n\n");
-}
+        if (value === choice.querySelector("select").value) {
+            Object.assign(text, { value: letter, lang: value });
+        }
+    };
 
-function drawLetter(place, letter) {
-    const text = el("textarea", { id: "letter", readonly: true, rows: 13 }, letter);
-
-    replace(place, el("div", { class: "card" },
-        el("label", { for: "letter" }, _("Send this text through a channel that you both trust. It will"
-          + " not be shown again.")),
-        text,
+    await rewrite();
+    replace(place, el("div", { class: "card letter" },
+        el("h2", {}, el("label", { for: "letter" }, _("Invitation letter"))),
+        el("p", {}, _("Copy the letter now, because it is shown only once. Anyone who has it can join as this"
+          + " chapter, so send it privately. Attach the chapterd package if you have it.")),
+        choice, text,
         el("div", { class: "tools" }, action(_("Copy"), async () => {
-            text.select(); /* for Ctrl-C, where the browser keeps its clipboard to itself */
-            await navigator.clipboard.writeText(letter);
+            text.select(); /* for Ctrl-C, if the browser denies access to the clipboard */
+            await navigator.clipboard.writeText(text.value);
             say(_("Copied."));
         }, "main"))));
     text.focus();
@@ -51,7 +54,7 @@ function drawInvitation({ id, chapter, name, state, expires, key }, page, redraw
                      _("Call the chapter and check that it has this key:"), " ", el("code", {}, key))),
               mark(...states[state] ?? ["off", state]),
               state === "waiting" && act(_("Approve"), "invite.approve", "main"),
-              ["open", "waiting"].includes(state) && act(_("Revoke"), "invite.revoke"));
+              ["open", "waiting"].includes(state) && act(_("Withdraw invitation"), "invite.revoke"));
 }
 
 export async function showInvitations(main, page) {
@@ -63,22 +66,26 @@ export async function showInvitations(main, page) {
 
         invitations.sort((a, b) => place(a) - place(b) || b.expires.localeCompare(a.expires));
         update(list, el("h2", {}, _("Invited chapters")),
-               invitations.length === 0 ? el("p", { class: "detail" }, _("Nothing yet."))
+               invitations.length === 0 ? el("p", { class: "detail" }, _("No chapter has been invited yet."))
                    : el("ul", { class: "pasts" }, invitations.map((one) => drawInvitation(one, page, redraw))));
     };
+    const invite = async (given) => {
+        const invitation = await ask("invite", { ...given, chapter: given.chapter?.toLowerCase(),
+                                                 approve: "approve" in given });
 
-    await follow(list, page, redraw);
-    replace(main, el("h1", {}, _("Invitations")), !page.readOnly && form([
-        field("name", _("Name of the chapter"), { required: true, dir: "auto" }),
-        field("chapter", _("Short code, such as fr"), { required: true, maxlength: 15 }),
+        await drawLetter(letter, (code) => letterOf(code, page.name, given.name ?? given.chapter, invitation));
+        await redraw();
+    };
+    const [{ chapters }] = await Promise.all([ask("chapters.list"), follow(list, page, redraw)]);
+
+    replace(main, backLink("#/chapters", _("Chapters")), heading(_("Invitations")), !page.readOnly && guardForm(form([
+        field("name", _("Chapter name"), { required: true, dir: "auto" }),
+        field("chapter", _("Code"), { required: true, maxlength: 15, pattern: "[A-Za-z][A-Za-z0-9\\-]*",
+                                      hint: _("Such as fr or lyon. It cannot be changed later.") }),
         field("country", _("Country"), {}, [["", ""], ...countries()]),
-        field("region", _("Region"), { dir: "auto" }),
+        regionField(chapters),
         field("type", _("Type"), {}, [["", _("Chapter")], ["group", _("Interest group")]]),
         el("label", { class: "choice wide" }, el("input", { type: "checkbox", name: "approve" }),
            _("Require my approval before the chapter joins")),
-    ], _("Invite a chapter"), async (given) => {
-        drawLetter(letter, letterOf(page, given.name, await ask("invite", {
-            ...given, chapter: given.chapter?.toLowerCase(), approve: "approve" in given })));
-        await redraw();
-    }), letter, list);
+    ], _("Invite a chapter"), invite), page.signal), letter, list);
 }

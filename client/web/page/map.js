@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* map.js - members by country: a map, and the same figures as a list.  ../world.py made the shapes. */
+/* map.js - Show the members by country, as a map and as a list.  ../world.py makes the shapes. */
 import { el, fill, replace, svg, update } from "./dom.js";
-import { _, country, number } from "./language.js";
-import { ask } from "./server.js";
+import { _, country, n_, number } from "./language.js";
+import { downloadButton } from "./table.js";
 
 const SHADES = 5;
 const DOT_RADIUS = 6;
 
-/* Where each shade begins: round numbers, each some times the one before, up to the largest. */
+/* Choose the round numbers at which the shades begin, on a logarithmic scale. */
 function stepsTo(most) {
     const steps = Array.from({ length: SHADES },
                              (unused, at) => Math.round((most ** (at / SHADES)).toPrecision(1)));
@@ -25,30 +25,52 @@ async function drawShapes() {
             ([code, [cx, cy]]) => svg("circle", { cx, cy, r: DOT_RADIUS, "data-country": code })));
 }
 
+const nameOf = ({ key }) => key ? country(key) : _("No country given");
+
+function sayTotal(known, unknown) {
+    const members = known.reduce((sum, row) => sum + row.memberships, 0);
+
+    return [fill(n_("{members} in {count} country", "{members} in {count} countries", known.length),
+                 { members: number(members), count: number(known.length) }),
+            unknown && [" + ", fill(_("{members} with no country"), { members: number(unknown.memberships) })]];
+}
+
+function drawDownload(rows) {
+    const figure = (title, key) => [title, null, "figure", (row) => row[key]];
+
+    return downloadButton(_("Members by country"), [
+        [_("Country"), nameOf], [_("Code"), (row) => row.key],
+        figure(_("Individuals"), "individuals"), figure(_("Organizations"), "organizations"),
+        figure(_("Affiliates"), "affiliates"), figure(_("Members"), "memberships")], rows);
+}
+
 function drawCountry(row, most) {
-    const line = el("li", {}, el("span", {}, row.key ? country(row.key) : _("Not specified")), " ",
+    const line = el("li", {}, el("span", {}, nameOf(row)), " ",
                     el("span", { class: "figure" }, number(row.memberships)));
 
     line.style.setProperty("--share", `${(100 * row.memberships / most).toFixed(1)}%`);
     return line;
 }
 
-/* Returns what draws it, and draws it anew. */
+/* Return a function that draws a reply to `counts` by country. */
 export function makeMap(place) {
     const list = el("ol", { class: "ranks", tabindex: "0", "aria-label": _("Members by country") });
     const legend = el("span", { class: "legend", "aria-hidden": "true" });
     const pointed = el("span", { class: "pointed", "aria-hidden": "true" });
     const withheld = el("div", {});
+    const summary = el("div", { class: "apart small" });
     let members = new Map();
     let map = null;
 
     const onpointerover = ({ target: { dataset: { country: code } } }) => replace(pointed,
         code && [country(code), " ", el("strong", {}, number(members.get(code) ?? 0))]);
 
-    return async () => {
-        const [{ rows, withholding }, shapes] = await Promise.all([
-            ask("counts", { by: "country" }), map ?? drawShapes()]);
-        const steps = stepsTo(rows.find((row) => row.key)?.memberships || 1);
+    return async ({ rows, withholding }) => {
+        const shapes = map ?? await drawShapes();
+        const known = rows.filter((row) => row.key);
+        const unknown = rows.find((row) => !row.key);
+        const listed = unknown ? [...known, unknown] : known;
+        const steps = stepsTo(known[0]?.memberships || 1);
         const shade = (count) => `shade-${Math.ceil(
             SHADES * steps.filter((step) => step <= count).length / steps.length)}`;
 
@@ -57,7 +79,8 @@ export function makeMap(place) {
             shape.setAttribute("class", shade(members.get(shape.dataset.country) ?? 0));
         }
         update(legend, steps.map((step) => el("span", { class: shade(step) }, `${number(step)}+`)));
-        update(list, rows.map((row) => drawCountry(row, rows[0].memberships)));
+        update(list, listed.map((row) => drawCountry(row, rows[0].memberships)));
+        update(summary, rows.length > 0 && [el("span", {}, sayTotal(known, unknown)), drawDownload(listed)]);
         update(withheld, withholding !== undefined && el("p", { class: "small" }, fill(
             _("These chapters do not share their members' countries: {chapters}."),
             { chapters: withholding.join(", ") })));
@@ -68,7 +91,7 @@ export function makeMap(place) {
                        el("div", { class: "apart" }, el("h2", {}, _("Members by country")), pointed), map,
                        el("div", { class: "apart small" }, legend, _("Map: Natural Earth")),
                        withheld),
-                    list);
+                    el("div", { class: "countries" }, list, summary));
         }
     };
 }

@@ -1,15 +1,29 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* regions.js - Show regions and interest groups beside the chapters. */
 import { el } from "./dom.js";
-import { _ } from "./language.js";
-import { mark } from "./pieces.js";
+import { field } from "./forms.js";
+import { _, locale } from "./language.js";
 import { table } from "./table.js";
+
+export const REGION_LENGTH_MAX = 63;
+
+export const regionNames = (rows) => [...new Set(rows.map((row) => row.region).filter(Boolean))]
+    .sort((a, b) => a.localeCompare(b, locale));
 
 /* A further column for a table of chapters, if any of them has a region. */
 export const regionColumn = (rows) => rows.some((row) => row.region) &&
     [_("Region"), ({ region }) => region && el("bdi", {}, region)];
 
-export const markGroup = ({ type }) => type === "group" && [" ", mark("off", _("Interest group"))];
+/* Draw an input for a chapter's region, which suggests the regions of rows. */
+export function regionField(rows, value = null) {
+    const input = field("region", _("Region"), { value, dir: "auto", list: "regions", maxlength: REGION_LENGTH_MAX });
+
+    input.append(el("datalist", { id: "regions" }, regionNames(rows).map((name) => el("option", { value: name }))));
+    return input;
+}
+
+export const markGroup = ({ type }) => type === "group" &&
+    [" ", el("span", { class: "badge" }, _("Interest group"))];
 
 /* Draw a reply's subtotals, if any chapter has a region.  columns: those after the region's name. */
 export function drawRegions(title, regions, columns) {

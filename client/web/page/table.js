@@ -58,7 +58,7 @@ function checksum(text) {
  * that fetches them when the button is pressed. */
 export function downloadButton(label, columns, rows) {
     const sheet = Array.isArray(rows) ? sheetOf(columns, rows) : null;
-    const name = label.replace(/[\p{Cc}\p{Cf}]/gu, "").replace(/[\\/:*?"<>|]/g, "-");
+    const name = label.replace(/[\p{Cc}\p{Cf}]/gu, "").replace(/[\\/:*?\u0022<>|]/g, "-");
     const control = action(_("Download"), async () =>
         download("spreadsheet", { rows: sheet ?? sheetOf(columns, await rows()) }, `${name}.xlsx`), "quiet download");
 

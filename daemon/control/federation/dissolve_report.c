@@ -22,6 +22,8 @@
 
 /* What the dissolution waits for.  The text is empty if it waits for nothing. */
 struct wait {
+    const char *cause;   /* a fixed word for programs, or NULL */
+    const char *chapter; /* the chapter that the cause is about, or NULL */
     char text[TEXT_SIZE];
     char remedy[TEXT_SIZE];
 };
@@ -30,11 +32,14 @@ static void explain_obstacle(const char *code, enum dissolution_obstacle obstacl
                              struct wait *wait)
 {
     if (obstacle == OBSTACLE_BEHIND) {
+        wait->cause = "fetching";
         SAY(wait->text, "HQ is fetching the last changes of %s from other nodes", code);
     } else if (obstacle == OBSTACLE_FULL) {
+        wait->cause = "hq-full";
         SAY(wait->text, "HQ has reached its own size limit");
         SAY(wait->remedy, "chapterctl chapters edit hq --records-max N --bytes-max SIZE");
     } else if (obstacle == OBSTACLE_DAMAGED) {
+        wait->cause = "damaged";
         SAY(wait->text, "HQ's copy of the data of %s is damaged", code);
         SAY(wait->remedy,
             "restore HQ from a backup, or have another chapter import the export of %s and "
@@ -58,17 +63,21 @@ static bool explain_hindrance(struct node *node, const char *code, struct wait *
     const struct roster_node *place = roster_find(node, code);
     const uint32_t feed = feeds_find(node, code);
 
+    wait->chapter = code;
     if (place == NULL || feed == NO_PEER)
         return false;
     if (place->entry.state == CHAPTER_SUSPENDED) {
+        wait->cause = "suspended";
         SAY(wait->text, "%s is suspended, so it cannot take members in", code);
         SAY(wait->remedy, "chapterctl chapters resume %s", code);
     } else if (dissolve_report_cannot_answer(node, code)) {
+        wait->cause = "outdated";
         SAY(wait->text, "%s runs a version of chapterd that cannot accept transfers", code);
         SAY(wait->remedy, "ask %s to upgrade", code);
     } else if (node->feeds->list[feed]->over_quota ||
                feeds_mark(node, feed, TIER_HQ)->seq <
                    feeds_mark(node, feed, TIER_FEDERATION)->seq) {
+        wait->cause = "behind";
         SAY(wait->text, "HQ has yet to receive the latest changes of %s", code);
         SAY(wait->remedy, "chapterctl explain %s", code);
     }
@@ -82,7 +91,9 @@ static void explain_refusal(struct node *node, const struct roster_entry *chapte
     const unsigned long long refused = found->members[HANDOVER_REFUSED];
     const char *members = words_plural(refused, "member", "members");
 
+    wait->chapter = chapter->into;
     if (strcmp(chapter->into, "hq") == 0) {
+        wait->cause = "hq-refused";
         SAY(wait->text,
             "HQ has not taken in %llu %s, such as one with the e-mail address of a direct "
             "member or of an erased person",
@@ -92,12 +103,14 @@ static void explain_refusal(struct node *node, const struct roster_entry *chapte
             "anyway, or with --purge to delete them)",
             chapter->code);
     } else if (receiver == NULL || receiver->entry.state == CHAPTER_REVOKED) {
+        wait->cause = "revoked";
         SAY(wait->text, "%s is revoked or dissolved, so it cannot take the remaining %llu %s",
             chapter->into, refused, members);
         SAY(wait->remedy,
             "chapterctl chapters dissolve %s --into CHAPTER   (or --purge to delete them)",
             chapter->code);
     } else if (found->unfit) {
+        wait->cause = "full";
         SAY(wait->text, "%s has not taken %llu %s, and may have reached its size limit",
             chapter->into, refused, members);
         SAY(wait->remedy,
@@ -105,6 +118,7 @@ static void explain_refusal(struct node *node, const struct roster_entry *chapte
             "with --again, or name another receiver with --into)",
             chapter->into, chapter->code);
     } else {
+        wait->cause = "refused";
         SAY(wait->text, "%s has refused or cannot take %llu %s", chapter->into, refused,
             members);
         SAY(wait->remedy,
@@ -123,6 +137,7 @@ static void explain_members(struct node *node, const struct roster_entry *chapte
     if (offered != 0 && explain_hindrance(node, found->receiver, wait))
         return;
     if (offered != 0) {
+        wait->cause = "offered";
         SAY(wait->text, "%s has yet to accept or refuse %llu %s", found->receiver, offered,
             words_plural(offered, "member", "members"));
         SAY(wait->remedy, "at %s: chapterctl members transfers accept all --from %s",
@@ -130,6 +145,7 @@ static void explain_members(struct node *node, const struct roster_entry *chapte
     } else if (found->members[HANDOVER_REFUSED] != 0) {
         explain_refusal(node, chapter, found, wait);
     } else if (elsewhere != 0 && !explain_hindrance(node, found->awaited, wait)) {
+        wait->cause = "in-transfer";
         SAY(wait->text, "%s has yet to finish the transfer of %llu %s that %s had begun",
             found->awaited, elsewhere, words_plural(elsewhere, "member", "members"),
             chapter->code);
@@ -148,9 +164,11 @@ static void explain(struct node *node, const struct roster_entry *chapter,
 static void explain_purge(const struct erase_report *report, struct wait *wait)
 {
     if (report->database_count != 0) {
+        wait->cause = "database";
         SAY(wait->text, "a database has not confirmed the purge yet");
         SAY(wait->remedy, "chapterd-pg status");
     } else if (report->waiting_count != 0) {
+        wait->cause = "unconfirmed";
         SAY(wait->text, "some nodes have not confirmed the purge yet");
         SAY(wait->remedy, "make sure that those nodes are online");
     }
@@ -169,11 +187,18 @@ static uint64_t own_horizon_needed(struct node *node, const char *code)
                : node->horizon->withdrawn;
 }
 
+static void write_word(struct mp_writer *writer, const char *key, const char *word)
+{
+    value_write_key_text(writer, key, word != NULL ? slice_of_text(word) : SLICE_NONE);
+}
+
 static void write_report(struct mp_writer *writer, const struct roster_entry *chapter,
                          const struct dissolution_findings *found, bool working,
                          const struct erase_report *report, const struct wait *wait)
 {
     const size_t map = mp_map_begin(writer);
+    write_word(writer, "awaited", wait->chapter);
+    write_word(writer, "cause", wait->cause);
     mp_write_key_text(writer, "chapter", chapter->code);
     confirmations_write_codes(writer, "confirmed", report->confirmed, report->confirmed_count);
     confirmations_write_databases(writer, report);
@@ -198,7 +223,7 @@ enum status dissolve_report_write(struct node *node, uint32_t feed, struct mp_wr
     const struct roster_entry *chapter =
         &roster_find(node, node->feeds->list[feed]->stored.origin)->entry;
     const struct dissolution_findings *found = dissolution_findings(node, feed);
-    struct wait wait = { "", "" };
+    struct wait wait = { .cause = NULL };
     struct erase_report report;
     const char *error;
     const char *remedy;
@@ -208,10 +233,12 @@ enum status dissolve_report_write(struct node *node, uint32_t feed, struct mp_wr
     if (found != NULL)
         explain(node, chapter, found, &wait);
     if (found == NULL && signing_ready(node, &error, &remedy) == REFUSED) {
+        wait.cause = "cannot-write";
         SAY(wait.text, "%s", error);
         SAY(wait.remedy, "%s", remedy);
     } else if (wait.text[0] == '\0' &&
                (found == NULL || !chapter->custody || custody_is_interrupted(node, chapter))) {
+        wait.cause = "working";
         SAY(wait.text, "HQ is going through the members");
         working = true;
     }
@@ -233,7 +260,7 @@ void dissolve_report_add_notices(struct node *node, struct listing *notices)
         const struct roster_entry *chapter = &node->roster->list[i]->entry;
         const struct dissolution_findings *found =
             dissolution_findings(node, feeds_find(node, chapter->code));
-        struct wait wait = { "", "" };
+        struct wait wait = { .cause = NULL };
         char text[TEXT_SIZE + 64];
 
         if (chapter->dissolved != 0 && found != NULL)

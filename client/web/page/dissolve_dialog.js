@@ -1,0 +1,169 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dissolve_dialog.js - Preview and confirm the merger or dissolution of a chapter.
+ *
+ * The warnings are those of client/commands/dissolve.c.  A confirmed request without a receiver
+ * deletes the members, so the user must choose that explicitly.  Each exported function takes a
+ * chapter and all nodes as askChapters() returns them. */
+import { openDialog } from "./dialog.js";
+import { el, fill, replace } from "./dom.js";
+import { FieldError, field } from "./forms.js";
+import { _, locale, n_, number } from "./language.js";
+import { trouble } from "./message.js";
+import { ask } from "./server.js";
+
+const DELETE = "(delete)"; /* a choice that is no chapter's code */
+
+const counted = (count, text, values = {}) => count > 0 && fill(text, { ...values, count: number(count) });
+const warning = (text) => text && el("strong", {}, text);
+
+function sayContact({ suspended, current, revoked }) {
+    if (suspended) {
+        return _("The chapter is suspended, so headquarters lacks the erasures and unsubscriptions that it has"
+          + " recorded since. To get them, resume it first.");
+    }
+    if (current) {
+        return _("Private fields, such as phone numbers, are not passed on. To keep them, first ask the"
+          + " chapter to select all its members and transfer them.");
+    }
+    return !revoked && _("The chapter is offline. Changes that it has not sent are lost, and so are private"
+      + " fields, such as phone numbers.");
+}
+
+function sayHandover(preview, count, receiver) {
+    const { into, nameless, withholding } = preview;
+
+    return [
+        into === "hq"
+            ? counted(count, n_("{count} member becomes a direct member of headquarters.",
+                                "{count} members become direct members of headquarters.", count))
+            : [counted(count, n_("{count} member is offered to {receiver}.",
+                                 "{count} members are offered to {receiver}.", count), { receiver }), " ",
+               _("Until that chapter accepts them, they are left out of all counts and mailing lists.")],
+        _("They keep their join date, their paid-until date and the other fields that headquarters holds."),
+        warning(counted(nameless, n_("Headquarters lacks the name of {count} member, and passes on"
+                                     + " \"(name unknown)\".",
+                                     "Headquarters lacks the names of {count} members, and passes on"
+                                     + " \"(name unknown)\".", nameless))),
+        warning(withholding !== undefined && _("The chapter hides its members' countries and dates from other"
+          + " chapters. These become visible unless the new chapter hides them too.")),
+        warning(sayContact(preview))];
+}
+
+function sayDeletion({ unsubscribed }, count) {
+    return [
+        warning(counted(count, n_("{count} member is permanently deleted everywhere, even if paid up.",
+                                  "{count} members are permanently deleted everywhere, even if paid up.", count))),
+        counted(unsubscribed, n_("{count} of them has unsubscribed from mailings. Other chapters that have this"
+                                 + " person should record that too.",
+                                 "{count} of them have unsubscribed from mailings. Other chapters that have these"
+                                 + " people should record that too.", unsubscribed))];
+}
+
+function drawPreview(preview, nodes) {
+    const { name, members, active, elsewhere, into } = preview;
+    const count = members - elsewhere;
+    const receiver = nodes.find((node) => node.chapter === into)?.name ?? into;
+
+    return preview.preview && el("ul", { class: "effects" }, [
+        fill(n_("{name} has {count} member ({active} active).", "{name} has {count} members ({active} active).",
+                members), { name, count: number(members), active: number(active) }),
+        counted(elsewhere, n_("{count} of them already belongs to another chapter and stays there.",
+                              "{count} of them already belong to another chapter and stay there.", elsewhere)),
+        ...count <= 0 ? [] : into ? sayHandover(preview, count, receiver) : sayDeletion(preview, count),
+        !preview.revoked && _("The chapter is permanently excluded from the federation."),
+        !preview.dissolved && _("Its officers are deleted. The figures, dues and certificates of past count"
+          + " dates stay."),
+        warning(_("This cannot be undone.")),
+    ].filter(Boolean).map((text) => el("li", {}, text)));
+}
+
+/* choices are the [value, text] of the places where the members can go. */
+async function confirmDissolution(chapter, nodes, { title, confirm, choices }) {
+    const code = chapter.chapter;
+    const effects = el("div", { "aria-live": "polite" });
+    let chosen = null;
+    let shown = null; /* the preview on the screen, as JSON */
+
+    const requestFor = (to) => to !== DELETE ? { chapter: code, to }
+        : { chapter: code, ...chapter.dissolved && { remaining: "purge" } };
+    const show = (preview) => {
+        shown = JSON.stringify(preview);
+        replace(effects, drawPreview(preview, nodes));
+    };
+    const choose = async (to) => {
+        [chosen, shown] = [to, null];
+        replace(effects);
+        if (to !== "") {
+            await ask("chapters.dissolve", requestFor(to)).then(
+                (preview) => to === chosen && show(preview),
+                (error) => to === chosen && replace(effects, trouble(error)));
+        }
+    };
+    const run = async ({ to, code: typed }) => {
+        if (typed?.toLowerCase() !== code) {
+            throw new FieldError("code", _("This is not the chapter's code."));
+        }
+        const preview = await ask("chapters.dissolve", requestFor(to));
+
+        if (preview.preview && JSON.stringify(preview) !== shown) {
+            show(preview);
+            throw new Error(_("The details above have just changed. Check them and confirm again."));
+        }
+        if (preview.preview) { /* otherwise someone else has already decided */
+            await ask("chapters.dissolve", { ...requestFor(to), confirm: true });
+        }
+    };
+
+    if (choices.length === 1) {
+        await choose(choices[0][0]);
+    }
+    await openDialog({ title, confirm, danger: true, run, content: [
+        field("to", _("Where do the members go?"), { required: true, onchange: (event) => choose(event.target.value) },
+              choices.length === 1 ? choices : [["", ""], ...choices]),
+        effects,
+        field("code", fill(_("To confirm, type the chapter's code: {code}"), { code }),
+              { required: true, autocapitalize: "none", spellcheck: "false" })] });
+}
+
+/* List the chapters to choose from.  The daemon has the last word on whether one can take members. */
+function receiversOf(chapter, nodes) {
+    return nodes.filter((node) => ![chapter.chapter, "hq", chapter.entry.into].includes(node.chapter) &&
+                                  node.entry.state === "enrolled" && node.type === chapter.type)
+        .map((node) => [node.chapter, node.name]).sort((a, b) => a[1].localeCompare(b[1], locale));
+}
+
+const headquartersFor = ({ type, entry }) => type === "group" || entry.into === "hq" ? []
+    : [["hq", _("Headquarters (direct members)")]];
+const deletion = [DELETE, _("Nowhere: delete them permanently")];
+
+export function mergeChapter(chapter, nodes) {
+    const title = fill(_("Merge {name}"), { name: chapter.name });
+    const choices = receiversOf(chapter, nodes);
+
+    return choices.length > 0 ? confirmDissolution(chapter, nodes, { title, confirm: _("Merge"), choices })
+        : openDialog({ title, content: el("p", {}, _("No other chapter can take these members. It must be of"
+          + " the same type, and not suspended.")) });
+}
+
+export const dissolveChapter = (chapter, nodes) => confirmDissolution(chapter, nodes, {
+    title: fill(_("Dissolve {name}"), { name: chapter.name }), confirm: _("Dissolve"),
+    choices: [...headquartersFor(chapter), deletion] });
+
+/* Decide about the members whom a dissolved chapter still has. */
+export const placeRemaining = (chapter, nodes) => confirmDissolution(chapter, nodes, {
+    title: _("Remaining members"), confirm: _("Confirm"),
+    choices: [...receiversOf(chapter, nodes), ...headquartersFor(chapter), deletion] });
+
+export function offerAgain({ chapter, entry, members }, nodes) {
+    const receiver = nodes.find((node) => node.chapter === entry.into)?.name ?? entry.into;
+    const text = entry.into === "hq"
+        ? n_("{count} member becomes a direct member of headquarters, even if that creates a duplicate or"
+             + " brings back someone who was erased.",
+             "{count} members become direct members of headquarters, even if that creates duplicates or"
+             + " brings back people who were erased.", members)
+        : n_("{count} member is offered to {receiver}.", "{count} members are offered to {receiver}.", members);
+
+    return openDialog({ title: _("Remaining members"), confirm: _("Confirm"),
+                        content: el("p", {}, fill(text, { count: number(members), receiver })),
+                        run: () => ask("chapters.dissolve", { chapter, remaining: "offer", confirm: true }) });
+}

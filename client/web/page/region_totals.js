@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* region_totals.js - Draw the table of chapters and members by region. */
+import { drawMembers, sumOf } from "./chapters.js";
+import { el } from "./dom.js";
+import { _, number } from "./language.js";
+import { addressOf } from "./navigation.js";
+import { regionNames } from "./regions.js";
+import { table } from "./table.js";
+
+function totalsOf(nodes) {
+    const counted = nodes.filter((node) => !node.left_out);
+    const sums = ["individuals", "organizations", "affiliates"].map((key) => [key, sumOf(counted, key)]);
+
+    return { ...Object.fromEntries(sums), counted: sumOf(nodes, "counted"), apart: sumOf(nodes, "apart"),
+             chapters: counted.filter((node) => node.chapter !== "hq").length };
+}
+
+/* nodes is from askChapters().  more is a further column. */
+export function drawRegionTotals(page, nodes, more = false) {
+    const named = regionNames(nodes)
+        .map((region) => ({ region, ...totalsOf(nodes.filter((node) => node.region === region)) }))
+        .sort((a, b) => b.counted - a.counted);
+    const others = { name: _("(no region)"), ...totalsOf(nodes.filter((node) => !node.region)) };
+    const total = { name: _("Total"), ...totalsOf(nodes) };
+    const figure = (title, key) => [title, (row) => number(row[key]), "figure"];
+
+    return named.length > 0 && [table(_("Members by region"), [
+        [_("Region"), ({ region, name }) => name ??
+            el("a", { href: addressOf("chapters", { region }) }, el("bdi", {}, region))],
+        figure(_("Chapters"), "chapters"),
+        figure(_("Individuals"), "individuals"),
+        figure(_("Organizations"), "organizations"),
+        total.affiliates > 0 && figure(_("Affiliates"), "affiliates"),
+        [_("Members"), ({ counted, region }) => drawMembers(page, counted, region && { region }), "figure"],
+        total.apart > 0 && [_("Not in the total"), ({ apart }) => apart > 0 && number(apart), "figure"],
+        more,
+    ], others.chapters + others.counted + others.apart > 0 ? [...named, others] : named, { total }),
+    total.apart > 0 && el("p", { class: "small" }, _("Members of interest groups and of revoked or dissolved"
+      + " chapters are not in the total, but they appear in a region's member list."))];
+}

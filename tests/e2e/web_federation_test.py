@@ -1,0 +1,273 @@
+# SPDX-License-Identifier: MPL-2.0
+"""HQ's pages in a real browser: the overview, chapters, regions, funding and invitations."""
+
+import os
+import re
+import time
+
+from browser import browser_of, run
+from dated import Dated
+from federation import Federation, check, wait_until
+from web_download_test import download_table
+
+NAME = "<script>alert(1)</script>"
+CONFIRM = "dialog button.main:enabled"
+GROWTH = """const [months, done] = arguments;
+import("/growth.js").then(({ drawGrowth }) => {
+    const place = document.createElement("div");
+    const points = [{ date: "2031-01-01", source: "tallies", memberships: 5 }];
+
+    drawGrowth(place, { points, doubling_months: months }, { as_of: "2031-06-20", memberships: 6 });
+    done(place.textContent);
+});"""
+
+
+def put(node, *members):
+    results = node.apply({"op": "put", "fields": {"name": "A member", **x}} for x in members)
+    check(all(result["ok"] for result in results), results)
+    return results
+
+
+def person(name, **fields):
+    return {"name": name, "email": name.lower() + "@example.org", **fields}
+
+
+def numbers(browser, selector):
+    texts = browser.driver.execute_script(
+        "return [...document.querySelectorAll(arguments[0])].map((x) => x.textContent)", selector)
+    return [int(re.sub(r"\D", "", text) or 0) for text in texts]
+
+
+def entry_of(f, code):
+    return f.hq.ask("chapters.show", chapter=code)["chapter"]
+
+
+def confirm(browser, text):
+    browser.press(text, CONFIRM)
+    wait_until(lambda: not browser.all("dialog"), 60, "the dialog closes", 0.05)
+
+
+def check_sums(browser):
+    """Of 8 members, with 3 more in an interest group and a revoked chapter."""
+    browser.sees("h1", "8 members")
+    check(numbers(browser, ".sum dd") == [5, 1, 1, 1], numbers(browser, ".sum dd"))
+    browser.sees(".notes", "1 extra membership belongs to someone who is already counted")
+    browser.sees(".notes", "Not included: 2 memberships in interest groups.")
+    browser.sees(".notes", "Not included: 1 member of a revoked or dissolved chapter.")
+    browser.sees(".figures div", "Countries\n4")
+    browser.sees(".countries", "7 in 4 countries + 1 with no country")
+    check(numbers(browser, ".ranks .figure") == [3, 2, 1, 1, 1], "the list of countries")
+    shaded = {x.get_attribute("data-country") for x in browser.all("[data-country]:not(.shade-0)")}
+    check(shaded == {"FR", "JP", "LU", "US"}, shaded)
+    for title in ("Chapters", "Members by region"):
+        *rows, total = [row[-2:] for row in download_table(browser, title)[1:]]
+        check([sum(row[at] or 0 for row in rows) for at in (0, 1)] == total == [8, 3], rows)
+        browser.sees("[aria-label='%s'] tfoot" % title, "8\t3")
+    rows = download_table(browser, "Members by country")
+    check(rows[1] == ["France", "FR", 3, 0, 0, 3] and sum(x[-1] for x in rows[1:]) == 8, rows)
+    check(download_table(browser, "Growth")[-1][1:3] == ["Today", 8], "the chart's last point")
+
+
+def test_overview():
+    """The figures on the screen add up, and follow what happens at the chapters."""
+    with Dated(begins="2031-06-20 12:00") as f:
+        fr = f.join("fr", token=f.invite("fr", "--region", "West"))
+        lu = f.join("lu", token=f.invite("lu", "--name", NAME))
+        group = f.join("ig", token=f.invite("ig", "--type", "group", "--region", "West"))
+        be = f.join("be")
+        old = {"joined": "2001-05-06"}
+        changed = put(fr, person("Ann", country="FR", **old), person("Bob", country="FR", **old),
+                      person("Cem", **old), {"kind": "affiliate", "country": "JP", **old},
+                      person("Dan", country="DE", status="lapsed", **old))[1]["id"]
+        put(lu, person("Ann", country="LU", **old), person("Eva", country="LU", **old),
+            {"kind": "organization", "country": "US", **old})
+        put(group, person("Ann", country="BR"), person("Gil", country="BR"))
+        put(be, person("Hal", country="BE"))
+        direct = put(f.hq, person("Ida", country="FR", **old))[0]["id"]
+        no_longer_new = time.time() + 2
+        f.agree()
+        f.hq_has_all()
+        f.hq.ask("chapters.revoke", chapter="be")
+        with browser_of(f.hq) as browser:
+            browser.sees(".sum", "People\n5")
+            check_sums(browser)
+            browser.sees("tr", NAME)
+            browser.sees(".gain", "+0 this year")
+            browser.sees("a[href='#/members?chapter=fr&status=active']", "4")
+            browser.sees("a[href='#/members?region=West&status=active']", "4")
+            browser.fits("federation")
+
+            wait_until(lambda: time.time() > no_longer_new, 60, "an edit differs from an addition")
+            added = put(fr, person("Arta", country="XK", joined="2031-06-20"))[0]["id"]
+            fr.ctl("members", "edit", changed, "expires=2099-12-31")
+            f.hq.ctl("members", "edit", direct, "country=ES")
+            browser.sees(".gain", "+1 this year")
+            browser.sees("[data-country=XK]:not(.shade-0)")
+            for member, text in ((added, "Added"), (direct, "Changed: Country"),
+                                 (changed, "Updated: Active, paid until Dec 31, 2099")):
+                browser.sees(".news li:has(a[href*='%s'])" % member, text)
+            fr.ask("members.erase", id=added)
+            wait_until(lambda: not browser.all("main", "Arta"), 60, "an erased member disappears")
+            texts = [browser.driver.execute_async_script(GROWTH, months) for months in (18, 1739)]
+            check("doubles in 18 months" in texts[0] and "doubles" not in texts[1], texts)
+        with browser_of(f.hq, "--read-only") as browser:
+            browser.open("chapter/be")
+            browser.sees("main", "All terms ended")
+            check(not browser.all("main button:not(.download)"), "a button for a reader")
+        with browser_of(be) as browser:  # a revoked chapter keeps its members
+            browser.sees("main a", "Hal")
+            browser.open("federation")
+            browser.sees(".sum", "Individuals")
+
+
+def edit_chapters(f, browser):
+    browser.open("chapter/lu")
+    browser.press("Edit")
+    browser.type("#field-name", NAME)
+    browser.choose("#field-country", "LU")
+    f.hq.ask("chapters.edit", chapter="lu", region="West")  # must survive the save
+    confirm(browser, "Save")
+    browser.sees("h1", NAME)
+    check([entry_of(f, "lu")[key] for key in ("country", "region")] == ["LU", "West"], "the edit")
+    browser.fits("chapter")
+
+    browser.open("regions")
+    browser.press("Edit", "td button")
+    browser.type("#field-region", "WEST")
+    browser.press("Chapter fr", "dialog label")
+    f.hq.ask("chapters.edit", chapter="be", region="West")
+    confirm(browser, "Save")
+    check({entry_of(f, code)["region"] for code in ("be", "fr", "lu")} == {"WEST"}, "the new name")
+    browser.press("New region")
+    browser.type("#field-region", "west")
+    browser.press("Chapter be", "dialog label")
+    browser.press("Save", CONFIRM)
+    browser.sees(".field-error", "Another region already has this name.")
+    browser.type("#field-region", "North")
+    confirm(browser, "Save")
+    browser.fits("regions")
+    browser.press("North", "th a")
+    browser.sees("tr", "Chapter be")
+    check(not browser.all("tr", "Chapter fr"), "a chapter of another region is listed")
+
+
+def suspend_and_dissolve(f, browser):
+    browser.open("chapter/be")
+    browser.press("Suspend", "main button")
+    browser.sees("dialog", "Its 1 member stays on record")
+    confirm(browser, "Suspend")
+    check(entry_of(f, "be")["state"] == "suspended", "not suspended")
+    browser.press("Resume", "main button")
+    confirm(browser, "Resume")
+    check(entry_of(f, "be")["state"] == "enrolled", "not resumed")
+
+    browser.press("Dissolve", "main button")
+    browser.type("#field-code", "be\n")
+    check(browser.all("#field-to:invalid"), "the members' fate has a default")
+    browser.choose("#field-to", "(delete)")
+    browser.sees("dialog", "1 member is permanently deleted")
+    browser.type("#field-code", "fr\n")
+    browser.sees(".field-error", "not the chapter's code")
+    put(f.nodes["be"], person("Late"))
+    f.hq_has_all()
+    browser.type("#field-code", "be\n")
+    browser.sees("dialog", "have just changed")
+    browser.sees("dialog", "2 members are permanently deleted")
+    check(entry_of(f, "be")["dissolved"] is None, "dissolved with figures that nobody saw")
+    confirm(browser, "Dissolve")
+    browser.sees(".dissolution h2", "Dissolved on")
+
+
+def merge(f, browser):
+    fr = f.nodes["fr"]
+    browser.open("chapter/lu")
+    browser.press("Merge into another chapter")
+    browser.sees("dialog", "2 members are offered to Chapter fr")
+    browser.type("#field-code", "lu")
+    browser.fits("merge")
+    confirm(browser, "Merge")
+    browser.sees(".dissolution", "Chapter fr has yet to accept or refuse 2 members")
+    wait_until(lambda: sum(x["waits"] for x in fr.json("members", "transfers")) == 2, 60, "offers")
+    fr.ctl("members", "transfers", "accept", "all", check=False)  # skips Ann, who is there already
+    fr.ctl("members", "transfers", "refuse", "all")
+    browser.sees(".dissolution", "Chapter fr has refused 1 member")
+    browser.fits("dissolution")
+    wait_until(lambda: f.hq.ask("status", chapter="lu")["feeds"][0]["members"] == 1, 60, "one left")
+    browser.press("Move or delete the remaining members")
+    browser.choose("#field-to", "(delete)")
+    browser.sees("dialog", "1 member is permanently deleted")
+    browser.type("#field-code", "lu")
+    confirm(browser, "Confirm")
+    browser.sees(".dissolution", "Complete")
+    names = sorted(member["name"] for member in f.hq.json("members", "list"))
+    check(names == ["Ann", "Eva"], names)
+
+
+def test_chapters():
+    """HQ edits, groups, suspends, dissolves and merges chapters without a terminal."""
+    with Federation() as f:
+        fr, lu, be = (f.join(code) for code in ("fr", "lu", "be"))
+        put(fr, person("Ann"))
+        put(lu, person("Ann"), person("Eva"))
+        put(be, person("Hal"))
+        f.agree()
+        f.hq_has_all()
+        with browser_of(f.hq) as browser:
+            edit_chapters(f, browser)
+            suspend_and_dissolve(f, browser)
+            merge(f, browser)
+
+
+def check_funding(f, browser):
+    for fields in ("source=Grant year=2025 amount=300 currency=JPY",
+                   "source=Gifts year=2025 amount=250 currency=EUR"):
+        f.hq.ctl("funding", "add", *fields.split())
+    browser.press("Funding", "nav a")
+    browser.press("Add income")
+    for name, text in (("source", "Grant"), ("year", "2025"), ("currency", "eur"),
+                       ("amount", "1.000\n")):
+        browser.type("#field-" + name, text)
+    browser.sees(".field-error", "If you mean thousands")
+    browser.type("#field-amount", "750,00\n")
+    browser.sees(".figures", "€1,000.00")
+    browser.fits("funding")
+    rows = download_table(browser, "Income by source")[1:]
+    check(rows == [["Grant", "EUR", 750, 75, 1], ["Gifts", "EUR", 250, 25, 1],
+                   ["Grant", "JPY", 300, 100, 1]], rows)
+    browser.sees("[aria-label='Income by year'] tr", "2025\tEUR\t€1,000.00")
+    browser.press("Remove", "td button")
+    browser.sees("dialog", "Gifts")
+    confirm(browser, "Remove")
+    check({x["source"] for x in f.hq.json("funding", "list")} == {"Grant"}, "the wrong entry went")
+
+
+def check_invitation(f, browser):
+    browser.open("invitations")
+    browser.type("#field-chapter", "be")
+    browser.type("#field-name", "Belgique")
+    browser.press("Require my approval", "label")
+    browser.press("Invite a chapter", "button")
+    letter = browser.sees("#letter")
+    check("README" in letter.get_property("value"), "the letter names no source of the package")
+    browser.choose("#field-letter-language", "fr")
+    wait_until(lambda: "invite Belgique à" in letter.get_property("value"), 60, "a French letter")
+    token = letter.get_property("value").split("chapterd join ")[1].split()[0]
+    f.daemon("join", token, "--dir", os.path.join(f.dir, "be"), "--dial-only", check=False)
+    browser.sees(".pasts code", f.hq.json("invite", "list")[0]["key"])
+    browser.fits("invitations")
+    browser.press("Approve")
+    browser.sees(".pasts", "Has joined")
+    f.join("be", listen=False, token=token)
+    browser.press("Chapters", "nav a")
+    browser.sees("tr", "Belgique\tUp to date")
+
+
+def test_funding_and_invitation():
+    """Currencies are kept apart, and a chapter joins with a letter in its own language."""
+    with Federation() as f, browser_of(f.hq) as browser:
+        check_funding(f, browser)
+        check_invitation(f, browser)
+
+
+if __name__ == "__main__":
+    run(test_overview, test_chapters, test_funding_and_invitation)
