@@ -45,6 +45,12 @@ def confirm(browser, label):
     browser.press(label, "dialog button:enabled")
 
 
+def erase(browser):
+    browser.press("Erase permanently", "main button")
+    browser.press("I understand", "dialog label")
+    confirm(browser, "Erase permanently")
+
+
 def is_saved(browser):
     browser.sees(".member-page .history")
 
@@ -182,6 +188,18 @@ def check_interruptions(node, browser, member):
     check(stored(node, member)["city"] == "Brest", "what was typed is saved")
 
 
+def check_renewal(node, browser):
+    member = node.add(name="Dora", expires="2098-06-30")["id"]
+    browser.open("member/" + member)
+    browser.sees("h1", "Dora")
+    browser.press("Renew", "main button")
+    confirm(browser, "Renew")
+    browser.sees(".member-summary", "2099")
+    browser.sees(".history li", "Membership renewed")
+    browser.press("Undo", "#message button")
+    browser.sees(".member-summary", "2098")
+
+
 def check_similar(node):
     def matches(**arguments):
         return [x["field"] for x in node.ask("members.similar", **arguments)["similar"]]
@@ -198,6 +216,7 @@ def test_saving():
         check_untouched_values(f.hq, browser)
         check_adding(f.hq, browser)
         check_interruptions(f.hq, browser, check_two_editors(f.hq, browser))
+        check_renewal(f.hq, browser)
         check_similar(f.hq)
 
 
@@ -250,10 +269,8 @@ def check_erasure(f, node, browser, member):
     browser.open("members?search=Zoé&status=active")
     browser.sees("main", "No member")
     browser.open("removed")
-    browser.press("Erase permanently", "tbody tr:first-child button")
-    browser.sees("dialog", "Erase %s permanently?" % NAME)
-    browser.press("I understand", "dialog label")
-    confirm(browser, "Erase permanently")
+    browser.sees("tbody tr:first-child", NAME)
+    erase(browser)
     browser.sees(".erasure", "waiting for others")
     browser.sees(".erasure dl div", "Not confirmed yet")
     browser.sees(".erasure li", "december.backup")
@@ -272,6 +289,13 @@ def check_erasure(f, node, browser, member):
     is_saved(browser)
 
 
+def check_suspended_chapter(f, node, browser, erased):
+    f.hq.ctl("chapters", "suspend", "fr")
+    wait_until(lambda: node.ask("members.erase", id=erased)["cut_off"], 60, "the suspension")
+    erase(browser)
+    browser.sees(".erasure", "Erased only here")
+
+
 def check_revoked_chapter(f, member):
     """Headquarters may erase another chapter's member only once that chapter is revoked."""
     with browser_of(f.hq) as browser:
@@ -279,9 +303,7 @@ def check_revoked_chapter(f, member):
         browser.sees("main", "Only that chapter can make changes")
         check(not browser.all("main button"), "a button that would change something")
         f.hq.ctl("chapters", "revoke", "fr")
-        browser.press("Erase permanently")  # the page notices the change by itself
-        browser.press("I understand", "dialog label")
-        confirm(browser, "Erase permanently")
+        erase(browser)  # the page notices the change by itself
         browser.sees(".erasure li", "Chapter fr is suspended or has left")
 
 
@@ -303,6 +325,7 @@ def test_page():
             check_data_request(fr, browser, zoe)
             check_removed(fr, browser, moved)
             check_erasure(f, fr, browser, zoe)
+            check_suspended_chapter(f, fr, browser, zoe)
         check_revoked_chapter(f, other)
 
 
