@@ -7,7 +7,7 @@ from federation import Federation, check
 
 def has_no_token(browser):
     history = browser.driver.execute_cdp_cmd("Page.getNavigationHistory", {})["entries"]
-    addresses = [browser.driver.current_url] + [entry["url"] for entry in history]
+    addresses = [browser.driver.current_url, *(entry["url"] for entry in history)]
     check(not any("token" in address for address in addresses), addresses)
 
 
@@ -29,8 +29,11 @@ def test_links():
         open_in_new_page(luc.replace("/#/", "/"))  # as earlier versions wrote it
         browser.sees("footer", "Signed in as Luc")
         f.hq.ctl("web", "revoke", "Luc")
-        open_in_new_page(luc)
+        browser.is_well()
+        open_in_new_page(luc.replace("/#/", "/"))
         browser.sees("h1", "This link does not work")
+        has_no_token(browser)
+        browser.driver.get_log("browser")  # discard the expected report of status 403
         browser.driver.refresh()
         browser.sees("h1", "Open your personal link")
         browser.fits("locked")

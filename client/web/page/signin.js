@@ -8,18 +8,20 @@ import { say, trouble } from "./message.js";
 import { record } from "./navigation.js";
 import { ask } from "./server.js";
 
-/* Return the token in the address, or null.  Put another address in its place, both in the address
- * bar and in the tab's history.  Links of earlier versions have the token before "#". */
-function takeToken(replacement) {
+/* Return the token in the address, or null, and put an address such as "#/" in its place.  Links of
+ * earlier versions have the token before "#". */
+function takeToken(hash) {
     const [, token = null] = location.href.match(/\/\?token=([\w-]*)/) ?? [];
 
     if (token !== null) {
-        record(replacement, { replace: true });
+        /* This counts as a redirect, so Chromium also hides the link in its list of visited pages. */
+        location.replace(hash);
+        record(`/${hash}`, { replace: true });
     }
     return token;
 }
 
-const firstToken = takeToken("/");
+const firstToken = takeToken("#/");
 let isLinkRefused = false;
 
 /* Sign in if the page was opened with a link.  Throw if the server refuses the link.  After any other
@@ -58,7 +60,7 @@ export const drawLocked = () => el("div", { class: "card locked" },
 
 /* Opening a link in a tab that already shows the page does not load the page again. */
 addEventListener("hashchange", (event) => {
-    const token = takeToken(event.oldURL);
+    const token = takeToken(new URL(event.oldURL).hash || "#/");
 
     if (token === null) {
         return;

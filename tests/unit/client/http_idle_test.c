@@ -110,7 +110,9 @@ static void keeps_waiting_clients(void **state)
     send_text(clients.downloading, "GET /large" END "\r\n");
     for (int i = 0; i < 20; i++) /* until the download fills the buffers */
         http_serve(http, 1);
-    send_text(clients.slow, "GET /slow" END "\r\n");
+    send_text(clients.slow, "GET /slow HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    /* This ends the connection, but only in the round after the slow one. */
+    assert_int_equal(shutdown(clients.slow, SHUT_WR), 0);
 
     assert_true(finish(http, clients.slow) > 0);
     assert_true(finish(http, clients.downloading) + clients.downloaded > LARGE_SIZE);
