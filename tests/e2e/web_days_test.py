@@ -12,7 +12,7 @@ from xml.etree import ElementTree
 from browser import browser_of, run
 from dated import Dated
 from days_test import equal, fill
-from federation import Federation, check
+from federation import Federation, check, wait_until
 from page_server import page_of
 
 VOTE, JULY, NEXT_YEAR = "2031-06-28", "2031-07-01", "2032-07-01"
@@ -47,8 +47,14 @@ def paper_text(browser):
     return text
 
 
+def finish_dialog(browser, label):
+    browser.press(label, DIALOG_BUTTON)
+    wait_until(lambda: not browser.all("dialog"), 60, "the dialog closes")
+
+
 def declare_and_withdraw(f, browser):
     browser.press("Dues and elections")
+    browser.sees(".declared tr", "Jun 28, 2031")
     check(not browser.all(".declared tr", "Jul 1, 2031"), "a monthly count counts as declared")
     browser.press("Declare a count date")
     picker = browser.sees("#field-date")
@@ -93,7 +99,8 @@ def edit_and_close(f, browser):
     equal(browser.sees("#field-individual").get_property("value"), "12.350")
     browser.type("#field-currency", "eur")
     browser.type("#field-organization", "-0.10")
-    browser.type("#field-individual", "12.50\n")
+    browser.type("#field-individual", "12.50")
+    finish_dialog(browser, "Save")
     browser.sees(".day-notes", "12.350")
     browser.sees(".regions tr", "<b>West\t1\t22")
     browser.sees(".groups tr", "youth\t7")
@@ -107,18 +114,18 @@ def edit_and_close(f, browser):
     browser.press("Close permanently")
     browser.sees("dialog [role=alert]", "have just changed")
     equal(f.hq.json("days", "show", JULY)["closed"], False)
-    browser.press("Cancel")
+    finish_dialog(browser, "Cancel")
     browser.press("Close this count date")
-    browser.press("Close permanently")
+    finish_dialog(browser, "Close permanently")
     browser.sees(".dues h2", "Final")
     browser.fits("day")
 
 
 def check_statements(f, browser):
     _, workbook = browser.download(lambda: browser.press("Download", ".dues button"))
-    equal(rows_of(workbook)[1:], [["Chapter fr", "<b>West", 20, 2, 99.8],
-                                  ["Chapter lu", "", 1, 0, 5],
-                                  ["Total", "", 21, 2, 104.8]])
+    equal(rows_of(workbook)[1:], [["Chapter fr", "<b>West", "The chapter", 20, 2, 99.8],
+                                  ["Chapter lu", "", "Headquarters", 1, 0, 5],
+                                  ["Total", "", "", 21, 2, 104.8]])
     equal(f.hq.json("dues", JULY)["total"], 10480)
     browser.press("All statements")
     browser.sees(".statement tr", "Individuals\t20\t×\xa0€5.00\t€100.00")
@@ -276,12 +283,14 @@ def test_officers():
             browser.speak("en")
             browser.open("seats")
             browser.press("Edit", ".terms button")
-            browser.type("#field-holder", "x" * 500 + "\n")
+            browser.choose("#field-holder", "x" * 500)
+            browser.press("Save", DIALOG_BUTTON)
             browser.sees("dialog [role=alert]")
             equal(fr.ask("offices.list", chapter="fr")["offices"], [term])
             fr.ask("offices.edit", id=term["id"], fields={"appointed_by": "Assembly"})
             browser.choose("#field-ends", "")
-            browser.type("#field-holder", "محمد بن علي\n")
+            browser.type("#field-holder", "محمد بن علي")
+            finish_dialog(browser, "Save")
             browser.sees(".terms tr", "محمد بن علي")
             equal(fr.ask("offices.list", chapter="fr")["offices"],
                   [{**term, "holder": "محمد بن علي", "ends": None, "appointed_by": "Assembly"}])
@@ -292,7 +301,7 @@ def test_officers():
             browser.type("#field-holder", "Bob\n")
             browser.sees(".said", "overlaps another term")
             browser.press("", "[aria-label*=Remove][aria-label*=Bob]")
-            browser.press("Remove the entry")
+            finish_dialog(browser, "Remove the entry")
             browser.press("", "[aria-label*='End term'][aria-label*='محمد']")
             browser.press("End the term")
             browser.sees(".past-terms")

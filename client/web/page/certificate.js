@@ -26,7 +26,9 @@ function drawChapters(certificate, nameOf) {
 function drawCertificate(certificate, fileName, day, nameOf) {
     const { memberships, chapters, federation } = certificate;
     const warnings = drawNotes(noteClosedTwice(day), notesOfSigning(day, nameOf),
-                               notesOfExpired(day.chapters, day.lapses_unknown, nameOf));
+                               notesOfExpired(day.chapters, day.lapses_unknown, nameOf),
+                               noteChapters(_("Interest groups are left out: {names}."),
+                                            day.groups?.map((row) => row.chapter), nameOf));
 
     return el("article", { class: "paper certificate" },
         el("p", { class: "issuer" }, el("bdi", {}, certificate.name)),

@@ -3,12 +3,13 @@
 import { closeDay, editDay, withdrawDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates, notesOfSigning } from "./day_notes.js";
 import { countColumns, describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
+import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { askDues, askDuesOf, drawAllDues, drawDuesCard } from "./dues.js";
 import { drawElection, hasRoll } from "./election.js";
 import { _, date, number, time } from "./language.js";
 import { follow } from "./live.js";
-import { action, trouble } from "./message.js";
+import { trouble } from "./message.js";
 import { go } from "./navigation.js";
 import { backLink, figures, heading, mark } from "./pieces.js";
 import { drawRegions, regionColumn } from "./regions.js";
@@ -111,7 +112,7 @@ async function drawDues(day, page) {
 }
 
 function drawTools(day, page, nameOf, redraw) {
-    const change = (text, work, look) => action(text, async () => {
+    const change = (text, work, look) => dialogButton(text, async () => {
         await work();
         await redraw();
     }, look);
@@ -122,7 +123,7 @@ function drawTools(day, page, nameOf, redraw) {
     return page.isHq && !page.readOnly && [
         change(_("Edit"), () => editDay(day.date)),
         day.opened ? change(_("Close this count date"), () => closeDay(day.date, nameOf), "main")
-            : (day.for || !isMonthly(day)) && action(_("Withdraw this count date"), async () => {
+            : (day.for || !isMonthly(day)) && dialogButton(_("Withdraw this count date"), async () => {
                 if (await withdrawDay(day)) {
                     go("#/days", { replace: true });
                 }

@@ -44,8 +44,8 @@ function drawRates(currency, typed) {
         el("p", { class: "hint" }, _("What a chapter owes for each active member. An empty rate is 0. A"
           + " negative rate is paid to the chapter.")),
         el("div", { class: "side-by-side" },
-           field("currency", _("Currency"), { value: currency, maxlength: 3, placeholder: "EUR",
-                                              oninput: (event) => relabel(event.target.value) }),
+           field("currency", _("Currency, such as EUR"),
+                 { value: currency, maxlength: 3, oninput: (event) => relabel(event.target.value) }),
            rates));
 }
 
@@ -82,7 +82,7 @@ export async function editDay(when) {
     const day = days.find((one) => one.date === when) ?? await ask("days.show", { date: when });
     const { decimals } = day.currency ? await moneyOf(day.currency) : {};
     const typed = Object.fromEntries(Object.entries(day.rates ?? {}).map(
-        ([kind, amount]) => [kind, typedAmount(amount, decimals)]));
+        ([kind, amount]) => [kind, amount === 0 ? "0" : typedAmount(amount, decimals)]));
     const understood = new Set(Object.values(typed).map((text) => `${text} ${day.currency}`));
     const late = when < earliest;
     const offered = Object.entries(purposes).filter(

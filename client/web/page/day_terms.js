@@ -47,9 +47,10 @@ export async function describeRates({ currency, rates }) {
     }
     const { format } = await moneyOf(currency);
     const charged = types.filter(({ kind }) => rates[kind] !== 0);
+    const unbroken = (amount) => format(amount).replace("-", "-\u2060"); /* keep the sign on its line */
 
     return (charged.length > 0 ? charged : types.slice(0, 1))
-        .map(({ kind, per }) => fillText(per, { amount: format(rates[kind]) })).join(", ");
+        .map(({ kind, per }) => fillText(per, { amount: unbroken(rates[kind]) })).join(", ");
 }
 
 /* Make the columns for the numbers of members.  Types that nobody has are left out. */

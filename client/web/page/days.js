@@ -3,11 +3,12 @@
 import { declareDay, editDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
 import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
+import { dialogButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { askDuesOf, drawDuesCard } from "./dues.js";
 import { _, date, number } from "./language.js";
 import { follow } from "./live.js";
-import { action, trouble } from "./message.js";
+import { trouble } from "./message.js";
 import { go } from "./navigation.js";
 import { heading, mark } from "./pieces.js";
 import { ask } from "./server.js";
@@ -44,7 +45,7 @@ async function drawDates(label, days, edit) {
     const rows = await Promise.all(days.map(async (day) =>
         ({ ...day, terms: day.currency && await describeRates(day) })));
     const drawEdit = (day) => {
-        const control = action(_("Edit"), () => edit(day.date), "quiet");
+        const control = dialogButton(_("Edit"), () => edit(day.date), "quiet");
 
         control.ariaLabel = fillText(_("Edit the count date {date}"), { date: date(day.date) });
         return control;
@@ -56,7 +57,7 @@ async function drawDates(label, days, edit) {
             purposeOf(day), day.terms && el("div", { class: "small" }, day.terms),
             day.former_rates?.length > 0 && el("div", { class: "small" }, mark("warn", _("Rates changed")))]],
         [_("Status"), markDay],
-        [_("Members"), (day) => day.opened && number(day.memberships), "figure"],
+        [_("Members in the federation"), (day) => day.opened && number(day.memberships), "figure"],
         edit && [_("Actions"), (day) => !day.closed && drawEdit(day), "figure"],
     ], rows.reverse());
 }
@@ -78,11 +79,12 @@ export async function showDays(main, page) {
                  + " and signs the result. Dues, elections and reports are based on these counts.")),
                declared.length > 0 ? el("div", { class: "declared" }, await drawDates(_("Count dates"), declared, edit))
                    : el("p", { class: "card" }, _("Headquarters has not declared a count date yet.")),
-               el("details", { class: "monthly" },
-                  el("summary", {}, fill(_("Automatic monthly counts ({count})"), { count: number(monthly.length) })),
+               monthly.length > 0 && el("details", { class: "monthly" },
+                  el("summary", {},
+                     fillText(_("Automatic monthly counts ({count})"), { count: number(monthly.length) })),
                   el("p", { class: "detail" }, _("Members are also counted on the first of each month. These"
                     + " counts do not need to be closed.")),
-                  monthly.length > 0 && await drawDates(_("Monthly counts"), monthly, edit)));
+                  await drawDates(_("Monthly counts"), monthly, edit)));
     };
     const declare = async () => {
         const when = await declareDay();
@@ -93,5 +95,5 @@ export async function showDays(main, page) {
     };
 
     await follow(shown, page, redraw, LOOK_MS);
-    replace(main, heading(titleOfDays(page), mayChange && action(_("Declare a count date"), declare, "main")), shown);
+    replace(main, heading(titleOfDays(page), mayChange && dialogButton(_("Declare a count date"), declare, "main")), shown);
 }

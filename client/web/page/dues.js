@@ -26,6 +26,8 @@ export async function askDuesOf(day, chapter) {
 
 const states = { final: _("Final"), provisional: _("Provisional"), estimate: _("Estimate") };
 
+const counters = { chapter: _("The chapter"), hq: _("Headquarters") };
+
 export const markDues = ({ state }) => el("span", { class: `badge dues-${state}` }, states[state]);
 
 export const explainState = ({ state }) => ({
@@ -51,9 +53,14 @@ export function drawItems({ money }, row) {
     ], items, { total: { title: _("Total"), count, amount: row.amount }, download: false }));
 }
 
-export const drawOwed = ({ money }, { amount }) => el("p", { class: "owed" },
-    el("span", {}, amount < 0 ? _("Headquarters owes the chapter") : _("The chapter owes")), " ",
-    el("strong", {}, money.format(Math.abs(amount))));
+export function drawOwed({ money, state }, { amount }) {
+    const [byChapter, byHq] = state === "final"
+        ? [_("The chapter owes"), _("Headquarters owes the chapter")]
+        : [_("The chapter would owe"), _("Headquarters would owe the chapter")];
+
+    return el("p", { class: "owed" }, el("span", {}, amount < 0 ? byHq : byChapter), " ",
+              el("strong", {}, money.format(Math.abs(amount))));
+}
 
 /* Draw one chapter's dues in a card.  title is the content of its heading. */
 export function drawDuesCard(title, dues, notes = false) {
@@ -89,6 +96,7 @@ export function drawAllDues(day, dues) {
                 : el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` },
                      el("bdi", {}, row.name || row.chapter))],
             regionColumn(rows),
+            rows.some((row) => row.counted_by === "hq") && [_("Counted by"), (row) => counters[row.counted_by]],
             ...shown.map(({ kind, title }) => [`${title} × ${money.format(day.rates[kind])}`,
                 (row) => number(countOf(row, kind)), "figure", (row) => countOf(row, kind)]),
             amount,

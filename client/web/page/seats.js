@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* seats.js - Show a chapter's officers and the federation's board, with the seats that are vacant. */
+import { dialogButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { _, date } from "./language.js";
-import { action, say } from "./message.js";
+import { say } from "./message.js";
 import { officerTitle } from "./officer_titles.js";
 import { heading, mark } from "./pieces.js";
 import { editTerm, endTerm, removeTerm } from "./seat_dialogs.js";
@@ -72,7 +73,7 @@ export async function showSeats(main, page) {
     const own = el("div", {});
     let required = [];
 
-    const change = (label, open, look) => action(label, async () => {
+    const change = (label, open, look) => dialogButton(label, async () => {
         const outcome = await open();
 
         await redraw();

@@ -72,10 +72,10 @@ enum status control_days_certificate(struct request *request, struct mp_writer *
         request->due_ms = request->arrived_ms + ELSEWHERE_WAIT_MS;
         if (turn_now(request->node) < request->due_ms)
             return AGAIN;
-        return request_error(request, REFUSED,
-                             "chapterctl status   (try again when a chapter is connected)",
-                             "no chapter has confirmed receiving the result yet, so it would "
-                             "be lost if HQ's disk failed");
+        return request_refuse(request, REFUSAL("result-not-shared"), REFUSED,
+                              "chapterctl status   (try again when a chapter is connected)",
+                              "no chapter has confirmed receiving the result yet, so it would "
+                              "be lost if HQ's disk failed");
     }
     mp_writer_init_heap(&file, CERTIFICATE_SIZE_MAX);
     if ((status = result_write_certificate(request->node, &held.day, &file, &lacking)) != OK)

@@ -96,39 +96,43 @@ enum status day_of_request(struct request *request, enum day_stage stage,
         const bool monthly = date == date_of_month(date_month(date));
 
         if (!monthly && out->day.withdrawn)
-            return request_error(request, NOT_FOUND, "chapterctl days list",
-                                 "%s is not a count date because HQ has withdrawn it", text);
+            return request_refuse(request, REFUSAL("no-count"), NOT_FOUND,
+                                  "chapterctl days list",
+                                  "%s is not a count date because HQ has withdrawn it", text);
         if (!monthly)
-            return request_error(request, NOT_FOUND, "chapterctl days list",
-                                 "%s is not a count date. Members are counted on the first of "
-                                 "each month and on dates that HQ declares.",
-                                 text);
+            return request_refuse(request, REFUSAL("no-count"), NOT_FOUND,
+                                  "chapterctl days list",
+                                  "%s is not a count date. Members are counted on the first of "
+                                  "each month and on dates that HQ declares.",
+                                  text);
         if (date < day_start_coming(node))
-            return request_error(request, NOT_FOUND, "chapterctl days list",
-                                 "there is no count for %s because HQ's daemon was not "
-                                 "recording counts at that time",
-                                 text);
+            return request_refuse(request, REFUSAL("no-count"), NOT_FOUND,
+                                  "chapterctl days list",
+                                  "there is no count for %s because HQ's daemon was not "
+                                  "recording counts at that time",
+                                  text);
     }
     if (stage >= DAY_OPENED && !out->opened)
-        return request_error(
-            request, NOT_FOUND, "chapterctl days list",
+        return request_refuse(
+            request, REFUSAL("count-not-begun"), NOT_FOUND, "chapterctl days list",
             "as far as this node knows, HQ has not started the count for %s yet", text);
     if (stage < DAY_CLOSED || out->day.closed)
         return OK;
     (void)snprintf(remedy, sizeof remedy, "%schapterctl days close %s",
                    node->self->is_hq ? "" : "at hq: ", text);
-    return request_error(request, REFUSED, remedy,
-                         "the count for %s is not closed yet, so its figures may still change",
-                         text);
+    return request_refuse(request, REFUSAL("count-open"), REFUSED, remedy,
+                          "the count for %s is not closed yet, so its figures may still change",
+                          text);
 }
 
 enum status day_lacks(struct request *request, enum status status, const char *code)
 {
     if (status != NOT_FOUND)
         return request_store_error(request, status);
-    return request_error(request, status, "chapterctl wait   (then try again, or ask HQ)",
-                         "this node does not have the figures of %s that HQ used for the count",
-                         code);
+    return request_refuse(
+        request, REFUSAL("not-received"), status,
+        "chapterctl wait   (then try again, or ask HQ)",
+        "this node does not have the figures of %s that HQ used for the count", code);
 }
 
 /* --- a chapter ---------------------------------------------------------------------------- */

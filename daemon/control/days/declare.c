@@ -31,8 +31,8 @@ static int32_t today_of(struct node *node)
 static enum status get_today(struct request *request, int32_t *out_today)
 {
     if (today_by_clock() == 0)
-        return request_error(request, REFUSED, "set this machine's clock",
-                             "this machine's clock shows a date before 2024");
+        return request_refuse(request, REFUSAL("clock"), REFUSED, "set this machine's clock",
+                              "this machine's clock shows a date before 2024");
     *out_today = today_of(request->node);
     return OK;
 }
@@ -62,7 +62,8 @@ static enum status read_rates(struct request *request, struct day_terms *out)
         (out->purpose != FOR_DUES || out->currency[0] != '\0'))
         return OK;
     if (!currency->given || !rates->given)
-        return request_error(request, USAGE, remedy, "dues need a currency and rates");
+        return request_refuse(request, REFUSAL("rates-required", .field = "currency"), USAGE,
+                              remedy, "dues need a currency and rates");
     if ((status = form_currency(request, currency->text)) != OK)
         return status;
     if (!slice_is_text(currency->text, out->currency))
@@ -80,8 +81,8 @@ static enum status read_rates(struct request *request, struct day_terms *out)
                 "\"%s\" is not a kind of member (individual, organization or affiliate)",
                 request_quote(name, quote));
         if (reader.status != OK || rate < -DAY_RATE_MAX || rate > DAY_RATE_MAX)
-            return request_error(request, USAGE, remedy,
-                                 "a rate can have at most 15 digits, including its decimals");
+            return request_refuse(request, REFUSAL("amount-too-large"), USAGE, remedy,
+                                  "a rate can have at most 15 digits, including its decimals");
         out->rates[kind - 1] = rate;
     }
     if (out->purpose == FOR_NOTHING)
@@ -117,18 +118,24 @@ static enum status check_late(struct request *request, const struct ledger_day *
     if (is_counted && was_election)
         return terms->purpose == FOR_ELECTION
                    ? OK
-                   : request_error(request, REFUSED, "leave out --for to change only the rates",
-                                   "the purpose of an election can be changed only until %d "
-                                   "days before it",
-                                   DAY_NOTICE_DAYS);
+                   : request_refuse(request,
+                                    REFUSAL("election-fixed", .field = "purpose",
+                                            .limit = DAY_NOTICE_DAYS),
+                                    REFUSED, "leave out --for to change only the rates",
+                                    "the purpose of an election can be changed only until %d "
+                                    "days before it",
+                                    DAY_NOTICE_DAYS);
     if (is_counted && terms->purpose != FOR_ELECTION)
         return OK;
     (void)snprintf(remedy, sizeof remedy, "choose %s or a later date",
                    date_format(earliest, text));
-    return request_error(request, REFUSED, remedy,
-                         "%s must be declared at least %d days in advance, so that a chapter "
-                         "that is offline for a week still learns of it",
-                         is_counted ? "an election" : "a count date", DAY_NOTICE_DAYS);
+    return request_refuse(
+        request,
+        REFUSAL("date-too-soon", .field = "date", .date = text, .limit = DAY_NOTICE_DAYS),
+        REFUSED, remedy,
+        "%s must be declared at least %d days in advance, so that a chapter "
+        "that is offline for a week still learns of it",
+        is_counted ? "an election" : "a count date", DAY_NOTICE_DAYS);
 }
 
 static enum status check_date(struct request *request, const struct ledger_day *held,
@@ -140,19 +147,23 @@ static enum status check_date(struct request *request, const struct ledger_day *
 
     (void)date_format(date, text);
     if (held->day.closed)
-        return request_error(request, REFUSED, "declare another count date",
-                             "%s is closed, so its purpose and its rates are final", text);
+        return request_refuse(request, REFUSAL("count-closed", .field = "date"), REFUSED,
+                              "declare another count date",
+                              "%s is closed, so its purpose and its rates are final", text);
     if (held->opened && days_await_surplus(request->node))
-        return request_error(
-            request, REFUSED, "try again in a minute",
+        return request_refuse(
+            request, REFUSAL("busy"), REFUSED, "try again in a minute",
             "HQ has just recovered, and a chapter may still send back a result "
             "of this count");
     if (date > today + AHEAD_DAYS_MAX)
-        return request_error(request, REFUSED, "check the year and this machine's clock",
-                             "%s is more than %d years in the future", text, AHEAD_YEARS_MAX);
+        return request_refuse(
+            request, REFUSAL("date-too-far", .field = "date", .limit = AHEAD_YEARS_MAX),
+            REFUSED, "check the year and this machine's clock",
+            "%s is more than %d years in the future", text, AHEAD_YEARS_MAX);
     if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, date) == NULL)
-        return request_error(
-            request, REFUSED, "use the first of a month, which is always a count date",
+        return request_refuse(
+            request, REFUSAL("too-many-dates"), REFUSED,
+            "use the first of a month, which is always a count date",
             "no more count dates can be declared because there are already %zu",
             calendar->count);
     return OK;
@@ -211,21 +222,22 @@ enum status control_days_withdraw(struct request *request, struct mp_writer *wri
         (status = get_today(request, &today)) != OK)
         return status;
     if (today_doubt_text(request->node) != NULL)
-        return request_error(
-            request, REFUSED, "chapterctl status",
+        return request_refuse(
+            request, REFUSAL("clock"), REFUSED, "chapterctl status",
             "HQ cannot tell whether that date has begun, because %s. Nothing was changed.",
             today_doubt_text(request->node));
     (void)date_format(none.date, text);
     if (none.date <= today)
-        return request_error(request, REFUSED,
-                             held.day.closed ? "declare another count date"
-                                             : "if you do not need this count, do not close it",
-                             "%s has already begun and cannot be withdrawn", text);
+        return request_refuse(request, REFUSAL("count-begun"), REFUSED,
+                              held.day.closed
+                                  ? "declare another count date"
+                                  : "if you do not need this count, do not close it",
+                              "%s has already begun and cannot be withdrawn", text);
     if (calendar_find(request->node->calendar, none.date) == NULL)
-        return request_error(request, REFUSED, "chapterctl days list",
-                             "nothing is declared for %s. The first of each month is always a "
-                             "count date.",
-                             text);
+        return request_refuse(request, REFUSAL("no-count"), REFUSED, "chapterctl days list",
+                              "nothing is declared for %s. The first of each month is always a "
+                              "count date.",
+                              text);
     set_terms(request->node, &held.day, &none, false);
     held.day.withdrawn = true;
     if ((status = result_declare(request->node, &held.day)) != OK)

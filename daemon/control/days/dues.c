@@ -73,8 +73,9 @@ static enum status refuse_unbilled(struct request *request, const struct ledger_
 {
     const char *code = ARGUMENT(request, chapter)->code;
 
-    return request_error(
-        request, NOT_FOUND, "run the command without a chapter to see all dues",
+    return request_refuse(
+        request, REFUSAL("no-dues"), NOT_FOUND,
+        "run the command without a chapter to see all dues",
         "there are no dues for %s on that count date%s", code,
         ledger_has_group(held, code) ? ", because it was counted as an interest group" : "");
 }
@@ -152,8 +153,9 @@ static enum status answer(struct request *request, enum day_stage stage,
     if (status != OK)
         return status;
     if (terms->currency[0] == '\0')
-        return request_error(request, NOT_FOUND, "chapterctl help days declare",
-                             "HQ declared no dues rates for that count date");
+        return request_refuse(request, REFUSAL("no-dues"), NOT_FOUND,
+                              "chapterctl help days declare",
+                              "HQ declared no dues rates for that count date");
     if (!held.opened && !day->closed)
         assume_chapters(request->node, &held.day);
     listing_init(&rows);
@@ -163,11 +165,11 @@ static enum status answer(struct request *request, enum day_stage stage,
         if ((status = get_basis(request->node, &held, i, &basis)) != OK)
             return day_lacks(request, status, day->tallies[i].code);
         if (!day_dues_fit(terms, tally->active))
-            return request_error(request, REFUSED,
-                                 day->closed ? "ask HQ to declare another count date"
-                                             : "ask HQ to correct the rates",
-                                 "the dues of %s are too large to compute exactly",
-                                 day->tallies[i].code);
+            return request_refuse(request, REFUSAL("amount-too-large"), REFUSED,
+                                  day->closed ? "ask HQ to declare another count date"
+                                              : "ask HQ to correct the rates",
+                                  "the dues of %s are too large to compute exactly",
+                                  day->tallies[i].code);
         unknown[i] = basis.expired_unknown;
         write_statement(listing_add(&rows), request->node, terms, &basis.entry.record,
                         basis.counted_by);

@@ -191,8 +191,8 @@ static enum status read_fields(struct request *request, struct office *office)
         (status = form_date(request, "ends", &office->ends)) != OK)
         return status;
     if (office->ends < office->begins)
-        return form_wrong(request, "ends",
-                          "must not be before \"begins\", which defaults to today");
+        return form_refuse(request, REFUSAL("ends-before-begin"), "ends",
+                           "must not be before \"begins\", which defaults to today");
     return OK;
 }
 
@@ -206,8 +206,8 @@ static enum status get_own(struct request *request, struct office *out)
                           &record) &&
         office_read(&record, out))
         return OK;
-    return request_error(request, NOT_FOUND, LISTER, "%s has no term of office with that id",
-                         node->self->code);
+    return request_refuse(request, REFUSAL("gone"), NOT_FOUND, LISTER,
+                          "%s has no term of office with that id", node->self->code);
 }
 
 enum status control_offices_add(struct request *request, struct mp_writer *writer)
@@ -282,19 +282,20 @@ enum status control_offices_end(struct request *request, struct mp_writer *write
     enum status status;
 
     if (ends->given && !date_parse(ends->text, &day))
-        return request_error(request, USAGE, "chapterctl help offices end",
-                             "the last day must be a valid date in the format YYYY-MM-DD");
+        return request_refuse(request, REFUSAL("not-a-date", .field = "ends"), USAGE,
+                              "chapterctl help offices end",
+                              "the last day must be a valid date in the format YYYY-MM-DD");
     if ((status = form_may_write(request, NULL)) != OK ||
         (status = get_own(request, &office)) != OK)
         return status;
     if (day < office.begins)
-        return request_error(request, REFUSED,
-                             "chapterctl offices remove ID   (deletes the term instead)",
-                             "that term would end before it begins");
+        return request_refuse(request, REFUSAL("ends-before-begin", .field = "ends"), REFUSED,
+                              "chapterctl offices remove ID   (deletes the term instead)",
+                              "that term would end before it begins");
     if (!ends->given && office_has_ended(&office, day))
-        return request_error(request, REFUSED,
-                             "chapterctl offices end ID --on DATE   (changes its last day)",
-                             "that term has already ended");
+        return request_refuse(request, REFUSAL("term-ended"), REFUSED,
+                              "chapterctl offices end ID --on DATE   (changes its last day)",
+                              "that term has already ended");
     office.ends = day;
     office.left = !ends->given;
     return put(request, &office, writer);

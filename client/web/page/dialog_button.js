@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* dialog_button.js - Draw a button whose work opens a dialog. */
+import { button } from "./dom.js";
+import { say, trouble } from "./message.js";
+
+/* Unlike action(), the button is not disabled meanwhile, so the focus can return to it when the dialog
+ * closes.  A second click is ignored until then. */
+export function dialogButton(text, work, look = "") {
+    let working = false;
+
+    return button(text, async () => {
+        const done = () => { working = false; };
+
+        if (working) {
+            return;
+        }
+        working = true;
+        document.addEventListener("close", done, { capture: true, once: true });
+        await work().catch((error) => say(trouble(error)));
+        done();
+    }, look);
+}
