@@ -143,21 +143,38 @@ static void on_question(void *context, struct import *import)
 
 /* --- notices ------------------------------------------------------------------------------ */
 
+static void add_notice(struct import_preview *preview, const struct notice *notice)
+{
+    json_t *notices = json_object_get(preview->object, "notices");
+    json_t *counts = json_object_get(preview->object, "notice_counts");
+
+    add_one(counts, notice->code);
+    if (json_count(counts, notice->code) <= NOTICES_MAX)
+        (void)json_array_append_new(notices, json_pack("{s:I, s:s?, s:s, s:s}", "line",
+                                                       (json_int_t)notice->line, "column",
+                                                       notice->column, "code", notice->code,
+                                                       "text", notice->text));
+}
+
 static void on_notices(void *context, struct import *import)
 {
     struct import_preview *preview = context;
-    json_t *notices = json_object_get(preview->object, "notices");
-    json_t *counts = json_object_get(preview->object, "notice_counts");
     struct notice notice;
 
-    while (notices_next(&import->notices, &preview->noticed, &notice) == OK) {
-        add_one(counts, notice.code);
-        if (json_count(counts, notice.code) <= NOTICES_MAX)
-            (void)json_array_append_new(notices, json_pack("{s:I, s:s?, s:s, s:s}", "line",
-                                                           (json_int_t)notice.line, "column",
-                                                           notice.column, "code", notice.code,
-                                                           "text", notice.text));
-    }
+    while (notices_next(&import->notices, &preview->noticed, &notice) == OK)
+        add_notice(preview, &notice);
+}
+
+/* Warn if a new member is one who was removed here after the file was saved. */
+static void check_removed(struct import_preview *preview, struct import *import,
+                          const struct csv_row *row)
+{
+    if (!preview->knows_removed &&
+        transferred_fetch_removed(import, &preview->removed) != EXIT_OK)
+        preview->failed = true;
+    preview->knows_removed = true;
+    if (transferred_match(&preview->removed, import, row))
+        add_notice(preview, &(struct notice){ row->line, NULL, "adds-removed", "" });
 }
 
 /* --- rows --------------------------------------------------------------------------------- */
@@ -185,6 +202,24 @@ static const char *question_of(const char *reason)
     return colon == NULL ? reason : colon + 2;
 }
 
+/* Check whether a doubtful row will wait for a review.  A row that also has an invalid value
+ * will not, and out_reason then names that value. */
+static bool is_reviewed(const struct import *import, const struct csv_row *row,
+                        char out_reason[PLAN_REASON_SIZE])
+{
+    struct plan *plan = malloc(sizeof *plan);
+    bool valid;
+
+    if (plan == NULL)
+        return true;
+    *plan = import->plan;
+    plan_row(&import->columns, PLAN_UPDATE, row, NULL, plan);
+    if (!(valid = plan->action == PLAN_ADD))
+        memcpy(out_reason, plan->reason, PLAN_REASON_SIZE);
+    free(plan);
+    return valid && !import->suspended;
+}
+
 static void on_row(void *context, struct import *import, const struct csv_row *row,
                    const struct import_member *member)
 {
@@ -196,26 +231,30 @@ static void on_row(void *context, struct import *import, const struct csv_row *r
     struct slice name = columns_cell(row, import->columns.name);
     struct import_preview *preview = context;
     char id[UUID_TEXT_SIZE] = "";
+    char reason[PLAN_REASON_SIZE] = "";
     json_t *drawn;
 
     if (action == PLAN_SAME)
         return;
-    if (import->doubtful)
+    if (action == PLAN_REJECT)
+        memcpy(reason, import->plan.reason, sizeof reason);
+    const bool asks = import->doubtful && is_reviewed(import, row, reason);
+
+    if (asks)
         add_one(preview->object, "doubtful");
-    if (preview->shown[action]++ >= ROWS_MAX)
+    if (action == PLAN_ADD && !import->apply)
+        check_removed(preview, import, row);
+    if ((asks ? preview->asked++ : preview->shown[action]++) >= ROWS_MAX)
         return;
     if (member != NULL)
         uuid_format(member->id, id);
     if (member != NULL && name.size == 0)
         name = import->values[import->columns.name];
-    drawn = json_pack("{s:s, s:I, s:s, s:o, s:s, s:o}", "action",
-                      import->doubtful ? "ask" : words[action], "line", (json_int_t)row->line,
-                      "id", id, "name", text_of(name), "reason",
-                      import->doubtful        ? question_of(import->plan.reason)
-                      : action == PLAN_REJECT ? import->plan.reason
-                                              : "",
-                      action == PLAN_ADD ? "stored" : "fields",
-                      action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
+    drawn =
+        json_pack("{s:s, s:I, s:s, s:o, s:s, s:o}", "action", asks ? "ask" : words[action],
+                  "line", (json_int_t)row->line, "id", id, "name", text_of(name), "reason",
+                  asks ? question_of(reason) : reason, action == PLAN_ADD ? "stored" : "fields",
+                  action == PLAN_ADD ? preview_fields(import, NULL) : draw_fields(import));
     if (json_array_append_new(json_object_get(preview->object, "rows"), drawn) != 0)
         preview->failed = true;
 }
@@ -269,6 +308,7 @@ bool import_preview_init(struct import_preview *preview)
 
 void import_preview_done(struct import_preview *preview)
 {
+    transferred_done(&preview->removed);
     json_decref(preview->object);
     preview->object = NULL;
 }

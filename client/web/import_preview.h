@@ -10,6 +10,7 @@
 #include <jansson.h>
 
 #include "client/import/import.h"
+#include "client/import/plan/transferred.h"
 
 /* The object has the following keys.  The lists of rows and notices are limited in length.
  *
@@ -34,8 +35,11 @@
 struct import_preview {
     json_t *object;
     uint64_t shown[PLAN_REJECT + 1]; /* rows per action */
+    uint64_t asked;                  /* rows that wait for a review */
     uint64_t noticed;                /* offset of the next notice */
-    bool failed;                     /* out of memory */
+    struct transferred removed;      /* members removed after the file was saved */
+    bool knows_removed;
+    bool failed; /* out of memory, or a request failed */
 };
 
 /* Initialize the preview.  Return false if memory runs out. */

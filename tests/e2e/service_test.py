@@ -31,6 +31,7 @@ esac
 FIRST = """
 set -e
 mount --bind {dir}/lib /var/lib
+mount --bind {dir}/backups /var/backups
 mount --bind {dir}/run /run
 mount --bind {dir}/etc /etc
 read -r pid rest </proc/self/stat
@@ -64,6 +65,8 @@ class Machine:
         os.chmod(self.dir, 0o755)
         for name in ("lib", "run", "bin", "etc", "etc/chapterd", "run/systemd", "run/systemd/system"):
             os.mkdir(self.path(name))
+        os.makedirs(self.path("backups/chapterd"))
+        os.chown(self.path("backups/chapterd"), USER, USER)
         if os.path.exists("/etc/ld.so.cache"):
             shutil.copy("/etc/ld.so.cache", self.path("etc"))
         self.write("etc/passwd", "root:x:0:0::/root:/bin/sh\n"
@@ -215,6 +218,8 @@ def test_root_leaves_no_files_of_its_own():
         node, backup = hq.path("lib/chapterd"), hq.path("backup")
         hq.run("chapterctl", "members", "add", "name=Zoé Durand")
         hq.run("chapterctl", "backup", "/var/lib/chapterd/backup")
+        hq.run("chapterctl", "backup")
+        check(len(os.listdir(hq.path("backups/chapterd"))) == 1, "the service's place for backups")
         hq.stop()
         err = hq.run("chapterctl", "-t", "1", "status", code=3)[1]
         check("systemctl start chapterd" in err, err)

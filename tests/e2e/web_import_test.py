@@ -146,25 +146,35 @@ def check_other_programs(node, browser):
 
 def test_import_page():
     with Federation() as f, browser_of(f.hq) as browser:
-        browser.press("Import")
+        browser.press("Members")
+        browser.sees(".welcome a", "Add a member")
+        browser.fits("welcome")
         check_other_programs(f.hq, browser)
         check_questions(f.hq, browser)
         check_preview_and_undo(f.hq, browser)
         check_older_file(f.hq, browser)
 
 
-def test_frequent_notices_hide_no_warning():
+def test_warnings():
+    """A frequent notice hides no warning, and no row is promised a review that it will not get."""
     rows = "".join("Person %d,p%d@example.org,#REF!,\n" % (i, i) for i in range(150))
     with Federation() as f, page_of(f.hq) as page:
         page.enter()
         known = f.hq.add(name="Ann", email="ann@example.org", city="Metz")["id"]
         f.hq.apply([{"op": "put", "id": known, "fields": {"city": "Lille"}}])
-        text = "Name,Email,Phone,City\n%sAnn,ann@example.org,,Metz\n" % rows
+        f.hq.apply([{"op": "remove", "id": f.hq.add(name="Gone", email="gone@example.org")["id"]}])
+        text = ("Name,Email,Phone,City\n%sAnn,ann@example.org,,Metz\nGone,gone@example.org,,\n"
+                "Eve Roy,nowhere,,\nBob Ito,nowhere,,\n" % rows)
         code, preview = page.send_list(text.encode(), modified=int(time.time()) - 7 * 86400)
         counts = preview["notice_counts"]
         check(code == 200 and max(counts.values()) == 150 and counts["reverts-edit"] == 1, counts)
         check("reverts-edit" in [x["code"] for x in preview["notices"]], "the warning is listed")
+        lines = [x["line"] for x in preview["notices"] if x["code"] == "adds-removed"]
+        check(lines == [153], lines)
+        check((preview["rejected"], preview["doubtful"]) == (2, 0), "invalid rows are errors")
+        _, newer = page.send_list(text.encode(), modified=int(time.time()) + 60)
+        check(not {"adds-removed", "reverts-edit"} & set(newer["notice_counts"]), "a newer file")
 
 
 if __name__ == "__main__":
-    run(test_import_page, test_frequent_notices_hide_no_warning)
+    run(test_import_page, test_warnings)

@@ -32,15 +32,18 @@ def check_backup(node, browser):
 
 
 def check_copy(node, browser):
-    """The importer takes the downloaded list back, with its private fields."""
+    """The importer takes the downloaded list back, with its private fields, also elsewhere."""
     member = node.add(name="Ann", email="ann@example.org", **PRIVATE)["id"]
     name, data = browser.download(lambda: browser.press("Download the member list"))
     node.apply([{"op": "put", "id": member, "fields": dict.fromkeys(PRIVATE)}])
-    with page_of(node) as page:
-        page.enter()
-        code, result = page.send_list(data, file=name, apply=True)
-    stored = node.ask("members.get", id=member)["member"]
-    check(code == 200 and PRIVATE.items() <= stored.items(), (result, stored))
+    with Federation() as anew:
+        for target in (node, anew.hq):
+            with page_of(target) as page:
+                page.enter()
+                code, result = page.send_list(data, file=name, apply=True)
+            check(code == 200 and result["rejected"] == 0, result)
+            stored = target.ask("members.get", id=member)["member"]
+            check(PRIVATE.items() <= stored.items(), stored)
 
 
 def invite(browser, name, level):
@@ -75,7 +78,7 @@ def check_access(node, browser):
     invite(browser, "Marie", "Full access")
     sign_in(browser, take_link(browser))
     invite(browser, "Marie", "Read-only")
-    browser.sees("dialog .field-error", "already has a link")
+    browser.sees("dialog .field-error", "already has access")
     browser.type("#field-name", "<b>Paul")
     browser.press("Create link")
     link = take_link(browser)

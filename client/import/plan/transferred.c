@@ -7,6 +7,7 @@
 #include "client/base/interrupt.h"
 #include "client/base/language.h"
 #include "client/import/match/name_likeness.h"
+#include "client/import/match/recency.h"
 #include "client/output/json.h"
 #include "proto/fold.h"
 
@@ -41,11 +42,26 @@ static bool add(struct transferred *transferred, json_t *member, const char *fie
     return json_array_append(json_object_get(transferred->by_key, key), member) == 0;
 }
 
-enum exit_code transferred_fetch(struct import *import, struct transferred *transferred)
+static bool was_transferred(const struct import *import, const json_t *member)
+{
+    (void)import;
+    return json_is_true(json_object_get(member, "transferred"));
+}
+
+static bool was_removed_later(const struct import *import, const json_t *member)
+{
+    return !was_transferred(import, member) &&
+           recency_seconds(slice_of_text(json_text(member, "removed")), DATES_UNDECIDED) >
+               import->input.state.st_mtime;
+}
+
+static enum exit_code fetch(struct import *import,
+                            bool (*is_wanted)(const struct import *, const json_t *),
+                            struct transferred *transferred)
 {
     json_auto_t *args = json_object();
-    bool more = false;
-    enum exit_code exit_code = import->read_only ? EXIT_OK : ask_any(import->session, &more);
+    enum exit_code exit_code = EXIT_OK;
+    bool more = true;
 
     while (exit_code == EXIT_OK && more) {
         json_auto_t *page = NULL;
@@ -58,7 +74,7 @@ enum exit_code transferred_fetch(struct import *import, struct transferred *tran
         for (size_t i = 0; i < json_array_size(members); i++) {
             json_t *member = json_array_get(members, i);
 
-            if (json_is_true(json_object_get(member, "transferred")) &&
+            if (is_wanted(import, member) &&
                 !(add(transferred, member, "name") && add(transferred, member, "email")))
                 return state_no_memory(import);
         }
@@ -67,6 +83,20 @@ enum exit_code transferred_fetch(struct import *import, struct transferred *tran
             return state_no_memory(import);
     }
     return exit_code;
+}
+
+enum exit_code transferred_fetch(struct import *import, struct transferred *transferred)
+{
+    bool any = false;
+    const enum exit_code exit_code =
+        import->read_only ? EXIT_OK : ask_any(import->session, &any);
+
+    return any ? fetch(import, was_transferred, transferred) : exit_code;
+}
+
+enum exit_code transferred_fetch_removed(struct import *import, struct transferred *removed)
+{
+    return import->read_only ? EXIT_OK : fetch(import, was_removed_later, removed);
 }
 
 /* Check for the same address with a similar name, or the same name without another address. */
@@ -87,7 +117,7 @@ static bool is_among(const json_t *members, struct slice name, const char *email
     return false;
 }
 
-void transferred_check(const struct transferred *transferred, struct import *import,
+bool transferred_match(const struct transferred *transferred, const struct import *import,
                        const struct csv_row *row)
 {
     const struct import_columns *columns = &import->columns;
@@ -95,14 +125,20 @@ void transferred_check(const struct transferred *transferred, struct import *imp
     char email_key[FOLD_SIZE];
     struct slice name;
 
-    if (transferred->by_key == NULL || import->plan.action != PLAN_ADD ||
-        columns_cell(row, columns->id).size > 0)
-        return;
+    if (transferred->by_key == NULL || import->plan.action != PLAN_ADD)
+        return false;
     name = columns_cell(row, columns->name);
     fold_text(name, name_key);
     fold_text(columns_cell(row, columns_place(columns, "email")), email_key);
-    if (is_among(json_object_get(transferred->by_key, email_key), name, email_key) ||
-        is_among(json_object_get(transferred->by_key, name_key), name, email_key))
+    return is_among(json_object_get(transferred->by_key, email_key), name, email_key) ||
+           is_among(json_object_get(transferred->by_key, name_key), name, email_key);
+}
+
+void transferred_check(const struct transferred *transferred, struct import *import,
+                       const struct csv_row *row)
+{
+    if (transferred_match(transferred, import, row) &&
+        columns_cell(row, import->columns.id).size == 0)
         plan_reject(&import->plan,
                     N_("matches a member who was transferred to another chapter. Delete the "
                        "row. If they have rejoined or this is someone else, use chapterctl "

@@ -18,6 +18,13 @@ enum exit_code transferred_fetch(struct import *import,
 /* Reject the row if import->plan would add one of these people. */
 void transferred_check(const struct transferred *transferred, struct import *import,
                        const struct csv_row *row);
+/* Fetch instead the members who were removed, and not transferred, after the file was saved.
+ * The web UI warns about rows that add them again.  Report any failure. */
+enum exit_code transferred_fetch_removed(struct import *import,
+                                         struct transferred *removed) MUST_CHECK;
+/* Check whether the planned row adds one of the fetched members. */
+bool transferred_match(const struct transferred *transferred, const struct import *import,
+                       const struct csv_row *row);
 void transferred_done(struct transferred *transferred);
 
 #endif

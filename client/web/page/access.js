@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* access.js - List the personal links to the web UI, invite a colleague, and revoke a link. */
 import { openDialog } from "./dialog.js";
-import { el, fill, fillText, replace } from "./dom.js";
-import { field, FieldError } from "./forms.js";
+import { button, el, fill, fillText, replace } from "./dom.js";
+import { field } from "./forms.js";
 import { _, time } from "./language.js";
-import { action, say } from "./message.js";
+import { say, trouble } from "./message.js";
 import { guardLeaving } from "./navigation.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
@@ -15,16 +15,8 @@ const drawLocalOnly = () => el("p", { class: "local-only" },
     _("Links work only in a browser on this computer. For access from elsewhere, ask your administrator"
       + " to give these pages an HTTPS address."));
 
-async function createLink({ name = "", level }) {
-    try {
-        return { name, ...await ask("web.invite", { name, read_only: level !== "full" }) };
-    } catch (error) {
-        const text = { EXISTS: _("This name already has a link. Revoke that link first, or use another name."),
-                       USAGE: _("This name cannot be used. Try a shorter or different one.") }[error.status];
-
-        throw text === undefined ? error : new FieldError("name", text);
-    }
-}
+const createLink = async ({ name = "", level }) =>
+    ({ name, ...await ask("web.invite", { name, read_only: level !== "full" }) });
 
 function askWhom(isLocal) {
     const drawLevel = (value, hint) => el("label", { class: "choice level" },
@@ -33,7 +25,7 @@ function askWhom(isLocal) {
 
     return openDialog({
         title: _("Invite a colleague"),
-        content: [field("name", _("Name"), { required: true }),
+        content: [field("name", _("Name"), { required: true, maxlength: 31 }),
                   el("fieldset", { class: "levels" }, el("legend", {}, _("Access")),
                      drawLevel("read", _("Can see and download all member details, but change nothing.")),
                      drawLevel("full", _("Can also edit and erase members, and give or revoke access."))),
@@ -63,8 +55,8 @@ async function showLink({ name, link, local_only: isLocal }) {
         title: fill(_("Personal link for {name}"), { name }),
         content: [el("p", {}, _("Copy the link now, because it will not be shown again. Anyone who has it can sign"
                     + " in, so send it privately.")),
-                  text, el("div", { class: "tools" }, action(_("Copy link"), copy, "main"), outcome),
-                  isLocal && drawLocalOnly()],
+                  isLocal && drawLocalOnly(), text,
+                  el("div", { class: "copy-link" }, button(_("Copy link"), copy, "main"), outcome)],
     });
     shown.abort();
 }
@@ -91,7 +83,7 @@ async function revoke({ name }, page, redraw) {
 export async function drawAccess(place, page) {
     const [{ links }, { local_only: isLocal }] = await Promise.all([ask("web.list"), ask("page")]);
     const redraw = async () => {
-        await drawAccess(place, page);
+        await drawAccess(place, page).catch((error) => place.prepend(trouble(error)));
         place.querySelector("button").focus();
     };
     const invite = async () => {
@@ -103,7 +95,7 @@ export async function drawAccess(place, page) {
         }
     };
     const drawRevoke = (link) => {
-        const control = action(_("Revoke"), () => revoke(link, page, redraw), "danger");
+        const control = button(_("Revoke"), () => revoke(link, page, redraw), "danger");
 
         control.ariaLabel = fillText(_("Revoke: {name}"), { name: link.name });
         return control;
@@ -111,7 +103,7 @@ export async function drawAccess(place, page) {
 
     replace(place, el("div", { class: "card" },
         el("div", { class: "apart" }, el("h3", {}, _("Personal links")),
-           !page.readOnly && action(_("Invite a colleague"), invite)),
+           !page.readOnly && button(_("Invite a colleague"), invite)),
         links.length === 0 ? el("p", { class: "detail" }, _("Nobody has a personal link yet."))
             : table(_("Personal links"), [
                 [_("Name"), ({ name }) => [el("bdi", {}, name),

@@ -25,7 +25,6 @@ const failures = {
     DENIED: _("chapterd is not allowed to write to {directory}. Ask your administrator."),
     NOT_FOUND: _("The folder {directory} does not exist. If it is on an external disk, connect the disk."),
     IO: _("The disk that holds {directory} reports an error. Ask your administrator."),
-    REFUSED: _("Another backup is still running. Try again in a moment."),
 };
 
 function drawFailure(error, directory) {

@@ -14,8 +14,10 @@ const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date
                           "text-repaired", "status-empty", "matched-by-name", "column-shortened", "joined-kept",
                           "row-is-header", "encoding-ignored"]);
 
-/* The importer's own texts for these give advice for the command line. */
+/* The importer's own texts for these are missing, or are written for the command line. */
 const texts = {
+    "adds-removed": _("This person was removed here after the file was saved, and would be added again. To avoid"
+      + " that, delete the row from your file."),
     "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
     "renewal-kept": _("The file has an earlier date in \"Paid until\", so it seems older than a renewal. The"
       + " renewal is kept."),
@@ -30,24 +32,44 @@ export const revertCount = (picture) => picture.notice_counts["reverts-edit"] ??
 
 const listOf = (items) => new Intl.ListFormat(language).formatToParts(items)
     .map(({ type, value }) => type === "element" ? el("bdi", { class: "who" }, value) : value);
-const moreOf = (count) => fill(_("and {count} more"), { count: number(count) });
+const moreOf = (count) => fill(n_("and {count} more row", "and {count} more rows", count),
+                               { count: number(count) });
 
+/* Leave out the importer's closing advice if it is for the command line. */
+export function withoutCommands(text) {
+    const sentences = text.split(". ");
+
+    return sentences.length > 1 && /chapterctl | --\w/.test(sentences.at(-1)) ? sentences.slice(0, -1).join(". ") : text;
+}
+
+/* Notices of one kind with the same text become one line, which names their rows. */
 function drawKind(picture, code, notices) {
-    const drawOne = ({ line, text }) => {
+    const total = picture.notice_counts[code];
+    const textOf = (notice) => texts[code] ?? withoutCommands(notice.text);
+    const drawText = (notice) => el("span", { class: "sentence" }, textOf(notice));
+    const drawPlace = ({ line }) => {
         const name = picture.rows.find((row) => row.line === line)?.name;
 
-        return el("li", {}, line > 0 && el("span", { class: "where" },
-                                           fill(_("Row {line}"), { line: number(line) }),
-                                           name ? [" · ", el("bdi", {}, name)] : null),
-                  el("span", { class: "sentence" }, texts[code] ?? text));
+        return [fill(_("Row {line}"), { line: number(line) }), name ? [" · ", el("bdi", {}, name)] : null];
     };
-    const total = picture.notice_counts[code];
+    const drawOne = (notice) => el("li", {},
+        notice.line > 0 && el("span", { class: "where" }, drawPlace(notice)), drawText(notice));
+    const fold = (summary, items) => el("details", {}, el("summary", {}, el("span", {}, summary)),
+        el("ul", { class: "findings" }, items,
+           total > notices.length && el("li", {}, el("span", {}, moreOf(total - notices.length)))));
 
-    return [notices.slice(0, SHOWN).map(drawOne), total > SHOWN && el("li", {}, el("details", {},
-        el("summary", {}, fill(n_("{count} more like this", "{count} more like this", total - SHOWN),
-                               { count: number(total - SHOWN) })),
-        el("ul", { class: "findings" }, notices.slice(SHOWN).map(drawOne),
-           total > notices.length && el("li", {}, moreOf(total - notices.length)))))];
+    if (total <= SHOWN) {
+        return notices.map(drawOne);
+    }
+    if (notices.every((notice) => notice.line > 0 && textOf(notice) === textOf(notices[0]))) {
+        return el("li", {},
+            el("span", { class: "where" }, fill(n_("{count} row", "{count} rows", total), { count: number(total) })),
+            drawText(notices[0]),
+            fold(_("Which rows?"), notices.map((notice) => el("li", {}, el("span", {}, drawPlace(notice))))));
+    }
+    return [notices.slice(0, SHOWN).map(drawOne), el("li", {}, fold(
+        fill(n_("{count} more like this", "{count} more like this", total - SHOWN), { count: number(total - SHOWN) }),
+        notices.slice(SHOWN).map(drawOne)))];
 }
 
 function drawNotices(picture, isWanted) {

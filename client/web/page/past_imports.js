@@ -3,16 +3,18 @@
  *
  * An undo is itself an import, so a redo is the undo of that undo. */
 import { openDialog } from "./dialog.js";
-import { el, fill, replace } from "./dom.js";
+import { button, el, fill, replace } from "./dom.js";
 import { fieldName } from "./fields.js";
 import { _, n_, number, time } from "./language.js";
-import { action, say, warn } from "./message.js";
+import { say, trouble, warn } from "./message.js";
 import { ask, pages } from "./server.js";
 import { table } from "./table.js";
 
 const LEFT_SHOWN = 100;
 
 const fileOf = (past) => past.file || _("Unnamed file");
+/* Without a personal link, the daemon knows only an account's number, as "uid 1000". */
+const authorOf = ({ who }) => who && !who.startsWith("uid ") ? who : null;
 const drawCount = (count, text) => count > 0 && el("li", {}, fill(text, { count: number(count) }));
 
 const describeUndo = ({ added, changed }, file) => ({
@@ -49,16 +51,15 @@ function drawLeft(left) {
             el("span", { lang: "en" }, reason)))));
 }
 
-/* Undo the import with this number.  After a failure, the dialog's button continues the work. */
+/* Undo an entry of import.list.  After a failure, the dialog's button continues the work. */
 async function reverse(target, file, describe) {
-    const { imports } = await ask("import.list"); /* answers to its questions may have added members */
-    const { effects, outcome, ...dialog } = describe(imports.find((one) => one.import === target) ?? {}, file);
+    const { effects, outcome, ...dialog } = describe(target, file);
     let done = 0;
     let left = [];
 
     const run = async () => {
         left = [];
-        for await (const page of pages("import.undo", { import: target })) {
+        for await (const page of pages("import.undo", { import: target.import })) {
             done += page.done;
             left.push(...page.left);
         }
@@ -83,9 +84,11 @@ export async function drawPastImports(place, page, changed) {
     const pasts = imports.filter((one) => !one.undoes);
     const title = fill(n_("Imports in the last day", "Imports in the last {count} days", days),
                        { count: number(days) });
-    const drawButton = (past) => action(past.undone_by ? _("Redo") : _("Undo"), async () => {
-        if (await reverse(past.undone_by || past.import, fileOf(past), past.undone_by ? describeRedo : describeUndo)) {
-            await changed();
+    const drawButton = (past) => button(past.undone_by ? _("Redo") : _("Undo"), async () => {
+        const undo = imports.find((one) => one.import === past.undone_by); /* newer, so it is listed */
+
+        if (await reverse(undo ?? past, fileOf(past), undo ? describeRedo : describeUndo)) {
+            await changed().catch((error) => place.prepend(trouble(error)));
         }
     });
 
@@ -94,7 +97,7 @@ export async function drawPastImports(place, page, changed) {
             [_("File"), (past) => [el("bdi", {}, fileOf(past)),
                                    Boolean(past.undone_by) && [" ", el("span", { class: "badge" }, _("Undone"))]]],
             [_("Date"), (past) => time(past.time)],
-            pasts.some(({ who }) => who) && [_("Imported by"), ({ who }) => who && el("bdi", {}, who)],
+            pasts.some(authorOf) && [_("Imported by"), (past) => authorOf(past) && el("bdi", {}, authorOf(past))],
             [_("Members added"), (past) => number(past.added), "figure"],
             [_("Members updated"), (past) => number(past.changed), "figure"],
             !page.readOnly && [_("Action"), drawButton, "figure screen-only"],

@@ -2,6 +2,7 @@
 /* understood.js - Show what an import does with each row, and the totals. */
 import { button, el, fill, replace } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, fieldsOf } from "./fields.js";
+import { withoutCommands } from "./import_notices.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
 import { table } from "./table.js";
@@ -14,7 +15,7 @@ const acceptedRows = (picture, action) =>
     rowsOf(picture, action).filter((row) => !picture.refused.some(({ line }) => line === row.line));
 const lineColumn = [_("Row"), (row) => number(row.line), "line"];
 const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
-const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, row.reason), "long"];
+const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, withoutCommands(row.reason)), "long"];
 
 export function drawSums({ added, changed, same, doubtful, rejected }) {
     const wrong = rejected - doubtful;
@@ -35,11 +36,11 @@ function drawRows({ look, title, hint, tool }, columns, rows, total) {
     const body = el("div", {});
     const show = (count) => replace(body, table(title, columns, rows.slice(0, count), { download: false }),
         total > count && el("p", { class: "detail more" },
-            fill(_("Showing {count} of {total} rows."), { count: number(count), total: number(total) }),
+            el("span", {}, fill(_("Showing {count} of {total} rows."), { count: number(count), total: number(total) })),
             rows.length > count &&
             button(_("Show more"), () => show(rows.length).querySelector(".scrolls").focus(), "quiet")));
 
-    return total > 0 && el("section", { class: `rows ${look}` },
+    return total > 0 && el("section", { class: `import-rows ${look}` },
         el("div", { class: "apart" },
            el("div", {}, el("h2", {}, title), hint && el("p", { class: "hint" }, hint)), tool),
         show(Math.min(ROWS_SHOWN, rows.length)));
@@ -50,7 +51,8 @@ export function drawAdded(picture) {
     const filledFields = ({ stored }) => Object.entries(stored).filter(([, value]) => value !== "");
     const drawCell = (field, value) => value && (field === "status" ? drawStatus(value)
                                                                     : el("bdi", {}, fieldValue(field, value)));
-    const columns = fieldsOf(Object.fromEntries(rows.flatMap(filledFields))).map(
+    const isTelling = (field) => field !== "kind" || rows.some(({ stored }) => stored.kind !== "individual");
+    const columns = fieldsOf(Object.fromEntries(rows.flatMap(filledFields))).filter(isTelling).map(
         (field) => [fieldName(field), (row) => drawCell(field, row.stored[field] || null)]);
 
     return drawRows({ look: "added", title: _("New members") }, columns, rows, picture.added);
@@ -78,7 +80,8 @@ export function drawChanged(picture) {
 export const drawDoubtful = (picture) => drawRows(
     { look: "doubtful", title: _("Possible duplicates"),
       hint: _("After the import, you decide for each row whether it is an existing member.") },
-    [nameColumn, lineColumn, reasonColumn], rowsOf(picture, "ask"), picture.doubtful);
+    [nameColumn, lineColumn, reasonColumn], /* the advice after a semicolon is for a rejects file */
+    rowsOf(picture, "ask").map((row) => ({ ...row, reason: row.reason.split(";")[0] })), picture.doubtful);
 
 /* The daemon may refuse a row that passed the importer's own checks. */
 export function drawRejected(picture, tool) {
@@ -98,7 +101,7 @@ export function drawTotals({ members, status, country: countries, no_mail: noMai
 
     return members > 0 && el("section", { class: "totals" },
         el("h2", {}, _("The members in this file, after the import")),
-        el("div", { class: "card apart" },
+        el("div", { class: "card" },
            figures(...Object.entries(status).map(([word, count]) => [fieldValue("status", word), count]),
                    [_("Unsubscribed"), noMail || null]),
            all.some(([code]) => code !== "") && figures(

@@ -162,8 +162,9 @@ enum status control_backup(struct request *request, struct mp_writer *writer)
     if (!request->job_asked) {
         /* An existing job belongs to another client, or to a request whose turn failed. */
         if (backup_runs(node))
-            return request_error(request, REFUSED, "try again when it has finished",
-                                 "another backup is in progress");
+            return request_refuse(request, REFUSAL("backup-running"), REFUSED,
+                                  "try again when it has finished",
+                                  "another backup is in progress");
         backup_end(node);
         return begin(request);
     }

@@ -65,13 +65,15 @@ static enum status find_named(struct request *request, struct personal_link *lin
     struct store_txn *txn;
 
     if (authors_name_reserved(name))
-        return request_error(request, USAGE, "choose another name",
-                             "that name is reserved for changes that the daemon makes itself");
+        return request_refuse(request, REFUSAL("name-reserved", .field = "name"), USAGE,
+                              "choose another name",
+                              "that name is reserved for changes that the daemon makes itself");
     if (!authors_name_valid(name))
-        return request_error(request, USAGE, "use a shorter name without special characters",
-                             "a name must be 1 to %d bytes long, with no control characters "
-                             "and no space at either end",
-                             AUTHOR_SIZE - 1);
+        return request_refuse(request, REFUSAL("invalid", .field = "name"), USAGE,
+                              "use a shorter name without special characters",
+                              "a name must be 1 to %d bytes long, with no control characters "
+                              "and no space at either end",
+                              AUTHOR_SIZE - 1);
     (void)snprintf(link->key, sizeof link->key, META_WEB_LINK "%.*s", (int)name.size,
                    (const char *)name.data);
     if ((txn = turn_write(request->node)) == NULL)
@@ -117,9 +119,9 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
         return request_error(request, USAGE, "chapterctl web invite NAME",
                              "\"secret\" must have at least %d bytes", SECRET_SIZE_MIN);
     if ((status = find_named(request, &link)) == OK)
-        return request_error(request, EXISTS,
-                             "chapterctl web revoke NAME   (then invite again)",
-                             "%s already has a link", link.key + strlen(META_WEB_LINK));
+        return request_refuse(request, REFUSAL("link-exists", .field = "name"), EXISTS,
+                              "chapterctl web revoke NAME   (then invite again)",
+                              "%s already has a link", link.key + strlen(META_WEB_LINK));
     if (status != NOT_FOUND)
         return status;
     if ((status = store_get_meta(txn, META_WEB_ORIGIN, &address)) == NOT_FOUND)
@@ -145,8 +147,8 @@ enum status control_web_revoke(struct request *request, struct mp_writer *writer
     const enum status status = find_named(request, &link);
 
     if (status == NOT_FOUND)
-        return request_error(request, status, "chapterctl web list", "%s has no link",
-                             link.key + strlen(META_WEB_LINK));
+        return request_refuse(request, REFUSAL("gone"), status, "chapterctl web list",
+                              "%s has no link", link.key + strlen(META_WEB_LINK));
     if (status != OK)
         return status;
     write_link(writer, &link);
