@@ -60,7 +60,6 @@
     X("members.similar", "id fields", false)                                                   \
     X("members.tag", "ids name bulk", true)                                                    \
     X("members.untag", "ids name bulk", true)                                                  \
-    X("members.transfer", "id to without", true)                                               \
     X("members.who_sees", "id", false)                                                         \
     X("offices.add", "fields", true)                                                           \
     X("offices.edit", "id fields", true)                                                       \
