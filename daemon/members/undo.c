@@ -372,6 +372,7 @@ static enum status put_member_back(struct node *node, struct removal *removal, c
     }
     if (!removal->by_transfer && slice_is_text(entry.who, HISTORY_BY_TRANSFER)) {
         out_result->status = REFUSED;
+        out_result->refusal = REFUSAL("moved-away");
         out_result->error = "that member was transferred to another chapter and would be "
                             "counted twice; ask that chapter to transfer them back";
         return OK;
@@ -396,8 +397,11 @@ static enum status object(struct node *node, const uint8_t id[ID_SIZE],
         out_result->error = "that member was erased permanently and cannot be restored";
     else if (node->batch->scratch.exists && !node->batch->scratch.removed)
         out_result->error = "that member has not been removed";
-    if (out_result->error != NULL)
+    if (out_result->error != NULL) {
         out_result->status = REFUSED;
+        out_result->refusal =
+            erased != ERASED_NOT ? REFUSAL("erased") : REFUSAL("already-done");
+    }
     return OK;
 }
 
@@ -420,6 +424,7 @@ static enum status restore(struct node *node, const uint8_t id[ID_SIZE], const c
         status = put_member_back(node, removal, who, out_result);
     } else {
         out_result->status = NOT_FOUND;
+        out_result->refusal = REFUSAL("too-old");
         out_result->error =
             "this node holds no recent removal of a member with that id. A member can be "
             "restored for 30 days, and only while the history is kept (history_days).";

@@ -116,7 +116,8 @@ def test_actions():
         for offer in lu.ask("transfers.list")["transfers"]:
             check("phone" in offer["fields"] and "notes" not in offer["fields"], offer)
         with browser_of(lu) as browser:
-            browser.open("transfers")
+            browser.sees(".waiting-transfers", "3 transfers are waiting for your answer.")
+            browser.press("View transfers")
             browser.press("Accept all 3 from Chapter fr")
             browser.sees("#message", "2 transfers were accepted.")
             browser.sees("#message", "already has this e-mail address")

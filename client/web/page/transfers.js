@@ -50,7 +50,7 @@ function drawAnswers(move, name, redraw) {
         move.waits && [control(_("Accept"), () => accept(move, name), _("The transfer of {name} was accepted.")),
                        control(_("Refuse"), answer("refuse"), _("The transfer of {name} was refused."))],
         !move.incoming && !move.for && ["offered", "refused"].includes(move.state) &&
-            control(move.state === "offered" ? _("Withdraw") : _("Dismiss"), answer("withdraw"),
+            control(move.state === "offered" ? _("Withdraw request") : _("Dismiss"), answer("withdraw"),
                     _("The transfer of {name} was withdrawn.")));
 }
 

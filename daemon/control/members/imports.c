@@ -144,11 +144,11 @@ enum status control_members_restore(struct request *request, struct mp_writer *w
     if (status != OK)
         return status;
     if (result.status != OK)
-        return request_error(request, result.status,
-                             result.status == NOT_FOUND
-                                 ? "chapterctl members list --removed --search TEXT"
-                                 : "chapterctl members list --search TEXT",
-                             "%s", result.error);
+        return request_refuse(request, fields_refusal(&result), result.status,
+                              result.status == NOT_FOUND
+                                  ? "chapterctl members list --removed --search TEXT"
+                                  : "chapterctl members list --search TEXT",
+                              "%s", result.error);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "id");
     value_write_uuid(writer, result.id);

@@ -66,11 +66,11 @@ static enum status open_undo(struct request *request, struct undo *undo)
     enum status status = imports_get(&node->turn->txn, number, &undo->undone);
 
     if (status == NOT_FOUND || (status == OK && import_is_too_old(node, &undo->undone)))
-        return request_error(request, NOT_FOUND, "chapterctl import list",
-                             "there is no import %" PRIu64
-                             " that can be undone. An import can be undone for %d days, and "
-                             "only while its history is kept (history_days = %u).",
-                             number, UNDO_DAYS, history_days(node));
+        return request_refuse(request, REFUSAL("too-old"), NOT_FOUND, "chapterctl import list",
+                              "there is no import %" PRIu64
+                              " that can be undone. An import can be undone for %d days, and "
+                              "only while its history is kept (history_days = %u).",
+                              number, UNDO_DAYS, history_days(node));
     if (status == OK && undo->undone.undone_by != 0)
         return imports_get(&node->turn->txn, undo->undone.undone_by, &undo->by);
     if (status != OK)
