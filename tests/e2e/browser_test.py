@@ -6,7 +6,7 @@ import os
 import time
 
 from browser import AXE, MISSING, Browser, start_driver
-from federation import Federation, check, main, wait_until
+from federation import Federation, check, main
 from page_server import page_of
 from skips import skip, skip_all
 
