@@ -149,6 +149,9 @@ def edit_chapters(f, browser):
     browser.press("North", "th a")
     browser.sees("tr", "Chapter be")
     check(not browser.all("tr", "Chapter fr"), "a chapter of another region is listed")
+    browser.press("1", "td a")
+    browser.sees("main a", "Hal")
+    check(not browser.all("main a", "Eva"), "a member of another chapter is listed")
 
 
 def suspend_and_dissolve(f, browser):

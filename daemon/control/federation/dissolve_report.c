@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* dissolve_report.c - Word the progress of a dissolution (R25.12). */
 #include "daemon/control/federation/dissolve_report.h"
+#include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/listing.h"
 #include "daemon/control/members/confirmations.h"
 #include "daemon/control/values.h"
@@ -271,10 +272,8 @@ void dissolve_report_add_notices(struct node *node, struct listing *notices)
                        chapter->code, wait.text);
         if (wait.remedy[0] == '\0')
             SAY(wait.remedy, "chapterctl chapters dissolve %s", chapter->code);
-        struct mp_writer *writer = listing_add(notices);
-        const size_t map = mp_map_begin(writer);
-        mp_write_key_text(writer, "remedy", wait.remedy);
-        mp_write_key_text(writer, "text", text);
-        mp_map_end(writer, map);
+        alarm_code_write(listing_add(notices),
+                         ALARM("dissolving", .chapter = chapter->code, .name = chapter->name),
+                         NULL, text, wait.remedy);
     }
 }
