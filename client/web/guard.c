@@ -20,10 +20,14 @@ void guard_new_token(char out_token[GUARD_SECRET_SIZE], char out_secret[GUARD_SE
     guard_exchange(out_token, out_secret);
 }
 
-/* Scripts find the token after "/?token=", as in the links of earlier versions. */
 void guard_link(const char *address, const char *token, char out_link[GUARD_LINK_SIZE])
 {
-    (void)snprintf(out_link, GUARD_LINK_SIZE, "%s/#/?token=%s", address, token);
+    static const char plain[] = "http://";
+    const bool direct = strncmp(address, plain, sizeof plain - 1) == 0 &&
+                        http_host_is_local(address + sizeof plain - 1);
+
+    (void)snprintf(out_link, GUARD_LINK_SIZE, "%s%s/?token=%s", address, direct ? "" : "/#",
+                   token);
 }
 
 void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE])

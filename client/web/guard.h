@@ -34,7 +34,8 @@ enum status guard_init(struct guard *guard, uint16_t port, const char *origin) M
 /* Create a token, and the secret under which the daemon stores its link. */
 void guard_new_token(char out_token[GUARD_SECRET_SIZE], char out_secret[GUARD_SECRET_SIZE]);
 /* Build the link for a token, from an address such as "https://members.example.org".  The token
- * comes after "#", which browsers do not send, so it never reaches a proxy's log. */
+ * comes after "#", which browsers do not send, so it never reaches a proxy's log.  A link
+ * straight to this machine has no "#", because scripts sign in by fetching it. */
 void guard_link(const char *address, const char *token, char out_link[GUARD_LINK_SIZE]);
 /* Derive the cookie's secret from a token.  The token cannot be recovered from the secret. */
 void guard_exchange(const char *token, char out_secret[GUARD_SECRET_SIZE]);

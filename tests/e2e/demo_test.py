@@ -139,7 +139,7 @@ def test_stay():
             run.until("  http://127.0.0.1:")
             address = urlsplit(run.output.split()[-1])
             with contextlib.closing(http.client.HTTPConnection(address.netloc)) as page:
-                page.request("GET", address.fragment)
+                page.request("GET", "/?" + address.query)
                 check(page.getresponse().status == 303, "the address does not open the page")
         check(len(run.processes()) == 6, "four daemons and two pages stay")
         run.process.send_signal(signal.SIGINT)

@@ -13,7 +13,8 @@ def has_no_token(browser):
 
 def test_links():
     with Federation() as f, browser_of(f.hq) as browser:
-        ana, luc = (f.hq.json("web", "invite", name)["address"] for name in ("Ana", "Luc"))
+        start = "http://%s/#/?token=" % browser.host  # the form of a link behind a proxy
+        ana, luc = (start + f.hq.json("web", "invite", name)["token"] for name in ("Ana", "Luc"))
 
         def open_in_new_page(link):
             browser.driver.get("about:blank")

@@ -21,7 +21,7 @@ NAME = "<script>alert(1)</script>"
 def test_who_is_let_in():
     with Federation() as f:
         with page_of(f.hq) as page:
-            check(page.address.startswith("http://127.0.0.1:%d/#/?token=" % page.port), page.address)
+            check(page.address.startswith("http://127.0.0.1:%d/?token=" % page.port), page.address)
             ask = b"{}"
 
             def code(method="POST", path="/api/status", body=ask, **headers):
@@ -146,7 +146,7 @@ def test_personal_links():
         put = [{"op": "put", "fields": {"name": "Nora"}}]
         with page_of(fr) as page:
             link = page.address = fr.ctl("web", "invite", "Zoé D")[1].strip()
-            check(link.startswith("http://%s/#/?token=" % page.host), link)
+            check(link.startswith("http://%s/?token=" % page.host), link)
             page.enter()
             check(page.ask("page")[1]["who"] == "Zoé D", "the page knows her")
             fr.add(name="Before")
