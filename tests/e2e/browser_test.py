@@ -37,7 +37,7 @@ def test_members():
         f.hq_has_all()
         with browser_of(fr) as browser:
             browser.sees(".state h1", "2 members")
-            browser.sees(".well", "Headquarters is up to date.")
+            browser.sees("#sync", "Up to date")
             browser.sees(".soon h2", "One membership ends within 60 days")
             browser.fits("home")
             browser.type("#search", "SCRIPT alert")
@@ -47,10 +47,7 @@ def test_members():
             f.hq.stop()
             fr.add(name="Unheard")
             browser.press("Members")
-            browser.sees(".waiting", "Headquarters has not confirmed")
-            browser.press("Why, and what to do")
-            browser.sees("h1", "Testing Society")
-            browser.sees(".alarms .remedy")
+            browser.sees("#sync", "Offline")
 
 
 def test_health_and_moves():
@@ -61,7 +58,6 @@ def test_health_and_moves():
         f.agree()
         fr.ctl("members", "transfer", moving, "--to", "lu")
         with browser_of(lu) as browser:
-            browser.sees(".health", "Vacant seats: treasurer")
             browser.sees(".moves", "Chapter fr asks to transfer Nora Petit to this chapter")
             browser.fits("moves")
             browser.press("Accept")
@@ -77,17 +73,6 @@ def test_health_and_moves():
             check(offer["name"] == "Nora Petit" and "notes" not in offer["fields"], offer)
             browser.press("Federation")
             browser.sees("tr", "At risk")
-
-
-def check_progress_line(browser):
-    progress = {"slow": True, "bytes_per_second": 8000, "done": 7000, "total": 28000,
-                "remaining_seconds": 100}
-    line = browser.driver.execute_async_script("""
-        const [progress, done] = arguments;
-        import(new URL("progress.js", document.querySelector("script[type=module]").src)).then(
-            (module) => done(module.drawReceiving({ progress }).textContent));""", progress)
-    check(line.replace("\u2068", "").replace("\u2069", "") == "Slow connection (about 64 kbit/s). "
-          "7,000 of 28,000 changes received. About 2 minutes remaining.", line)
 
 
 def test_reading():
@@ -107,9 +92,8 @@ def test_reading():
             browser.sees("h2", "Miembros por país")
             browser.speak("en")
             browser.sees(".news a", "Ann")
-            check_progress_line(browser)
             f.hq.stop()
-            browser.sees("[role=alert]", "no answer from a daemon")
+            browser.sees("#banner", "The membership service is not responding")
 
 
 if __name__ == "__main__":

@@ -17,7 +17,7 @@ export const onPause = (listener) => pause.addEventListener("change", listener);
 /* Calls look now, and again until the part is left.  A failure stands before place for as long as
  * it lasts: what is shown is old then. */
 export async function follow(place, page, look, everyMs = LOOK_MS) {
-    const problems = el("div", {});
+    const problems = el("div", { class: "not-updated" });
     const again = async () => {
         if (page.signal.aborted) {
             return;
@@ -28,7 +28,7 @@ export async function follow(place, page, look, everyMs = LOOK_MS) {
             if (error !== null && !problems.isConnected) {
                 place.before(problems);
             }
-            update(problems, !error?.isOutage && trouble(error)); /* the banner reports an outage */
+            update(problems, trouble(error));
         }
         setTimeout(again, everyMs);
     };
