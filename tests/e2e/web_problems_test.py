@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: MPL-2.0
 """The web UI's status, banner, errors and messages, in the reader's language."""
 
+import datetime
 import glob
 import os
 import re
@@ -29,7 +30,7 @@ import("/server.js")
 HOLD_TIMERS = """
 const real = window.setTimeout;
 window.setTimeout = (work, ms) => {
-    if (ms !== 8000 && ms !== 30000) {
+    if (!new Error().stack.includes("/message.js")) {
         return real(work, ms);
     }
     window.expire = () => { window.expire = null; work(); };
@@ -90,6 +91,11 @@ def wait_for_alarm(node, code):
     wait_until(lambda: code in [x["code"] for x in node.status()["alarms"]], 60, code, 0.1)
 
 
+def toggle_pause(browser):
+    """A real click would leave the pointer where a message waits for it to go."""
+    browser.driver.execute_script("arguments[0].click()", browser.sees("footer [type=checkbox]"))
+
+
 def sees_one_banner(browser, status, text):
     browser.sees("#sync", status)
     browser.sees("#banner", text)
@@ -116,6 +122,24 @@ def check_proxy_errors(browser):
     check("ne répond pas" in text and "enregistr" not in text, text)
     text = message_of(browser, "members.apply", ops=1)
     check(text.endswith("Rien n'a été enregistré.") and not ENGLISH_OR_JARGON.search(text), text)
+
+
+def check_progress_line(browser):
+    progress = {"slow": True, "bytes_per_second": 8000, "done": 7000, "total": 28000,
+                "remaining_seconds": 100}
+    line = browser.driver.execute_async_script("""
+        const [progress, done] = arguments;
+        import("/progress.js").then(({ drawReceiving }) =>
+            done(drawReceiving({ progress }).textContent));""", progress)
+    check(re.sub("[\u2068\u2069]", "", line) == "Slow connection (about 64 kbit/s). "
+          "7,000 of 28,000 changes received. About 2 minutes remaining.", line)
+
+
+def check_header_fits(browser):
+    """Headquarters has the longest menu."""
+    browser.sees("#sync .reminders")  # a term ends, which is no reason for a banner
+    check(not browser.all("#banner *"), "a banner for a reminder")
+    check(browser.sees("header").size["height"] < 60, "the header has two lines")
 
 
 def check_root_cause(browser):
@@ -152,23 +176,28 @@ def check_messages(browser):
 
 
 def test_problems_in_french():
-    with Federation() as f:
+    with Federation("The International Society for the Study of Long Names") as f:
         fr = f.join("fr")
         f.hq.ctl("health", "rules", "set", "offices=treasurer")
+        f.hq.ctl("offices", "add", "seat=chair", "holder=Ann",
+                 "ends=%s" % (datetime.date.today() + datetime.timedelta(days=9)))
         fr.add(name="Nora Petit")
         f.agree()
-        with browser_of(fr) as browser:
+        with browser_of(f.hq) as browser:
+            check_progress_line(browser)
             browser.speak("fr")
+            check_header_fits(browser)
+        with browser_of(fr) as browser:
             browser.sees("#sync", "À jour")
             check(not browser.all("#banner *"), "a banner although all is well")
-            browser.press("Suspendre", "footer label")
+            toggle_pause(browser)
             browser.sees("#sync", "En pause")
             f.hq.stop()
             fr.add(name="Zoé Durand")
             check_proxy_errors(browser)
             check_messages(browser)
             wait_for_alarm(fr, "hq-offline")
-            browser.press("Suspendre", "footer label")
+            toggle_pause(browser)
 
             browser.press("Hors ligne", "#sync a")
             health = browser.sees(".health", "Fonctions vacantes").text

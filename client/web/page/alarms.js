@@ -9,7 +9,7 @@ import { officerTitle } from "./officer_titles.js";
 
 const LINES_MAX = 5; /* for alarms with the same code */
 
-const tones = { blocking: "bad", connection: "warn", urgent: "warn", reminders: "warn", information: "info" };
+const tones = { blocking: "bad", connection: "warn", urgent: "warn", reminders: "reminder", information: "info" };
 
 /* [codes, address, text] of the page on which the reader can act. */
 const links = [

@@ -111,5 +111,3 @@ export function action(text, work, look = "") {
     return button(text, (event) => busy(event.currentTarget, () => work(event))
         .catch((error) => say(trouble(error))), look);
 }
-
-export const explanationOf = (code) => el("a", { href: `#/chapter/${code}` }, _("Why, and what to do"));
