@@ -127,7 +127,7 @@ def check_adding(node, browser):
     check(node.ask("counts")["memberships"] == 1, "the warning comes first")
     browser.driver.execute_script(LOSE_NEXT_ANSWER)
     confirm(browser, "Add anyway")
-    browser.sees(".problems", "connection")
+    browser.sees(".problems", "did not answer")
     browser.type(control(browser, "Group"), "Seniors")
     save(browser, "Add member")
     is_saved(browser)
@@ -179,7 +179,7 @@ def check_interruptions(node, browser, member):
     node.ctl("members", "remove", member)
     node.stop()
     save(browser)
-    browser.sees(".problems", "not responding")
+    browser.sees(".problems", "did not answer")
     node.start()
     save(browser)
     browser.sees(".problems", "This member was removed")
@@ -235,7 +235,7 @@ def check_data_request(node, browser, member):
     check({**json.loads(data), "time": 0} == {**report, "time": 0}, "the same as in the terminal")
     name, data = browser.download(lambda: browser.press("Download document"))
     check(name.endswith("-Zoé.html") and b"<img" not in data, name)
-    for text in ("&lt;img src=x", "zoe@example.org", "Paris", "treasurer", "Held only by"):
+    for text in ("&lt;img src=x", "zoe@example.org", "Paris", "Treasurer", "Held only by"):
         check(text.encode() in data, "the document has " + text)
 
 

@@ -9,7 +9,7 @@ import { Control } from "./member_controls.js";
 import { Draft, MemberGone } from "./member_draft.js";
 import { groupsOf, isOwnField, isTagsField, splitTags, standardFields, textOf } from "./member_fields.js";
 import { describeAbsence, fetchReport, isRestorable, lookUp } from "./member_record.js";
-import { action, say, trouble } from "./message.js";
+import { action, say, technicalDetails, trouble } from "./message.js";
 import { go, guardLeaving } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
@@ -103,6 +103,12 @@ function showMistakes(problems, mistakes) {
            mistakes.length), { count: number(mistakes.length) })));
 }
 
+/* The usual advice, to reload and check, would lose what was typed. */
+const drawUnanswered = (error) => el("div", { class: "trouble", role: "alert" },
+    el("p", {}, el("strong", {}, _("The server did not answer, so your changes may not be saved."))),
+    el("p", {}, _("They are still in the form. Keep this page open and try again. Nothing will be saved twice.")),
+    technicalDetails(error.details));
+
 /* Explain that the member is gone.  The form keeps what was typed. */
 async function drawGone(form, id) {
     const [report, nameOf] = await Promise.all([fetchReport(id), chapterNames()]);
@@ -173,6 +179,8 @@ export async function showForm(main, page, id) {
             say(trouble(error));
         } else if (draft.controls.has(error.field)) {
             showMistakes(problems, [[draft.controls.get(error.field), error.message]]);
+        } else if (error.code === 0 || error.code >= 500) {
+            replace(problems, drawUnanswered(error));
         } else {
             replace(problems, error instanceof MemberGone ? await drawGone(form, draft.id).catch(trouble) : trouble(error));
         }
@@ -186,7 +194,9 @@ export async function showForm(main, page, id) {
         lock(true);
         await busy(done, () => save().catch(showFailure));
         lock(false);
-        (form.querySelector("[aria-invalid]") ?? done).focus();
+        const invalid = form.querySelector("[aria-invalid]");
+
+        (invalid ?? done).focus({ preventScroll: invalid === null });
     };
     const form = el("form", { class: "member-form", novalidate: true, onsubmit }, groups,
         el("div", { class: "save-bar" }, problems,

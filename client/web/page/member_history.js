@@ -42,7 +42,7 @@ export function drawChange(change, { brief = false } = {}) {
     const differences = change.fields.length > 0 && drawDifferences(change);
 
     return el("li", {},
-        el("p", {}, el("strong", {}, titleOf(change)), " ", authorOf(change)),
+        el("p", {}, el("strong", {}, titleOf(change)), change.who !== "transfer" && [" ", authorOf(change)]),
         el("p", { class: "hint" }, el("time", { datetime: change.time }, time(change.time)),
            change.import && [" · ", change.file ? fill(_("Import of {file}"), { file: change.file }) : _("Part of an import")]),
         change.gap && el("p", { class: "hint" }, _("Some later changes are missing from the history, and may be included here.")),

@@ -10,6 +10,7 @@ import { drawValue, groupsOf } from "./member_fields.js";
 import { describeRetention, drawChange } from "./member_history.js";
 import { describeAbsence, fetchReport, isErased, nameIn } from "./member_record.js";
 import { go } from "./navigation.js";
+import { officerTitle } from "./officer_titles.js";
 import { backLink, heading, save } from "./pieces.js";
 import { chapterNames } from "./server.js";
 
@@ -57,7 +58,7 @@ function listsOf(nameOf) {
                 time: time(transfer.since), chapter: nameOf(transfer.chapter), id: transfer.new_id }),
             transfer.encrypted_copy && [" ", _("The record includes the person's details, encrypted for the new chapter.")]]],
         ["offices", _("Offices held under this name"), (office) => drawPairs([
-            [_("Name"), office.holder], [_("Office"), `${office.seat} (${office.body})`], [_("Chapter"), nameOf(office.chapter)],
+            [_("Name"), office.holder], [_("Office"), `${officerTitle(office.seat)} (${office.body})`], [_("Chapter"), nameOf(office.chapter)],
             [_("Start of term"), date(office.begins)], [_("End of term"), office.ends && date(office.ends)],
             [_("Appointed by"), office.appointed_by]].filter(([, value]) => value))],
         ["rolls", _("Election rolls"), (roll) => fill(

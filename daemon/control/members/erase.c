@@ -111,8 +111,8 @@ static enum status erase_now(struct request *request, struct mp_writer *writer,
     if ((status = erase_member(request->node, id, who, &result)) != OK)
         return status;
     if (result.status != OK)
-        return request_error(request, result.status, "chapterctl members list --search TEXT",
-                             "%s", result.error);
+        return request_refuse(request, fields_refusal(&result), result.status,
+                              "chapterctl members list --search TEXT", "%s", result.error);
     if ((status = cut_off_note_erasure(request->node)) != OK ||
         (status = erase_report(request->node, id, report)) != OK)
         return request_store_error(request, status);
