@@ -117,10 +117,10 @@ class Browser:
                 found = self.ask_axe()
                 check(not found, "axe finds in %s, %s: %s" % (name, scheme, found))
 
-    def printed(self):
+    def printed(self, scale=1):
         """The page as a PDF on A4 paper."""
         return base64.b64decode(self.driver.execute_cdp_cmd(
-            "Page.printToPDF", {"paperWidth": 8.27, "paperHeight": 11.69})["data"])
+            "Page.printToPDF", {"paperWidth": 8.27, "paperHeight": 11.69, "scale": scale})["data"])
 
     def open(self, path):
         """Go to an address such as "members?status=lapsed"."""
@@ -132,8 +132,12 @@ class Browser:
             self.driver.execute_cdp_cmd("Browser.setDownloadBehavior",
                                         {"behavior": "allow", "downloadPath": folder})
             press()
-            name, = wait_until(lambda: [x for x in os.listdir(folder) if not x.startswith(".")
-                                        and not x.endswith(".crdownload")], 60, "a download", 0.05)
+
+            def finished():  # the browser reserves the name with an empty file
+                return [x for x in os.listdir(folder) if not x.startswith(".") and not x.endswith(".crdownload")
+                        and os.path.getsize(os.path.join(folder, x)) > 0]
+
+            name, = wait_until(finished, 60, "a download", 0.05)
             with open(os.path.join(folder, name), "rb") as file:
                 return name, file.read()
 
