@@ -35,8 +35,8 @@ def rows_of(workbook):
     return rows
 
 
-def count_pages(browser):
-    return len(re.findall(rb"/Type\s*/Page\b", browser.printed()))
+def count_pages(browser, scale=1):
+    return len(re.findall(rb"/Type\s*/Page\b", browser.printed(scale)))
 
 
 def paper_text(browser):
@@ -131,6 +131,7 @@ def check_statements(f, browser):
     browser.sees(".statement tr", "Individuals\t20\t×\xa0€5.00\t€100.00")
     browser.fits("statements")
     equal(count_pages(browser), 2)
+    equal(count_pages(browser, scale=0.5), 2)  # although both would fit on one
     text = paper_text(browser)
     check(text.count("Final") == 2 and "Provisional" not in text, text)
     check(not re.search("Print|Overview|Download|chapterd", text), "controls are on paper: " + text)
