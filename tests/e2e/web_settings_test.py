@@ -4,7 +4,6 @@
 import json
 import os
 import shutil
-from urllib.parse import urlsplit
 
 from browser import browser_of, run
 from federation import Federation, check, wait_until
@@ -86,7 +85,7 @@ def check_access(node, browser):
     browser.fits("settings")
     check([(x["name"], x["read_only"]) for x in node.ask("web.list")["links"]] ==
           [("<b>Paul", True), ("Marie", False)], "the levels of access")
-    check(urlsplit(link).fragment[-43:] not in browser.driver.page_source, "the link is shown once")
+    check(link.split("token=")[1] not in browser.driver.page_source, "the link is shown once")
 
     revoke(browser, "Paul", "Revoke the link for <b>Paul?")
     browser.sees("#message", "was revoked")
