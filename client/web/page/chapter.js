@@ -5,11 +5,11 @@ import { editChapter, resumeChapter, suspendChapter } from "./chapter_dialogs.js
 import { askChapters, markState } from "./chapters.js";
 import { dissolveChapter, mergeChapter } from "./dissolve_dialog.js";
 import { drawDissolution } from "./dissolve_progress.js";
+import { dialogButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { drawHealth } from "./health.js";
 import { _, country } from "./language.js";
 import { follow } from "./live.js";
-import { action } from "./message.js";
 import { addressOf } from "./navigation.js";
 import { backLink, figures, heading } from "./pieces.js";
 import { markGroup } from "./regions.js";
@@ -64,7 +64,7 @@ export async function showChapter(main, page, code) {
     let nodes = [];
 
     /* A button outlives redraws, so it reads the chapter when it is pressed. */
-    const act = (text, open, look) => mayEdit && action(text, () => open(chapter, nodes).then(redraw), look);
+    const act = (text, open, look) => mayEdit && dialogButton(text, () => open(chapter, nodes).then(redraw), look);
     const back = () => backLink("#/chapters", _("Chapters"));
     const redraw = async () => {
         ({ nodes } = await askChapters());

@@ -4,10 +4,11 @@
  * Amounts in different currencies are never added.  Only HQ knows the amounts. */
 import { moneyOf, readAmount } from "./amounts.js";
 import { openDialog } from "./dialog.js";
+import { dialogButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { FieldError, field } from "./forms.js";
 import { _, locale, number } from "./language.js";
-import { action, say } from "./message.js";
+import { say } from "./message.js";
 import { heading } from "./pieces.js";
 import { ask } from "./server.js";
 import { table } from "./table.js";
@@ -87,7 +88,7 @@ function drawRemove(entry, currencies, redraw) {
         await redraw();
     };
 
-    return el("span", { id: entry.id }, action(_("Remove"), remove, "quiet"));
+    return el("span", { id: entry.id }, dialogButton(_("Remove"), remove, "quiet"));
 }
 
 function drawFunding({ income, currencies, years, sources }, drawAction) {
@@ -131,5 +132,5 @@ export async function showFunding(main, page) {
     };
 
     await redraw();
-    replace(main, heading(_("Funding"), mayEdit && action(_("Add income"), add, "main")), view);
+    replace(main, heading(_("Funding"), mayEdit && dialogButton(_("Add income"), add, "main")), view);
 }

@@ -4,11 +4,12 @@
  * A region exists only as a name in its chapters' entries, so it is saved chapter by chapter. */
 import { askChapters } from "./chapters.js";
 import { openDialog } from "./dialog.js";
+import { dialogButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { FieldError, field } from "./forms.js";
 import { _, locale, number } from "./language.js";
 import { follow } from "./live.js";
-import { action, say } from "./message.js";
+import { say } from "./message.js";
 import { backLink, heading } from "./pieces.js";
 import { drawRegionTotals } from "./region_totals.js";
 import { REGION_LENGTH_MAX, drawRegions } from "./regions.js";
@@ -110,7 +111,7 @@ export async function showRegions(main, page) {
     const mayEdit = page.isHq && !page.readOnly;
     const edit = (region) => editRegion(region).then(redraw);
     const drawEdit = ({ region }) => region && Object.assign(
-        action(_("Edit"), () => edit(region), "quiet"),
+        dialogButton(_("Edit"), () => edit(region), "quiet"),
         { ariaLabel: fillText(_("Edit {name}"), { name: region }) });
     const redraw = async () => {
         const all = await askChapters();
@@ -123,5 +124,5 @@ export async function showRegions(main, page) {
 
     await follow(list, page, redraw);
     replace(main, backLink("#/chapters", _("Chapters")),
-            heading(_("Regions"), mayEdit && action(_("New region"), () => edit(null), "main")), list);
+            heading(_("Regions"), mayEdit && dialogButton(_("New region"), () => edit(null), "main")), list);
 }
