@@ -4,10 +4,11 @@
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
-    dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade)
+    dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
+    web_actions web_days web_download web_federation web_frame web_import web_member web_problems
+    web_proxy web_settings web_signin web_table)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
-set(quick_browser test_members)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
 set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)
@@ -34,6 +35,7 @@ set(quick_strangers test_more_strangers_than_descriptors)
 set(quick_terminal test_tables_align_and_fit test_colours test_watch)
 set(quick_tiers test_narrowed_and_widened test_who_sees)
 set(quick_transfers test_there_and_back_through_former_nodes test_refused_withdrawn_erased)
+set(quick_web_year test_a_secretarys_year)
 
 function(add_e2e_test name labels file)
     chapterd_register_test(e2e_${name} "${labels}" /usr/bin/python3 ${file} ${ARGN})
@@ -74,7 +76,7 @@ e2e_set(RUN_SERIAL TRUE churn_test hostile_peer_test parents_test size_test stra
     strangers_test_slow)
 # The longest tests start first, so that none of them is left to run alone at the end.
 e2e_set(COST 300 explain_test_slow long_line_test silence_test)
-e2e_set(COST 100 browser_test_slow epoch_test_slow guides_test idle_test unreachable_test
+e2e_set(COST 100 epoch_test_slow guides_test idle_test unreachable_test
     quiet_test resume_test slow_status_test)
 
 # These have 86 daemons, and their own timeouts add up to more than the usual limit.
