@@ -112,8 +112,8 @@
       "\n"                                                                                     \
       "  --until DATE  renew until this date instead\n"                                        \
       "  --years N     renew by N years instead\n"                                             \
-      "  --amount SUM  note the amount paid, in the field payment_amount\n"                    \
-      "  --paid DATE   note the date of the payment, in the field payment_date\n"              \
+      "  --amount SUM  note the amount paid, in the field renewal_note_amount\n"               \
+      "  --paid DATE   note the date of the payment, in the field renewal_note_date\n"         \
       "  --again       renew even if the member got the same renewal within the last\n"        \
       "                24 hours. Without this option, repeating the command is safe.\n"        \
       "\n"                                                                                     \

@@ -15,8 +15,8 @@ const names = {
     language: _("Language"),
     joined: _("Member since"),
     expires: _("Paid until"),
-    payment_amount: _("Amount paid"),
-    payment_date: _("Payment date"),
+    renewal_note_amount: _("Amount paid"),
+    renewal_note_date: _("Payment date"),
     external_id: _("Member number"),
     notes: _("Notes"),
     tags: _("Tags"),
@@ -67,7 +67,7 @@ export function fieldValue(field, value) {
         return country(value);
     case "joined":
     case "expires":
-    case "payment_date":
+    case "renewal_note_date":
         return date(value);
     default:
         return String(value);
