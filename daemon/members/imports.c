@@ -46,6 +46,12 @@ const char *bulk_action_name(enum bulk_action action)
     return names[action];
 }
 
+bool import_has_tag(const struct import *import)
+{
+    return (import->action == BULK_TAG || import->action == BULK_UNTAG) &&
+           import->file[0] != '\0';
+}
+
 static const struct series *series_of(const struct import *import)
 {
     return import->action == BULK_NONE ? &imports : &bulks;

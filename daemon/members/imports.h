@@ -55,6 +55,8 @@ struct import {
 };
 
 const char *bulk_action_name(enum bulk_action action);
+/* Check whether `file` is the tag of a bulk change.  An erasure may have emptied it. */
+bool import_has_tag(const struct import *import);
 
 bool import_is_too_old(struct node *node, const struct import *import); /* to be undone */
 /* Delete the records of imports and bulk changes that are too old to be undone. */

@@ -27,6 +27,7 @@ void undo_done(struct undo *undo)
 {
     free(undo->buffers);
     undo->buffers = NULL;
+    later_removals_done(&undo->later);
 }
 
 static struct slice copy(uint8_t buffer[HISTORY_ENTRY_SIZE_MAX], struct slice bytes)
@@ -129,6 +130,22 @@ static enum status remove_added(struct node *node, struct undo *undo,
     return apply(node, undo, &op);
 }
 
+/* Check whether the absent member in the scratch area has been back since this removal.  For an
+ * import only a transfer counts, because undoing its undo removes the members again. */
+static enum status has_left_again(struct node *node, struct undo *undo,
+                                  const struct history_entry *removal, bool *out_left)
+{
+    const struct write_scratch *scratch = &node->batch->scratch;
+    const bool is_import = undo->undone.action == BULK_NONE;
+
+    *out_left = scratch->old_seq != removal->seq;
+    if (scratch->exists && !(is_import && *out_left))
+        return OK;
+    undo->later.after = undo->undone.last;
+    undo->later.only_transfers = is_import;
+    return later_removals_have(&undo->later, &node->turn->txn, removal->id, out_left);
+}
+
 static enum status put_removed(struct node *node, struct undo *undo,
                                const struct history_entry *change)
 {
@@ -136,12 +153,13 @@ static enum status put_removed(struct node *node, struct undo *undo,
     struct write_op op = op_on(change->id);
     struct mp_writer writer;
     enum status status;
+    bool left_again;
 
     if (scratch->exists && !scratch->removed)
         return OK;
-    /* The member has been back since, and may now belong to another chapter. */
-    if (undo->undone.action != BULK_NONE && scratch->exists &&
-        scratch->old_seq != change->seq) {
+    if ((status = has_left_again(node, undo, change, &left_again)) != OK)
+        return status;
+    if (left_again) {
         tell(undo, change->id, change->before, "removed",
              "was restored, and then removed again or transferred");
         return OK;
@@ -200,7 +218,7 @@ static enum status undo_edited(struct node *node, struct undo *undo, const uint8
     enum status status;
     bool changed;
 
-    if (undo->undone.action != BULK_TAG && undo->undone.action != BULK_UNTAG) {
+    if (!import_has_tag(&undo->undone)) {
         tell(undo, id, node->batch->scratch.old, "changed", "was changed again later");
         return OK;
     }

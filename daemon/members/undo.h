@@ -8,6 +8,7 @@
 #define CHAPTERD_MEMBERS_UNDO_H
 
 #include "daemon/members/imports.h"
+#include "daemon/members/later_removals.h"
 
 /* A change that is not reverted.  Values are raw MessagePack, with size 0 for none. */
 struct undo_left {
@@ -17,7 +18,7 @@ struct undo_left {
     struct slice now;    /* the field's current value */
     struct slice before; /* the value that the undo would have restored */
     const char *reason;
-    const char *code; /* the reason for programs: "changed", "removed" or "refused" */
+    const char *code; /* for programs: "changed", "removed", "refused" or "transferred" */
 };
 typedef void undo_visit(void *context, const struct undo_left *left);
 
@@ -28,7 +29,9 @@ struct undo {
     uint64_t before; /* history entries below this number remain to be scanned */
     undo_visit *visit;
     void *context;
-    struct undo_buffers *buffers; /* freed by undo_done() */
+    /* undo_done() frees these. */
+    struct undo_buffers *buffers;
+    struct later_removals later;
 };
 
 /* Revert one change, newest first, except for the parts that have been changed since.  Returns

@@ -8,7 +8,7 @@ import os
 import time
 import uuid
 
-from federation import Federation, check, main, wait_until
+from federation import CLEARED, Federation, check, main, wait_until
 from page_server import page_of
 from sheets import read_cells
 
@@ -70,7 +70,7 @@ def left_out(answer):
 
 def renewals(fr):
     paid, lapsed, edited, pending = add(
-        fr, {"name": "Paid", "expires": PAID, "notes": "mine"},
+        fr, {"name": "Paid", "expires": PAID, "notes": "mine", "payment_amount": "9"},
         {"name": "Lapsed", "expires": "2020-01-31", "status": "lapsed"},
         {"name": "Edited", "expires": "2020-01-31", "status": "lapsed"},
         {"name": "Pending", "status": "pending"})
@@ -80,15 +80,15 @@ def renewals(fr):
     check([(x["name"], x.get("status"), x.get("cause")) for x in answer["results"]] == [
         ("Paid", "active", None), ("Lapsed", "active", None), ("Edited", "active", None),
         ("Pending", "pending", None), ("Endless", None, "never-expires")], answer)
-    note = ("expires", "payment_amount", "payment_date", "notes")
+    note = ("expires", "renewal_note_amount", "renewal_note_date", "notes")
     check(get(fr, paid, *note) == ["2091-01-31", "25 EUR", "2026-01-02", "mine"], "the note")
     tiers = {x["field"]: x["tier"] for x in fr.ask("members.who_sees", id=paid)["fields"]}
-    check(tiers["payment_amount"] == tiers["payment_date"] == "chapter", tiers)
+    check(tiers["renewal_note_amount"] == tiers["renewal_note_date"] == "chapter", tiers)
     last = fr.ask("members.history", id=paid)["changes"][0]
     check((last["bulk"], last["import"], last["file"]) == ("renew", None, None), last)
     check({x["field"] for x in last["fields"]} == set(note[:3]), last)
     check(fr.ask("members.renew", ids=[paid])["results"][0]["repeated"], "a retry")
-    check(get(fr, paid, "payment_amount") == ["25 EUR"], "a retry keeps the note")
+    check(get(fr, paid, "renewal_note_amount") == ["25 EUR"], "a retry keeps the note")
 
     fr.ctl("members", "renew", edited, "--until", "2095-01-31", "--amount", "40")
     check(undo(fr, bulk) == (3, {edited: "changed"}), "the undo")
@@ -102,6 +102,13 @@ def renewals(fr):
     check(undo(fr, bulk) == (0, {}), "a second undo takes back the new renewal")
     fr.ctl("members", "renew", paid, "--again")
     check(get(fr, paid, *note) == ["2092-01-31", None, None, "mine"], "the old note stays")
+    check(get(fr, paid, "payment_amount") == ["9"], "a renewal changes the chapter's own column")
+
+    first, second = (change(fr, "renew", [paid], confirm=True)[0] for _ in range(2))
+    last = fr.ask("members.history", id=paid)["changes"][0]
+    check([x["field"] for x in last["fields"]] == ["expires"], last)
+    check(undo(fr, first) == (0, {paid: "changed"}), "the later renewal is in the way")
+    check(undo(fr, second) == undo(fr, first) == (1, {}), "a blocked undo cannot be repeated")
 
 
 def tags(fr):
@@ -156,6 +163,11 @@ def imports_stay_apart(fr):
     undo(fr, bulk)
     fr.ctl("import", "undo", "1")
     check(not get(fr, member), "the numbers of imports and bulk changes are mixed up")
+    with open(path, "w") as file:
+        file.write("name,renewal_note_amount,renewal_note_date\nNoted,25,2026-01-02\n")
+    fr.ctl("import", path, "--apply")
+    noted, = fr.ask("members.list", search="Noted")["members"]
+    check(noted["renewal_note_date"] == "2026-01-02" and "expires" not in noted, noted)
 
 
 def transfers(f, fr, lu):
@@ -173,6 +185,32 @@ def transfers(f, fr, lu):
     check(undo(fr, bulk) == (2, {ids[0]: "transferred"}), "the undo of a transfer")
     check(fr.ask("transfers.list")["transfers"] == [], "the offers are withdrawn")
     check([x["op"] for x in fr.ask("members.history", id=ids[1])["changes"]] == ["add"], "history")
+
+
+def after_an_erasure(f, fr, lu):
+    """An erasure deletes the tombstones, which must not let an undo bring back too much."""
+    ids = moved, listed, edited, plain, erased = add(
+        fr, *people("Back", 4), {"name": "Odile Quennevat", "expires": PAID})
+    tagged, _ = change(fr, "tag", [erased], name="Quennevat family")
+    change(fr, "renew", [erased], amount="77 canaries")
+    sync = {"import": fr.ask("import.begin", file="sync.csv")["import"]}
+    fr.ask("members.apply", ops=[{"op": "remove", "id": listed}], confirm=True, **sync)
+    bulk, _ = change(fr, "remove", ids, confirm=True)
+    for member in (moved, listed, edited):
+        fr.ask("members.restore", id=member)
+    edit(fr, edited, mail="no")
+    fr.ask("members.remove", ids=[edited], confirm=True)
+    fr.ask("transfers.offer", ids=[moved, listed], to="lu")
+    wait_until(lambda: len(lu.ask("transfers.list")["transfers"]) == 2, 60, "the offers")
+    lu.ask("transfers.answer_all", answer="accept")
+    wait_until(lambda: fr.ask("transfers.list")["transfers"] == [], 60, "the transfers")
+    fr.ctl("members", "erase", erased, "--wait", str(CLEARED), timeout=CLEARED + 30)
+    for text in ("Odile", "canaries"):
+        check(not f.files_contain("fr", text), text + " is still stored")
+    check(undo(fr, bulk) == (1, {moved: "removed", edited: "removed"}), "the undo of the removal")
+    check(undo(fr, tagged) == (0, {}), "the undo of the tag")
+    fr.ask("import.undo", **sync)
+    check([x for x in ids if get(fr, x, "name")] == [plain], "the wrong members are back")
 
 
 def selections(f, fr, lu):
@@ -203,8 +241,9 @@ def selections(f, fr, lu):
         check(len(rows_of(data)) == 3 and left_out(answer) == reasons, answer)
         data, answer = export(page, chosen, "civicrm")
         check([x["External Identifier"] for x in rows_of(data)] == ids[::-1], "the order")
-        data, _ = export(page, ids[:1], "plain", columns=["name", "payment_amount"])
-        check(rows_of(data) == [{"id": ids[0], "name": "Zoe", "payment_amount": "25,50"}], data)
+        data, _ = export(page, ids[:1], "plain", columns=["name", "renewal_note_amount"])
+        check(rows_of(data) == [{"id": ids[0], "name": "Zoe", "renewal_note_amount": "25,50"}],
+              data)
 
         data, answer = export(page, chosen, "excel")
         check(answer["rows"] == 8 and left_out(answer) == {"missing": 1}, answer)
@@ -216,9 +255,9 @@ def selections(f, fr, lu):
         fr.ctl("import", path, "--apply")
         after = fr.ask("members.select", ids=ids)["members"]
         check(after == before, [x for x in zip(before, after) if x[0] != x[1]])
-        edit(fr, ids[0], payment_amount=None, payment_date=None)
+        edit(fr, ids[0], renewal_note_amount=None, renewal_note_date=None)
         fr.ctl("import", path, "--apply")
-        note = get(fr, ids[0], "payment_amount", "payment_date")
+        note = get(fr, ids[0], "renewal_note_amount", "renewal_note_date")
         check(note == ["25,50", "2026-01-02"], note)
         for name in ("bulk.begin", "bulk.undo", "members.tag", "members.remove", "transfers.offer"):
             check(page.ask(name)[0] == 403, name + " is allowed to a reader")
@@ -245,6 +284,7 @@ def test_bulk_changes():
         imports_stay_apart(fr)
         transfers(f, fr, lu)
         selections(f, fr, lu)
+        after_an_erasure(f, fr, lu)
 
 
 if __name__ == "__main__":

@@ -38,7 +38,7 @@ def renew(browser, fr, ids):
     browser.press("never expires", "#message summary")
     browser.sees("#message li", "<b>Endless</b>")
     browser.fits("renewed")
-    check(all(get(fr, ids[1], "payment_amount", "payment_date")), "the note of the payment")
+    check(all(get(fr, ids[1], "renewal_note_amount", "renewal_note_date")), "the payment's note")
     browser.press("Renew anyway")
     browser.sees("#message", "1 member was renewed until Jan 31, 2092.")
     browser.press("Undo", "#message button")

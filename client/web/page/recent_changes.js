@@ -19,7 +19,7 @@ function describe({ kind, name, members, member_name: member }, nameOf) {
     }[kind];
 
     return fill(text, {
-        name: kind === "transfer" ? nameOf(name) : name,
+        name: kind === "transfer" ? nameOf(name) : name ?? "…", /* an erasure may have removed the tag */
         members: member ?? el("span", {}, counted(n_("{count} member", "{count} members", members), members)).textContent,
     });
 }

@@ -223,9 +223,9 @@ static enum status write_renewal(struct request *request, struct bulk *bulk,
     const size_t map = mp_map_begin(&fields);
     mp_write_key_text(&fields, "expires", date_format(until, date));
     if (until != renewal->expires || (has_note(request) && !renewal->repeated)) {
-        value_write_key_text(&fields, "payment_amount", ARGUMENT(request, amount)->text);
+        value_write_key_text(&fields, "renewal_note_amount", ARGUMENT(request, amount)->text);
         value_write_key_text(
-            &fields, "payment_date",
+            &fields, "renewal_note_date",
             paid->given ? slice_of_text(date_format((int32_t)paid->number, date)) : SLICE_NONE);
     }
     mp_map_end(&fields, map);

@@ -212,6 +212,10 @@ static enum status answer_bulk_undo(struct node *node, struct undo *undo, struct
     if (done != AGAIN && done != NOT_FOUND)
         return done;
     undo->undone.undone_from = done == AGAIN ? undo->before : BULK_UNDONE;
+    /* Later changes blocked the whole undo, which can succeed once they are undone. */
+    if (done != AGAIN && by->added + by->changed == 0 && page->count != 0 &&
+        undo->undone.action != BULK_TRANSFER)
+        undo->undone.undone_from = 0;
     if ((status = imports_put(node, by)) != OK ||
         (status = imports_put(node, &undo->undone)) != OK)
         return status;
