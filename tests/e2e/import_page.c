@@ -41,7 +41,7 @@ static void on_finished(void *context, struct import *import)
 int main(int argc, char **argv)
 {
     FILE *out = argc < 4 ? NULL : fopen(argv[3], "we");
-    const struct listener listener = { out, on_error, NULL, NULL };
+    const struct listener listener = { .context = out, .error = on_error };
     const struct options options = { .listener = &listener,
                                      .socket_path = argv[1],
                                      .program = "import",
