@@ -7,6 +7,7 @@ CHAPTERD_SEED chooses other members and requests."""
 
 import collections
 import csv
+import datetime
 import itertools
 import os
 import random
@@ -14,7 +15,8 @@ import re
 import unicodedata
 
 from control import Refused
-from federation import SLOW, Federation, check, main
+from dated import Dated
+from federation import SLOW, Federation, check, main, wait_until
 from page_server import page_of
 
 SEED = int(os.environ.get("CHAPTERD_SEED", "1"))
@@ -316,6 +318,30 @@ def test_bad_arguments():
             check(words in answer, (arguments, answer))
 
 
+def test_history_expires_before_it_is_indexed():
+    """The index learns from the history of an edit that only this chapter can see."""
+    with Dated() as f:
+        fr = f.join("fr", start=False)
+        with open(os.path.join(fr.dir, "chapterd.conf"), "a") as file:
+            file.write("history_days = 0\n")
+        fr.start().wait_roster()
+        member = fr.add(name="Ada")["id"]
+        check(fr.ask("members.find", search="zebra")["found"] == 0, "before the edit")
+        fr.apply([{"op": "put", "id": member, "fields": {"notes": "zebra"}}])
+        now = datetime.datetime(2031, 6, 20, 12)
+
+        def has_expired():
+            nonlocal now
+            now += datetime.timedelta(minutes=20)
+            f.pass_to(str(now))
+            fr.ask("members.find", chapter="hq")  # keeps the whole index in memory
+            return not fr.ask("members.history", id=member)["changes"]
+
+        wait_until(has_expired, 120, "the history is deleted", 0.25)
+        check(fr.ask("members.find", search="zebra")["found"] == 1, "the edit is not found")
+
+
 if __name__ == "__main__":
     main(test_against_a_model, test_dates_with_the_month_first, test_position, test_limits,
-         test_bad_arguments)
+         test_bad_arguments,
+         test_history_expires_before_it_is_indexed)

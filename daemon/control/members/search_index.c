@@ -146,12 +146,24 @@ static bool still_holds(const struct node *node, uint32_t index)
     return feed_index->commits_failed == node->turn->counters.commits_failed;
 }
 
+/* Check whether history entries expired before they were read, as with history_days = 0. */
+static bool missed_history(struct store_txn *txn, const struct feed_index *feed_index)
+{
+    struct store_history_entry oldest;
+    uint64_t last = 0;
+
+    if (store_last_history(txn, &last) == OK && last == feed_index->history)
+        return false;
+    return store_next_history(txn, 0, &oldest) != OK || oldest.number > feed_index->history + 1;
+}
+
 static enum status open_feed_index(struct reading *reading, uint32_t index)
 {
     struct node *node = reading->node;
     struct feed_index *feed_index = node->search_index->feed_indexes[index];
 
-    if (feed_index != NULL && still_holds(node, index))
+    if (feed_index != NULL && still_holds(node, index) &&
+        !(index == node->feeds->own && missed_history(reading->txn, feed_index)))
         return OK;
     drop(node->search_index, index);
     if ((feed_index = node->search_index->feed_indexes[index] =
