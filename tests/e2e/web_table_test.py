@@ -6,6 +6,10 @@ from federation import Federation, check, wait_until
 
 COUNT = 1130  # more than one request of members.find can list
 MARKUP = "<a href=x>First</a>"
+GO_BACK_BUT_STAY = """const here = location.href;
+window.confirm = () => false;
+addEventListener("hashchange", ({ newURL }) => newURL === here && arguments[0]());
+history.back();"""
 
 
 def fields_of(at):
@@ -104,6 +108,21 @@ def check_selection(browser, node):
     shows(browser, "1 member", "Ann Newcomer")
 
 
+def check_stale_selection(browser, node):
+    """A member who has left the list is not acted on, and staying on the page keeps a dialog."""
+    browser.open("members?tag=board")
+    shows(browser, "3 members", "Member 0000")
+    browser.press("", "#pick-all")
+    node.ctl("members", "edit", browser.sees("tbody input").get_property("value"), "tags=Press")
+    browser.press("Renew", ".selection button")
+    browser.sees("#message", "1 member is no longer on this list")
+    browser.press("Renew", ".selection button:enabled")
+    browser.sees("dialog h2", "2")
+    browser.type("dialog #field-amount", "25")
+    browser.driver.execute_async_script(GO_BACK_BUT_STAY)
+    browser.press("Cancel", "dialog[open] button")
+
+
 def check_headquarters(browser):
     browser.press("Members", "nav a")
     shows(browser, "1,133 members", MARKUP)
@@ -131,6 +150,7 @@ def test_table():
             check_order_and_paging(browser)
             check_filters_in_the_address(browser)
             check_selection(browser, fr)
+            check_stale_selection(browser, fr)
         f.agree()
         f.hq_has_all()
         with browser_of(f.hq) as browser:

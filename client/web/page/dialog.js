@@ -3,6 +3,7 @@
 import { button, el } from "./dom.js";
 import { guardForm, submit } from "./forms.js";
 import { _ } from "./language.js";
+import { departures } from "./navigation.js";
 
 /* Show a dialog.  Its button, labeled confirm, calls run(values) with the values of the fields in
  * content.  The dialog stays open while that runs, and shows its error if it fails.  Resolve to
@@ -32,7 +33,7 @@ export function openDialog({ title, content, confirm, danger = false, run = (val
                                   oncancel: (event) => running && event.preventDefault() },
                       guardForm(body, closed.signal));
 
-    addEventListener("hashchange", () => running || dialog.close(), { signal: closed.signal });
+    departures.addEventListener("leave", () => running || dialog.close(), { signal: closed.signal });
     document.body.append(dialog);
     dialog.showModal();
     return new Promise((resolve) => dialog.addEventListener("close", () => {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* fields.js - what is known of a member, as people say it. */
 import { el } from "./dom.js";
-import { _, country, date } from "./language.js";
+import { _, country, date, locale } from "./language.js";
 
 /* In the order in which they are shown. */
 const names = {
@@ -48,6 +48,26 @@ export const tiers = {
 /* Set by the daemon, or no matter for people. */
 const hidden = new Set(["id", "chapter", "seq", "updated"]);
 
+/* An imported column may be called "Tags". */
+export const isTagsField = (field) => field.toLowerCase() === "tags";
+
+/* A chapter may have a field with a name such as "constructor". */
+export const textOf = (member, field) => Object.hasOwn(member, field) ? String(member[field] ?? "") : "";
+
+export const splitTags = (text) => text.split(/[,;]/).map((tag) => tag.trim()).filter(Boolean);
+
+const languageNames = new Intl.DisplayNames(locale, { type: "language" });
+
+export function languageName(code) {
+    try {
+        const name = languageNames.of(code);
+
+        return name === code ? code : name[0].toLocaleUpperCase(locale) + name.slice(1);
+    } catch {
+        return code; /* the daemon accepts some codes that the browser does not */
+    }
+}
+
 export function fieldName(field) {
     if (field === "chapter") {
         return _("Chapter");
@@ -62,7 +82,9 @@ export function fieldValue(field, value) {
     case "status":
         return statuses[value] ?? value;
     case "mail":
-        return { yes: _("Yes"), no: _("No") }[value] ?? value;
+        return new Map([["yes", _("Yes")], ["no", _("No")]]).get(String(value).toLowerCase()) ?? value;
+    case "language":
+        return languageName(value);
     case "country":
         return country(value);
     case "joined":
@@ -73,10 +95,6 @@ export function fieldValue(field, value) {
         return String(value);
     }
 }
-
-/* Split a member's tags for display.  An imported column may be called "Tags". */
-export const tagsOf = (member) => Object.keys(member).filter((field) => field.toLowerCase() === "tags")
-    .flatMap((field) => String(member[field] ?? "").split(/[,;]/)).map((tag) => tag.trim()).filter(Boolean);
 
 export const drawStatus = (status) =>
     el("span", { class: `badge ${status}` }, fieldValue("status", status));

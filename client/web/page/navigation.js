@@ -10,6 +10,9 @@ let accepted = location.hash; /* the address of what is on the screen */
 let position = history.state?.position ?? history.length; /* of that address in the history */
 let onChange = () => {};
 
+/* Sends "leave" when a link or the Back button really leads away, so not if the user chooses to stay. */
+export const departures = new EventTarget();
+
 const isDirty = () => [...guards].some((guard) => guard());
 
 export function currentAddress() {
@@ -66,6 +69,7 @@ export function watchAddress(show) {
         }
         position = reached;
         accepted = location.hash;
+        departures.dispatchEvent(new Event("leave"));
         show();
     });
 }
