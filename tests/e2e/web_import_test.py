@@ -108,16 +108,17 @@ def check_older_file(node, browser):
 
 
 def check_questions(node, browser):
-    browser.drop("words.csv", "Name,Country,Status\nAnn Abel,Congo,<b>zork</b>\n"
-                 "Eve Roy,Suisse,<b>zork</b>\nBob Ito,Hexagone,active\n".encode())
+    browser.drop("words.csv", "Name,Country,Status,Expires\nAnn Abel,Congo,<b>zork</b>,\n"
+                 "Eve Roy,Suisse,<b>zork</b>,2020\nBob Ito,Hexagone,active,\n".encode())
     browser.sees(".question", "<b>zork</b>")
     browser.press("Suspended")
-    browser.sees(".totals", "Suspended")
+    browser.sees(".file-totals", "Suspended")
     browser.press("Reset")
     browser.press("Lapsed")
     browser.sees(".answers", "Lapsed")
     browser.sees(".examples li", "<b>zork</b>")
     browser.sees(".added tr", "Switzerland")
+    browser.sees(".findings", '"Paid until" is 2020')
     browser.sees(".sums", "with errors")
     for spelling, code in (("Hexagone", "FR"), ("Congo", "CD")):
         choice = "select[aria-label=%s]" % spelling

@@ -12,7 +12,7 @@ export const currentDraft = () => draft;
 
 /* Read the file now, because it may be changed or gone later. */
 export async function startDraft(file) {
-    draft = { name: file.name, bytes: await file.arrayBuffer(), labels: new Map(),
+    draft = { name: file.name, bytes: await file.arrayBuffer(), labels: new Map(), importing: null,
               choices: { file: file.name, modified: Math.floor(file.lastModified / 1000), answers: [] } };
 }
 

@@ -139,7 +139,8 @@ class Preview {
         }
         this.place.inert = true; /* the import cannot be canceled or corrected any more */
         try {
-            const receipt = this.drawReceipt(await (await this.send({ apply: true })).json());
+            this.draft.importing = this.send({ apply: true }).then((response) => response.json());
+            const receipt = this.drawReceipt(await this.draft.importing);
 
             this.place.inert = false;
             discardDraft(this.draft);
@@ -150,6 +151,7 @@ class Preview {
             }
         } catch (error) {
             this.place.inert = false;
+            this.draft.importing = null;
             if (!this.page.signal.aborted) {
                 throw error;
             }
@@ -162,6 +164,16 @@ class Preview {
 export async function showPreview(place, page, finish) {
     const preview = new Preview(place, page, finish);
 
+    if (preview.draft.importing) { /* the user has come back, and must not import the file twice */
+        replace(place, heading(_("Import members")), el("p", { class: "lead", role: "status" },
+                fill(_("{file} is being imported..."), { file: preview.draft.name })));
+        const picture = await preview.draft.importing.catch(() => null);
+
+        if (picture !== null) {
+            await finish(preview.drawReceipt(picture));
+            return;
+        }
+    }
     replace(place, preview.drawHeading(_("Preview of {file}")),
             el("p", { class: "lead", role: "status" }, _("Reading the file...")));
     await preview.look();

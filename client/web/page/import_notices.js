@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* import_notices.js - Show the importer's notices: warnings above the rows, and the rest below. */
 import { button, el, fill } from "./dom.js";
-import { fieldName } from "./fields.js";
+import { fieldName, standardFields } from "./fields.js";
 import { _, language, n_, number } from "./language.js";
+import { warnings } from "./written.js";
 
 const SHOWN = 3; /* notices of one kind, before the others are folded */
 
@@ -18,6 +19,7 @@ const harmless = new Set(["names-joined", "names-turned", "dates-decided", "date
 const texts = {
     "adds-removed": _("This person was removed here after the file was saved, and would be added again. To avoid"
       + " that, delete the row from your file."),
+    "joins-later": warnings["joins-later"],
     "joined-kept": _("The file has a later date in \"Member since\". The earlier date is kept."),
     "renewal-kept": _("The file has an earlier date in \"Paid until\", so it seems older than a renewal. The"
       + " renewal is kept."),
@@ -42,10 +44,17 @@ export function withoutCommands(text) {
     return sentences.length > 1 && /chapterctl | --\w/.test(sentences.at(-1)) ? sentences.slice(0, -1).join(". ") : text;
 }
 
+/* A notice about a cell begins with its field, under the name that the command line uses. */
+function textOf({ code, column, text }) {
+    const named = standardFields.includes(column) && [" ", ":"].some((next) => text.startsWith(column + next));
+
+    return texts[code] ?? withoutCommands(
+        named ? _("\"{field}\"").replace("{field}", fieldName(column)) + text.slice(column.length) : text);
+}
+
 /* Notices of one kind with the same text become one line, which names their rows. */
 function drawKind(picture, code, notices) {
     const total = picture.notice_counts[code];
-    const textOf = (notice) => texts[code] ?? withoutCommands(notice.text);
     const drawText = (notice) => el("span", { class: "sentence" }, textOf(notice));
     const drawPlace = ({ line }) => {
         const name = picture.rows.find((row) => row.line === line)?.name;

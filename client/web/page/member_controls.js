@@ -4,9 +4,8 @@
  * A browser alters values that it is given: it drops line breaks, and empties a date that it cannot
  * show.  So a control counts as changed only if it differs from what it first showed. */
 import { el } from "./dom.js";
-import { fieldName, kinds, statuses } from "./fields.js";
+import { fieldName, isTagsField, kinds, languageName, statuses } from "./fields.js";
 import { _, countries, locale } from "./language.js";
-import { isTagsField, languageName } from "./member_fields.js";
 
 const LETTERS = [..."abcdefghijklmnopqrstuvwxyz"];
 

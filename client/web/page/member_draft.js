@@ -3,8 +3,8 @@
  *
  * A draft remembers the stored values on which the user's changes are based.  It sends only the
  * fields that differ from those, and the daemon refuses them if someone else was faster. */
+import { textOf } from "./fields.js";
 import { askAboutDuplicates, askAboutErased, chooseValues } from "./member_questions.js";
-import { textOf } from "./member_fields.js";
 import { lookUp } from "./member_record.js";
 import { _ } from "./language.js";
 import { ask, change, Problem } from "./server.js";
@@ -39,6 +39,11 @@ export class Draft {
         this.id = member?.id ?? newId();
         this.#exists = member !== null;
         this.#base = new Map(Object.keys(member ?? {}).map((field) => [field, textOf(member, field)]));
+    }
+
+    /* Whether a save was sent whose outcome is not known. */
+    get isUncertain() {
+        return this.#unanswered.length > 0;
     }
 
     #baseOf = ({ field }) => this.#base.get(field) ?? "";
@@ -125,7 +130,7 @@ export class Draft {
         try {
             return await change({ op: "put", id: this.id, fields, expect, again });
         } catch (error) {
-            if (error.answer?.ok !== false) {
+            if (error.isUncertain) {
                 this.#unanswered.push(fields);
             }
             throw error;

@@ -2,12 +2,12 @@
 /* member_form.js - Show the form that adds or edits a member.  member_draft.js saves it. */
 import { openDialog } from "./dialog.js";
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf } from "./fields.js";
+import { fieldName, fieldsOf, isTagsField, splitTags, textOf } from "./fields.js";
 import { field, FieldError, markField, unmarkFields } from "./forms.js";
 import { _, n_, number } from "./language.js";
 import { Control } from "./member_controls.js";
 import { Draft, MemberGone } from "./member_draft.js";
-import { groupsOf, isOwnField, isTagsField, splitTags, standardFields, textOf } from "./member_fields.js";
+import { editableFields, groupsOf, isOwnField } from "./member_fields.js";
 import { describeAbsence, fetchReport, isRestorable, lookUp } from "./member_record.js";
 import { action, say, technicalDetails, trouble } from "./message.js";
 import { go, guardLeaving } from "./navigation.js";
@@ -84,7 +84,7 @@ function drawTagChoices(control, tags) {
 function drawGroups(draft, values, facets) {
     const used = facets.fields.map(({ field: name }) => name);
     const tags = [...fieldsOf(values), ...used].find(isTagsField) ?? "tags";
-    const fields = new Set([...standardFields, tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
+    const fields = new Set([...editableFields, tags, ...fieldsOf(values), ...used.filter(isOwnField)]);
     const adder = el("div", { class: "add-field" }, button(_("Add a field"), () => addField(draft, adder)));
     const drawField = (name) => {
         const control = addControl(draft, name, textOf(values, name));
@@ -104,8 +104,9 @@ function showMistakes(problems, mistakes) {
 }
 
 /* The usual advice, to reload and check, would lose what was typed. */
-const drawUnanswered = (error) => el("div", { class: "trouble", role: "alert" },
-    el("p", {}, el("strong", {}, _("The server did not answer, so your changes may not be saved."))),
+const drawUnanswered = (error, uncertain) => el("div", { class: "trouble", role: "alert" },
+    el("p", {}, el("strong", {}, uncertain ? _("The server did not answer, so your changes may not be saved.")
+                                           : _("The server did not answer, so your changes were not saved."))),
     el("p", {}, _("They are still in the form. Keep this page open and try again. Nothing will be saved twice.")),
     technicalDetails(error.details));
 
@@ -179,8 +180,8 @@ export async function showForm(main, page, id) {
             say(trouble(error));
         } else if (draft.controls.has(error.field)) {
             showMistakes(problems, [[draft.controls.get(error.field), error.message]]);
-        } else if (error.code === 0 || error.code >= 500) {
-            replace(problems, drawUnanswered(error));
+        } else if (error.isOutage || error.isUncertain) {
+            replace(problems, drawUnanswered(error, draft.isUncertain));
         } else {
             replace(problems, error instanceof MemberGone ? await drawGone(form, draft.id).catch(trouble) : trouble(error));
         }
@@ -200,7 +201,7 @@ export async function showForm(main, page, id) {
     };
     const form = el("form", { class: "member-form", novalidate: true, onsubmit }, groups,
         el("div", { class: "save-bar" }, problems,
-           el("div", { class: "tools" }, done, el("a", { class: "button", href: back }, _("Cancel")))));
+           el("div", { class: "tools" }, el("a", { class: "button", href: back }, _("Cancel")), done)));
 
     guardLeaving(page.signal, hasInput);
     /* The title has no name, because the browser's history would keep it after an erasure. */

@@ -3,10 +3,10 @@
 import { removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
 import { askToErase, showErasure } from "./erasure.js";
-import { drawStatus, fieldName, fieldsOf, tiers } from "./fields.js";
+import { drawStatus, fieldName, fieldsOf, isTagsField, splitTags, tiers } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
-import { drawValue, groupsOf, isTagsField, splitTags } from "./member_fields.js";
+import { drawValue, groupsOf } from "./member_fields.js";
 import { drawHistory } from "./member_history.js";
 import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn } from "./member_record.js";
 import { action, say, trouble } from "./message.js";
@@ -28,7 +28,7 @@ const drawEraseButton = (id, name) => action(_("Erase permanently"), () => askTo
 function drawDetail(field, value) {
     if (isTagsField(field)) {
         return el("span", { class: "tag-links" }, splitTags(value).map((tag) =>
-            el("a", { class: "badge", href: addressOf("members", { tag }) }, el("bdi", {}, tag))));
+            el("a", { class: "tag", href: addressOf("members", { tag }) }, el("bdi", {}, tag))));
     }
     return field === "email"
         ? el("a", { href: `mailto:${encodeURIComponent(value).replace("%40", "@")}` }, drawValue(field, value))
@@ -81,8 +81,8 @@ function drawMember(main, page, { member, revoked }, seen, nameOf) {
     replace(main, backLink(lastTableAddress(), _("Members")),
         el("div", { class: "heading" },
            el("div", {}, el("h1", {}, el("bdi", {}, name)), drawSummary(member, own)),
-           editable && el("div", { class: "tools" }, act(_("Renew"), renewMembers, "main"),
-                          el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")))),
+           editable && el("div", { class: "tools" }, el("a", { class: "button", href: `#/member/${id}/edit` }, _("Edit")),
+                          act(_("Renew"), renewMembers, "main"))),
         notes,
         el("div", { class: "member-page" },
            el("div", {}, drawDetails(member, seen)),

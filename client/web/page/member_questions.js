@@ -3,9 +3,9 @@
  * duplicate, or a person who was erased. */
 import { openDialog } from "./dialog.js";
 import { el, fill } from "./dom.js";
-import { drawStatus, fieldName } from "./fields.js";
+import { drawStatus, fieldName, isTagsField, splitTags } from "./fields.js";
 import { _, n_ } from "./language.js";
-import { drawValue, isTagsField, splitTags } from "./member_fields.js";
+import { drawValue } from "./member_fields.js";
 
 /* Return the two values as one, for the fields in which that makes sense. */
 function combine({ field, mine, theirs }) {

@@ -15,7 +15,7 @@ import { chooseColumns, columnsOf, drawHeaderCell, drawRow } from "./table_colum
 import { drawFilters } from "./table_filters.js";
 import { drawNotes } from "./table_notes.js";
 import { drawPager, pageCount } from "./table_pager.js";
-import { askComplete, idsOf, pageOf, requestOf } from "./table_requests.js";
+import { askComplete, idsOf, pageOf, positionOf, requestOf } from "./table_requests.js";
 import { Selection } from "./table_selection.js";
 import { chapterOf, FILTERS, isFiltered, pageNumber, readState, rememberState, sortOf } from "./table_state.js";
 
@@ -27,7 +27,9 @@ class MemberTable {
     #lists; /* {facets, chapters}: what the filters offer */
     #filters;
     #selection;
-    #results = el("div", { class: "results" });
+    /* While it is loading, the keyboard must not select from the old rows either. */
+    #results = el("div", { class: "results", onclick: (event) =>
+        event.target.matches(".loading .pick input") && event.preventDefault() });
     #summary = el("p", { class: "count", role: "status" });
     #loads = 0;     /* counts the requests, so that a late answer is dropped */
     #drawn = null;  /* the answer on the screen, as JSON */
@@ -38,7 +40,9 @@ class MemberTable {
         this.#state = readState(page.query);
         this.#lists = { chapters, facets: { fields: [], tags: [], countries: [] } };
         this.#filters = drawFilters(this.#state, page, (values) => this.#change(values));
-        this.#selection = new Selection(page, (name, members) => this.#run(name, members));
+        this.#selection = new Selection(page, {
+            run: (name, members) => this.#run(name, members), position: () => this.#position,
+            matchesSince: (position) => this.#matchesSince(position) });
         this.#filters.redraw(this.#state, this.#lists, true);
         rememberState(this.#state);
     }
@@ -59,8 +63,7 @@ class MemberTable {
 
     /* Load again if any member has changed.  Asking that takes far fewer bytes than the rows. */
     async refresh() {
-        const { position } = await askComplete(
-            "members.find", { chapter: this.#chapter(), brief: true, limit: 0 }, this.#page.signal);
+        const position = await positionOf(this.#chapter(), this.#page.signal);
 
         if (position !== this.#position) {
             this.#position = position;
@@ -94,9 +97,23 @@ class MemberTable {
             }
             this.#position = this.#drawn = null;
             this.#summary.replaceChildren();
-            replace(this.#results, trouble(error), this.#drawClear());
+            replace(this.#results, trouble(error), el("div", { class: "tools" },
+                    action(_("Try again"), () => this.load({ withLists: true })), this.#drawClear()));
         }
         this.#results.classList.remove("loading");
+    }
+
+    /* Return the ids that pass the filters, whatever the search, or null if no member has changed. */
+    async #matchesSince(position) {
+        const { signal } = this.#page;
+
+        if (position === await positionOf(this.#chapter(), signal)) {
+            return null;
+        }
+        const [ids] = await Promise.all([
+            idsOf({ ...this.#request(), search: undefined }, signal), this.load({ quietly: true })]);
+
+        return new Set(ids);
     }
 
     #request() {

@@ -106,8 +106,8 @@ export function trouble(error) {
               technicalDetails(isBug ? [String(error)] : error.details ?? []));
 }
 
-/* Draw a button for a request.  A failure is shown as a message. */
+/* Draw a button for a request.  A failure is shown as a message, unless leaving the page has caused it. */
 export function action(text, work, look = "") {
     return button(text, (event) => busy(event.currentTarget, () => work(event))
-        .catch((error) => say(trouble(error))), look);
+        .catch((error) => error.name === "AbortError" || say(trouble(error))), look);
 }

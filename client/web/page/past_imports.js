@@ -6,7 +6,7 @@ import { openDialog } from "./dialog.js";
 import { button, el, fill, replace } from "./dom.js";
 import { fieldName } from "./fields.js";
 import { _, n_, number, time } from "./language.js";
-import { say, trouble, warn } from "./message.js";
+import { say, technicalDetails, trouble, warn } from "./message.js";
 import { ask, pages } from "./server.js";
 import { table } from "./table.js";
 
@@ -42,13 +42,17 @@ const describeRedo = ({ removed, changed }, file) => ({
                            "The import of {file} was applied again to {count} members.", count),
 });
 
+/* An entry is about one field of a member, or about the whole member. */
 function drawLeft(left) {
-    return left.length > 0 && el("details", {},
-        el("summary", {}, fill(n_("{count} entry was left as it is", "{count} entries were left as they are",
-                                  left.length), { count: number(left.length) })),
-        el("ul", {}, left.slice(0, LEFT_SHOWN).map(({ name, field, reason }) => el("li", {},
-            el("bdi", {}, name ?? ""), field && [" (", el("bdi", {}, fieldName(field)), ")"], " ",
-            el("span", { lang: "en" }, reason)))));
+    const drawEntry = ({ name, field }) => el("li", {}, el("bdi", {}, name ?? _("(no name)")), " · ",
+        field ? fill(_("\"{field}\" was edited after the import."), { field: fieldName(field) })
+              : _("This member has changed since the import, or could not be put back."));
+
+    return left.length > 0 && el("details", { class: "affected" },
+        el("summary", {}, el("span", {}, fill(n_("{count} entry was left as it is", "{count} entries were left as they are",
+                                                 left.length), { count: number(left.length) }))),
+        el("ul", {}, left.slice(0, LEFT_SHOWN).map(drawEntry)),
+        technicalDetails([...new Set(left.filter(({ field }) => !field).map(({ reason }) => reason))]));
 }
 
 /* Undo an entry of import.list.  After a failure, the dialog's button continues the work. */

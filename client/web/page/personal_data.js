@@ -39,13 +39,27 @@ function drawCurrent({ fields, updated }) {
         updated && el("p", { class: "hint" }, fill(_("The shared details were last changed on {time}."), { time: time(updated) }))];
 }
 
+const otherTexts = {
+    appointment: _("Someone with this name is recorded as having appointed an officer."),
+    income: _("A funding entry has this name as its source."),
+    web_link: _("An access link has this name. Changes made with the link are recorded under that name."),
+    person: _("A fingerprint of the e-mail address is kept, so that each person is counted only once."),
+    erased: _("A fingerprint shows that an erased membership had the same e-mail address or member number."),
+    provisional: _("The membership was marked as lapsed for a count date. This is undone if the count was made too early."),
+    offered: _("Another chapter or headquarters sent a copy of this record back after a recovery."),
+    incomplete: _("Only the most recent names, e-mail addresses and member numbers were compared with other records."),
+};
+
+/* The daemon's English text stays, because it holds particulars that the report must not leave out. */
+const drawOther = ({ kind, text }) => [el("p", {}, otherTexts[kind] ?? _("Technical note")),
+                                       el("p", { class: "hint", lang: "en" }, text)];
+
 /* Return [key in the report, title, function that draws an item] for each list. */
 function listsOf(nameOf) {
     const states = { offered: _("Requested"), taken: _("Accepted"), released: _("Accepted"), arrived: _("Completed"),
                      refused: _("Refused"), withdrawn: _("Withdrawn") };
     const sources = { transfer: _("Held for a transfer"), recovery: _("Held from before a recovery"),
                       leftover: _("Left over from the record") };
-    const others = { appointment: _("Appointment of an officer"), income: _("Funding entry"), web_link: _("Access link") };
 
     return [
         ["memberships", _("Memberships before and after a transfer"), ({ chapter, id, when, dissolved }) => [
@@ -70,8 +84,7 @@ function listsOf(nameOf) {
             drawFields(Object.entries(review.fields)), review.reason && el("p", { class: "hint" }, review.reason)]],
         ["copies", _("Other copies of the details"), (copy) => [
             el("p", {}, sources[copy.source] ?? copy.source), drawFields(Object.entries(copy.fields))]],
-        ["other", _("Other records"), ({ kind, text }) => [
-            el("strong", {}, others[kind] ?? _("Technical note")), " · ", el("span", { lang: "en" }, text)]],
+        ["other", _("Other records"), drawOther],
     ];
 }
 
@@ -153,8 +166,8 @@ export async function showPersonalData(main, page, id) {
 
     replace(main, backLink(`#/member/${id}`, el("bdi", {}, nameIn(report) ?? _("Member"))),
             el("div", { class: "screen-only" }, heading(_("Personal data"),
-               button(_("Download document"), () => save(`${fileName}.html`, fileOf(article)), "main"),
+               button(_("Print"), () => print()),
                button(_("Download JSON"), () => save(`${fileName}.json`, json())),
-               button(_("Print"), () => print()))),
+               button(_("Download document"), () => save(`${fileName}.html`, fileOf(article)), "main"))),
             drawAdvice(report), article);
 }

@@ -69,16 +69,20 @@ const sayUnsaved = (effect) => effect === "writes"
     ? _("Nothing was saved.")
     : _("If part of the work was already done, that part is saved.");
 
+/* Whether the request may have reached the daemon although no answer came back. */
+const isUnanswered = (code, answer) => answer.error === undefined && code !== 422
+    ? code !== 413 : code === DAEMON_SILENT && answer.code !== undefined;
+
 /* Return [what happened, what became of the change]. */
 function describe(code, answer, effect) {
     const changes = effect !== "reads";
 
     if (answer.error === undefined && code !== 422) { /* not an answer of our server */
-        return [describeSilence(code), changes && (code === 413 ? _("Nothing was saved.") : sayUncertain(effect))];
+        return [describeSilence(code), changes && (isUnanswered(code, answer) ? sayUncertain(effect) : _("Nothing was saved."))];
     }
     if (code === DAEMON_SILENT) {
         return [_("The membership service is not responding. If this continues, tell your administrator."),
-                changes && answer.code !== undefined && sayUncertain(effect)];
+                changes && isUnanswered(code, answer) && sayUncertain(effect)];
     }
     const specific = describeRefusal(answer);
 
@@ -92,6 +96,7 @@ function describe(code, answer, effect) {
  *   cause    the daemon's cause code, such as "not-an-email", with its `values`
  *   field    the field or argument that was refused
  *   isOutage whether the server or the daemon gave no answer
+ *   isUncertain whether the request may have changed data all the same
  *   details  lines in English, for an administrator
  *   remedy   what to do, if the web server has translated the error itself
  * answer is the reply's body, or the result of one failed change. */
@@ -104,6 +109,7 @@ export class Problem extends Error {
         super(translated ? answer.error : describe(code, answer, effect).filter(Boolean).join(" "));
         this.code = code;
         this.isOutage = code === NO_ANSWER || (code >= DAEMON_SILENT && code <= 504);
+        this.isUncertain = effect !== "reads" && isUnanswered(code, answer);
         this.status = answer.code;
         this.cause = answer.cause;
         this.field = answer.field;

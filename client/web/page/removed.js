@@ -70,7 +70,7 @@ function drawTable(results, count, page, redraw) {
 export async function showRemoved(main, page) {
     const search = el("input", { type: "search", id: "removed-search", autocomplete: "off", spellcheck: "false",
                                  "aria-label": _("Search removed members"), placeholder: _("Search removed members") });
-    const empty = el("p", { role: "status" });
+    const empty = el("div", { role: "status" });
     const list = el("div", {});
     let results = null;
     let timer = 0;
@@ -87,8 +87,8 @@ export async function showRemoved(main, page) {
             list.querySelectorAll("tbody th a")[count]?.focus();
         };
 
-        replace(empty, !failure && asked.members.length === 0 &&
-                (search.value === "" ? _("No members were removed recently.") : _("No removed member matches your search.")));
+        replace(empty, !failure && asked.members.length === 0 && el("p", { class: "nobody" },
+                search.value === "" ? _("No members were removed recently.") : _("No removed member matches your search.")));
         replace(list, failure ? trouble(failure) : asked.members.length > 0 && [
             drawTable(asked, count, page, () => start(count)),
             asked.members.length > count && el("div", { class: "tools" }, action(_("Show more"), showMore))]);

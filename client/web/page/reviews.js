@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* reviews.js - Ask, one row at a time, whether an imported row is an existing member. */
 import { busy, button, el, fill, replace } from "./dom.js";
-import { fieldName, fieldsOf, fieldValue } from "./fields.js";
+import { fieldName, fieldsOf, fieldValue, textOf } from "./fields.js";
 import { _, n_, number } from "./language.js";
 import { say, trouble } from "./message.js";
 import { ask, pages } from "./server.js";
@@ -9,10 +9,10 @@ import { drawConsequences } from "./written.js";
 
 function drawPair({ fields: row, member }) {
     const sides = [[_("In the file"), row], member && [_("Existing member"), member]].filter(Boolean);
-    const differs = (field) => member?.[field] && row[field] && member[field] !== row[field];
+    const differs = (field) => new Set(sides.map(([, who]) => textOf(who, field)).filter(Boolean)).size > 1;
     const drawRow = (field) => el("tr", { class: differs(field) ? "differs" : null },
         el("th", { scope: "row" }, el("bdi", {}, fieldName(field))),
-        sides.map(([, who]) => el("td", {}, el("bdi", {}, fieldValue(field, who[field] ?? "")))));
+        sides.map(([, who]) => el("td", {}, el("bdi", {}, fieldValue(field, textOf(who, field))))));
 
     return el("table", { class: "pair" },
         el("thead", {}, el("tr", {}, el("td", {}), sides.map(([title]) => el("th", { scope: "col" }, title)))),

@@ -2,9 +2,11 @@
 /* table_columns.js - Choose the member table's columns, and draw its header and its rows. */
 import { openDialog } from "./dialog.js";
 import { el, fillText } from "./dom.js";
-import { drawStatus, fieldName, fieldValue, standardFields, tagsOf } from "./fields.js";
+import { drawStatus, fieldName, fieldValue, isTagsField, splitTags, standardFields, textOf } from "./fields.js";
 import { _ } from "./language.js";
 import { recall, remember } from "./preferences.js";
+
+const LONG_VALUE = 28; /* a cell may cut it off, so it gets a tooltip */
 
 let chosen = readChoice();
 
@@ -27,7 +29,7 @@ export const columnsOf = (page, sortField, severalChapters) =>
 /* Let the user choose among the standard fields and ownFields.  Resolve to whether they did. */
 export async function chooseColumns(page, ownFields) {
     const shown = chosen ?? usualOf(page);
-    const own = ownFields.filter((field) => field.toLowerCase() !== "tags");
+    const own = ownFields.filter((field) => !isTagsField(field));
     const offered = [...new Set([...usualOf(page), ...standardFields, ...own, ...shown])]
         .filter((field) => field !== "name");
     const drawChoice = (field, at) => el("label", { class: "choice" },
@@ -35,7 +37,7 @@ export async function chooseColumns(page, ownFields) {
         el("bdi", {}, fieldName(field)));
     const answer = await openDialog({
         title: _("Columns"), confirm: _("Apply"),
-        content: el("div", { class: "side-by-side" }, offered.map(drawChoice)),
+        content: el("div", { class: "column-choices" }, offered.map(drawChoice)),
     });
 
     if (answer !== null) {
@@ -48,7 +50,8 @@ export async function chooseColumns(page, ownFields) {
 /* sort is {field, descending}.  onSort receives the new value for the address. */
 export function drawHeaderCell(field, sort, onSort) {
     const sorted = field === sort.field;
-    const onclick = () => onSort(sorted && !sort.descending ? `-${field}` : field);
+    /* A name that begins with "-" would be read as another field, reversed.  It sorts only downward. */
+    const onclick = () => onSort((sorted && !sort.descending) || field.startsWith("-") ? `-${field}` : field);
 
     return el("th", { scope: "col", "aria-sort": sorted && (sort.descending ? "descending" : "ascending") },
               el("button", { type: "button", id: `sort-${encodeURIComponent(field)}`, onclick },
@@ -58,17 +61,18 @@ export function drawHeaderCell(field, sort, onSort) {
 const nameOf = (member) => member.name || _("(no name)");
 
 function drawValue(member, field, chapterName) {
-    const value = Object.hasOwn(member, field) ? member[field] : null;
+    const value = textOf(member, field);
 
     switch (field) {
     case "status":
-        return value && drawStatus(value);
+        return value !== "" && drawStatus(value);
     case "chapter":
         return el("bdi", {}, chapterName(value));
     case "tags":
-        return tagsOf(member).map((tag) => el("bdi", { class: "tag" }, tag));
+        return Object.keys(member).filter(isTagsField).flatMap((key) => splitTags(textOf(member, key)))
+            .map((tag) => el("bdi", { class: "tag" }, tag));
     default:
-        return value === null || value === "" ? null : el("bdi", {}, fieldValue(field, value));
+        return value !== "" && el("bdi", { title: value.length > LONG_VALUE && value }, fieldValue(field, value));
     }
 }
 

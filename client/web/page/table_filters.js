@@ -54,6 +54,7 @@ function drawExpiry(state, change) {
 
         dates.hidden = target.value !== CUSTOM;
         if (dates.hidden) {
+            unmarkFields(dates);
             dates.querySelectorAll("input").forEach((input, at) => { input.value = [from, to][at]; });
             change({ from, to });
         }
@@ -117,7 +118,7 @@ export function drawFilters(state, page, change) {
     const redraw = (current, lists, always) => {
         const used = FILTERS.filter((key) => current[key] !== "" && !(key === "to" && current.from !== "")).length;
         const fresh = drawChoices(current, page, lists, change);
-        const values = JSON.stringify([lists.facets.tags.map(({ tag }) => tag),
+        const values = JSON.stringify([chapterOf(current, page), lists.facets.tags.map(({ tag }) => tag),
                                        lists.facets.countries.map((row) => row.country)]);
         const focused = choices.contains(document.activeElement) && document.activeElement.id;
 

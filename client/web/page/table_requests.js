@@ -41,6 +41,10 @@ export async function askComplete(name, args, signal) {
     }
 }
 
+/* Return a text that differs whenever a member of the chapter, or of any chapter, may have changed. */
+export const positionOf = async (chapter, signal) =>
+    (await askComplete("members.find", { chapter, brief: true, limit: 0 }, signal)).position;
+
 /* Fetch a page, counted from 1.  The daemon sends very large members in several parts. */
 export async function pageOf(request, number, signal) {
     let reply = { members: [], cut: true };

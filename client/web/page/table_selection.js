@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* table_selection.js - Keep the members that are selected in the table, and offer actions on them. */
-import { button, el, fill, replace } from "./dom.js";
+import { button, el, fill, update } from "./dom.js";
 import { _, n_, number } from "./language.js";
-import { action } from "./message.js";
+import { action, warn } from "./message.js";
 import { idsOf } from "./table_requests.js";
 
 /* [label, function in actions.js, whether it changes the members] */
@@ -18,13 +18,17 @@ const ACTIONS = [
 export class Selection {
     #members = new Map(); /* id -> {chapter, name}, as far as they are known */
     #page;
-    #run;
+    #source;
+    #since = null; /* the table's position when the first member was selected */
+    #clearings = 0; /* so that a late answer selects nobody */
+    #acting = false;
     #view = null;
 
-    /* run(function name, {ids, name}) performs an action, and resolves to whether it was done. */
-    constructor(page, run) {
+    /* source.run(function name, {ids, name}) performs an action, and resolves to whether it was done.
+     * source.position() and source.matchesSince(position) tell what has changed among the members. */
+    constructor(page, source) {
         this.#page = page;
-        this.#run = run;
+        this.#source = source;
         this.bar = el("div", { class: "selection", role: "group", "aria-label": _("Selected members") });
     }
 
@@ -33,6 +37,9 @@ export class Selection {
         this.#view = view;
         view.members.filter(({ id }) => this.#members.has(id)).forEach((member) => this.#set(member, true));
         view.table.addEventListener("change", ({ target }) => {
+            if (this.#members.size === 0) {
+                this.#since = this.#source.position();
+            }
             view.members.filter(({ id }) => target.id === "pick-all" || id === target.value)
                 .forEach((member) => this.#set(member, target.checked));
             this.#draw();
@@ -41,6 +48,7 @@ export class Selection {
     }
 
     clear() {
+        this.#clearings++;
         this.#members.clear();
         this.#draw();
     }
@@ -55,20 +63,52 @@ export class Selection {
 
     async #selectAll() {
         const { request } = this.#view;
+        const clearings = this.#clearings;
         const ids = await idsOf(request, this.#page.signal);
 
-        if (JSON.stringify(request) === JSON.stringify(this.#view.request)) {
+        if (clearings === this.#clearings && JSON.stringify(request) === JSON.stringify(this.#view.request)) {
             this.#members = new Map(ids.map((id) => [id, { chapter: request.chapter }]));
             this.#draw();
             this.bar.querySelector(".tools button")?.focus();
         }
     }
 
+    /* Deselect members who have left the list since they were selected.  If a colleague has just
+     * renewed them, they must not be renewed twice.  Return whether the action can go ahead. */
+    async #isCurrent() {
+        const clearings = this.#clearings;
+        const matches = await this.#source.matchesSince(this.#since);
+        const gone = [...this.#members.keys()].filter((id) => matches?.has(id) === false);
+
+        if (clearings !== this.#clearings) {
+            return false;
+        }
+        if (gone.length > 0) {
+            gone.forEach((id) => this.#members.delete(id));
+            this.#draw();
+            warn(fill(n_("{count} member is no longer on this list and was deselected. Check your selection and try again.",
+                         "{count} members are no longer on this list and were deselected. Check your selection and try again.",
+                         gone.length), { count: number(gone.length) }));
+        }
+        return gone.length === 0 && this.#members.size > 0;
+    }
+
+    /* On a slow link there is time to press a second button before the first dialog opens. */
+    async #actOnce(name, changes) {
+        if (!this.#acting) {
+            this.#acting = true;
+            await this.#act(name, changes).finally(() => { this.#acting = false; });
+        }
+    }
+
     async #act(name, changes) {
+        if (changes && !await this.#isCurrent()) {
+            return;
+        }
         const ids = [...this.#members.keys()];
         const only = ids.length === 1 ? this.#members.get(ids[0]).name : undefined;
 
-        if (await this.#run(name, { ids, name: only }) && changes) {
+        if (await this.#source.run(name, { ids, name: only }) && changes) {
             this.clear();
         }
     }
@@ -95,7 +135,7 @@ export class Selection {
         const offered = ACTIONS.filter(([, , changes]) => !changes || (own && !this.#page.readOnly));
 
         this.bar.hidden = count === 0;
-        replace(this.bar, count > 0 && [
+        update(this.bar, count > 0 && [
             el("p", {},
                el("strong", { role: "status" }, fill(n_("{count} selected", "{count} selected", count), { count: number(count) })),
                count > here && el("span", { class: "detail" },
@@ -106,7 +146,7 @@ export class Selection {
             el("div", { class: "tools" },
                !own && !this.#page.readOnly && el("span", { class: "detail" },
                    _("Only a member's own chapter can make changes.")),
-               offered.map(([label, name, changes]) => action(label, () => this.#act(name, changes),
+               offered.map(([label, name, changes]) => action(label, () => this.#actOnce(name, changes),
                    { renewMembers: "main", removeMembers: "danger" }[name]))),
         ]);
     }

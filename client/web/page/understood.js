@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* understood.js - Show what an import does with each row, and the totals. */
 import { button, el, fill, replace } from "./dom.js";
-import { drawStatus, fieldName, fieldValue, fieldsOf } from "./fields.js";
+import { drawStatus, fieldName, fieldValue, fieldsOf, textOf } from "./fields.js";
 import { withoutCommands } from "./import_notices.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
@@ -53,7 +53,7 @@ export function drawAdded(picture) {
                                                                     : el("bdi", {}, fieldValue(field, value)));
     const isTelling = (field) => field !== "kind" || rows.some(({ stored }) => stored.kind !== "individual");
     const columns = fieldsOf(Object.fromEntries(rows.flatMap(filledFields))).filter(isTelling).map(
-        (field) => [fieldName(field), (row) => drawCell(field, row.stored[field] || null)]);
+        (field) => [fieldName(field), (row) => drawCell(field, textOf(row.stored, field) || null)]);
 
     return drawRows({ look: "added", title: _("New members") }, columns, rows, picture.added);
 }
@@ -99,7 +99,7 @@ export function drawTotals({ members, status, country: countries, no_mail: noMai
     const all = Object.entries(countries);
     const others = all.slice(COUNTRIES_SHOWN).reduce((sum, [, count]) => sum + count, 0);
 
-    return members > 0 && el("section", { class: "totals" },
+    return members > 0 && el("section", { class: "file-totals" },
         el("h2", {}, _("The members in this file, after the import")),
         el("div", { class: "card" },
            figures(...Object.entries(status).map(([word, count]) => [fieldValue("status", word), count]),

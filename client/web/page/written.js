@@ -6,7 +6,7 @@ import { fieldValue } from "./fields.js";
 import { _ } from "./language.js";
 
 /* By the daemon's codes.  Its own texts name command-line fields and are not translated. */
-const warnings = {
+export const warnings = {
     "joins-later": _("The date in \"Member since\" is in the future, but an active member is"
       + " counted from today on. To avoid that, choose \"Pending\", and choose \"Active\" on that"
       + " date."),
