@@ -29,7 +29,8 @@ bool electorate_read(const struct options *options, const json_t *args, struct e
     *out = (struct electorate){ .chosen = json_array_size(kinds) != 0 };
     out->votes[KIND_INDIVIDUAL] = !out->chosen;
     for (size_t i = 0; i < json_array_size(kinds); i++) {
-        const char *name = json_string_value(json_array_get(kinds, i));
+        const json_t *item = json_array_get(kinds, i);
+        const char *name = json_is_string(item) ? json_string_value(item) : "";
         const enum member_kind kind = member_kind_of(slice_of_text(name));
 
         if (kind == KIND_NONE) {

@@ -10,6 +10,7 @@
 #include "client/days/election.h"
 #include "client/days/proof.h"
 #include "client/output/json.h"
+#include "proto/roll.h"
 
 static void answer(const struct reply *reply, enum exit_code code, json_t *result,
                    struct http_answer *out)
@@ -94,35 +95,27 @@ void endpoint_roll_export(const struct visitor *visitor, struct reply *reply, js
     endpoint_spreadsheet(visitor, reply, sheet, out);
 }
 
-static const json_t *find_member(const json_t *members, const char *id)
-{
-    for (size_t i = 0; i < json_array_size(members) && id[0] != '\0'; i++)
-        if (strcmp(json_text(json_array_get(members, i), "id"), id) == 0)
-            return json_array_get(members, i);
-    return NULL;
-}
-
 /* {date, id} -> {number, kind, proof}, all null if the member is not on the roll.  Anyone who
  * holds a proof can use it, so a user with read-only access gets none. */
 void endpoint_roll_look_up(const struct visitor *visitor, struct reply *reply, json_t *args,
                            struct http_answer *out)
 {
-    CLEANUP(roll_done) struct roll roll = { .members = NULL };
-    const struct electorate unfiltered = { .chosen = false };
-    const char *date = json_text(args, "date");
-    const char *id = json_text(args, "id");
-    enum exit_code code = roll_read(reply->session, date, &unfiltered, false, &roll);
-    const json_t *member = find_member(roll.members, id);
-    json_auto_t *wanted = json_pack("{ssss}", "date", date, "id", id);
+    json_auto_t *wanted =
+        json_pack("{ssss}", "date", json_text(args, "date"), "id", json_text(args, "id"));
     json_auto_t *proof = NULL;
-    json_auto_t *result = NULL;
+    const enum exit_code code = session_request(reply->session, "roll.prove", wanted, &proof);
+    const char *text = json_text(proof, "line");
+    struct roll_line line;
 
-    if (code == EXIT_OK && member != NULL && !visitor->read_only)
-        code = session_request(reply->session, "roll.prove", wanted, &proof);
-    result =
-        json_pack("{sO?sO?sO?}", "number", json_object_get(member, "number"), "kind",
-                  json_object_get(member, "kind"), "proof", json_object_get(proof, "line"));
-    answer(reply, code, result, out);
+    if (code != EXIT_OK && strcmp(json_text(reply->error, "cause"), "not-on-roll") == 0)
+        reply_json(out, 200, json_pack("{snsnsn}", "number", "kind", "proof"));
+    else if (code != EXIT_OK || roll_line_parse(slice_of_text(text), &line) != NULL)
+        reply_failed(reply, code, NULL, out);
+    else
+        reply_json(out, 200,
+                   json_pack("{sIssss?}", "number", (json_int_t)line.number, "kind",
+                             member_kind_name(line.kind), "proof",
+                             visitor->read_only ? NULL : text));
 }
 
 /* {proof} -> the keys of `roll check --json` */

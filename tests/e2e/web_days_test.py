@@ -110,6 +110,7 @@ def edit_and_close(f, browser):
     browser.open("day/" + JULY)
     browser.press("Close this count date")
     browser.sees("dialog", "Chapter lu: no valid signed count")
+    browser.sees("dialog", "Members: 23\nTotal dues: €262.30")
     f.hq.ctl("days", "declare", JULY, "--currency", "EUR", "--rate", "individual=5")
     browser.press("Close permanently")
     browser.sees("dialog [role=alert]", "have just changed")
@@ -141,7 +142,7 @@ def check_statements(f, browser):
 def check_certificate(f, browser):
     browser.open("day/%s/certificate" % JULY)
     browser.sees(".certified", "Testing Society had 23 active members")
-    browser.sees(".certificate p", "1 of 2. Headquarters counted in place of: Chapter lu.")
+    browser.sees(".certificate p", "1 of 2. Headquarters counted on behalf of: Chapter lu.")
     browser.sees(".certificate tr", "Chapter lu (lu)\tHeadquarters\t1")
     browser.fits("certificate")
     equal(count_pages(browser), 1)
@@ -186,6 +187,9 @@ def test_dues():
             browser.sees(".dues.final", "20 memberships that had expired")
             browser.sees(".dues.estimate .owed", "€126.00")
             check(not browser.all("main button", "Declare"), "a chapter can declare a date")
+            _, workbook = browser.download(lambda: browser.press("Download", ".final button"))
+            equal(rows_of(workbook)[2:],
+                  [["Organizations", 2, -0.1, -0.2], ["Total", 22, "", 99.8]])
             browser.fits("dues")
             browser.press("View statement")
             browser.sees(".statement", "Testing Society")
@@ -220,6 +224,8 @@ def test_election():
             browser.open("day/" + VOTE)
             browser.type("#field-share", "3/2")
             browser.sees("#field-share-error")
+            browser.type("#field-share", "12,5 %")
+            browser.sees(".quorum .figures", "Quorum\n38")
             browser.type("#field-share", "2/3")
             equal(f.hq.json("roll", "quorum", VOTE, "2/3")["quorum"], 203)
             browser.sees(".quorum .figures", "304\nQuorum\n203")
@@ -252,6 +258,7 @@ def test_election():
             _, place = page.ask("roll.look_up", date=VOTE, id=ann)
             check(place["number"] and place["proof"] is None, place)
             equal(page.ask("roll.quorum", date=JULY, share="10%")[0], 422)
+            equal(page.ask("roll.summary", date=VOTE, kinds=[1])[0], 422)
 
 
 def test_officers():

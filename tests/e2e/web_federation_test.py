@@ -3,7 +3,6 @@
 
 import os
 import re
-import time
 
 from browser import browser_of, run
 from dated import Dated
@@ -84,7 +83,6 @@ def test_overview():
         put(group, person("Ann", country="BR"), person("Gil", country="BR"))
         put(be, person("Hal", country="BE"))
         direct = put(f.hq, person("Ida", country="FR", **old))[0]["id"]
-        no_longer_new = time.time() + 2
         f.agree()
         f.hq_has_all()
         f.hq.ask("chapters.revoke", chapter="be")
@@ -94,17 +92,17 @@ def test_overview():
             browser.sees("tr", NAME)
             browser.sees(".gain", "+0 this year")
             browser.sees("a[href='#/members?chapter=fr&status=active']", "4")
-            browser.sees("a[href='#/members?region=West&status=active']", "4")
+            check(not browser.all("a[href*='members?region']"), "a link to a list with a group")
             browser.fits("federation")
 
-            wait_until(lambda: time.time() > no_longer_new, 60, "an edit differs from an addition")
             added = put(fr, person("Arta", country="XK", joined="2031-06-20"))[0]["id"]
             fr.ctl("members", "edit", changed, "expires=2099-12-31")
+            f.pass_to("2031-06-20 12:30")  # the history tells its entries apart by their times
             f.hq.ctl("members", "edit", direct, "country=ES")
             browser.sees(".gain", "+1 this year")
             browser.sees("[data-country=XK]:not(.shade-0)")
-            for member, text in ((added, "Added"), (direct, "Changed: Country"),
-                                 (changed, "Updated: Active, paid until Dec 31, 2099")):
+            for member, text in ((added, "Active"), (direct, "Changed: Country"),
+                                 (changed, "Active, paid until Dec 31, 2099")):
                 browser.sees(".news li:has(a[href*='%s'])" % member, text)
             fr.ask("members.erase", id=added)
             wait_until(lambda: not browser.all("main", "Arta"), 60, "an erased member disappears")
@@ -113,9 +111,11 @@ def test_overview():
         with browser_of(f.hq, "--read-only") as browser:
             browser.open("chapter/be")
             browser.sees("main", "All terms ended")
+            browser.sees("main", "has been revoked, so its changes are no longer accepted")
             check(not browser.all("main button:not(.download)"), "a button for a reader")
         with browser_of(be) as browser:  # a revoked chapter keeps its members
             browser.sees("main a", "Hal")
+            browser.sees("#banner", "Headquarters has revoked this chapter.")
             browser.open("federation")
             browser.sees(".sum", "Individuals")
 
@@ -145,6 +145,7 @@ def edit_chapters(f, browser):
     browser.sees(".field-error", "Another region already has this name.")
     browser.type("#field-region", "North")
     confirm(browser, "Save")
+    browser.sees("a[href='#/members?region=North&status=active']", "1")
     browser.fits("regions")
     browser.press("North", "th a")
     browser.sees("tr", "Chapter be")
@@ -256,10 +257,10 @@ def check_invitation(f, browser):
     wait_until(lambda: "invite Belgique à" in letter.get_property("value"), 60, "a French letter")
     token = letter.get_property("value").split("chapterd join ")[1].split()[0]
     f.daemon("join", token, "--dir", os.path.join(f.dir, "be"), "--dial-only", check=False)
-    browser.sees(".pasts code", f.hq.json("invite", "list")[0]["key"])
+    browser.sees(".invited code", f.hq.json("invite", "list")[0]["key"])
     browser.fits("invitations")
     browser.press("Approve")
-    browser.sees(".pasts", "Has joined")
+    browser.sees(".invited", "Has joined")
     f.join("be", listen=False, token=token)
     browser.press("Chapters", "nav a")
     browser.sees("tr", "Belgique\tUp to date")

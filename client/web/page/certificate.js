@@ -4,10 +4,11 @@
  * The server verifies the signed file, and sends it together with the figures that it read from it.
  * Only the chapters' names and the warnings come from elsewhere, and the page says so. */
 import { drawNotes, noteChapters, noteClosedTwice, notesOfExpired, notesOfSigning } from "./day_notes.js";
-import { countColumns } from "./day_terms.js";
+import { countColumns, longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { _, date, n_, number } from "./language.js";
 import { backLink, heading, save } from "./pieces.js";
+import { directMembers, hqLast } from "./regions.js";
 import { ask, chapterNames } from "./server.js";
 import { table } from "./table.js";
 
@@ -18,9 +19,10 @@ function drawChapters(certificate, nameOf) {
         (by === "hq" || chapter === "hq" ? _("Headquarters") : _("The chapter"));
 
     return table(`${_("Certificate")} ${certificate.date}`, [
-        [_("Chapter"), ({ chapter }) => chapter ? [el("bdi", {}, nameOf(chapter)), ` (${chapter})`] : _("Total")],
-        [_("Signed by"), signer], ...countColumns(certificate),
-    ], certificate.rows, { total: certificate });
+        [_("Chapter"), ({ chapter }) => chapter === undefined ? _("Total")
+            : chapter === "hq" ? directMembers : [el("bdi", {}, nameOf(chapter)), ` (${chapter})`]],
+        [_("Signed by"), signer, "detail"], ...countColumns(certificate),
+    ], [...certificate.rows].sort(hqLast), { total: certificate });
 }
 
 function drawCertificate(certificate, fileName, day, nameOf) {
@@ -36,16 +38,16 @@ function drawCertificate(certificate, fileName, day, nameOf) {
         el("p", { class: "certified" }, fill(
             n_("{name} had {count} active member at the start of {date} (00:00 UTC).",
                "{name} had {count} active members at the start of {date} (00:00 UTC).", memberships),
-            { name: certificate.name, count: number(memberships), date: date(certificate.date) })),
+            { name: certificate.name, count: number(memberships), date: longDate(certificate.date) })),
         el("p", {}, fill(_("Headquarters signed the total. Chapters that signed their own count: {signed} of"
           + " {count}."), { signed: number(certificate.signed_by.length), count: number(chapters) }), " ",
-           noteChapters(_("Headquarters counted in place of: {names}."), certificate.counted_by_hq, nameOf)),
+           noteChapters(_("Headquarters counted on behalf of: {names}."), certificate.counted_by_hq, nameOf)),
         !certificate.federation_compared && drawNotes(el("span", {}, _("It could not be confirmed that this"
           + " certificate belongs to your federation. Compare its fingerprint with one that you trust."))),
         drawChapters(certificate, nameOf),
         el("p", { class: "hint" }, _("The certificate does not prove that each member is a real person, that"
-          + " no one is counted twice, or when it was signed. It names chapters by their codes, and their"
-          + " present names were added here.")),
+          + " no one is counted twice, or when it was signed. The signed file identifies chapters by their"
+          + " codes. Their current names were added here.")),
         warnings && [el("h3", {}, _("Notes that are not part of the signed file")), warnings],
         el("section", { class: "checking" }, el("h3", {}, _("How to check this certificate")),
            el("p", {}, _("Only the signed file is proof. Anyone who has it can check its signatures with this"

@@ -15,6 +15,7 @@ import { backLink, figures, heading } from "./pieces.js";
 import { markGroup } from "./regions.js";
 import { askSeats, drawSeats } from "./seats.js";
 import { ask } from "./server.js";
+import { noRows } from "./table.js";
 
 function drawFacts(chapter) {
     const { region, entry } = chapter;
@@ -36,7 +37,7 @@ function drawFigures(chapter) {
 
     parts.classList.add("sum");
     return el("section", { class: "card" },
-        el("div", { class: "totals" }, figures([_("Active members"), chapter.memberships]), parts,
+        el("div", { class: "key-figures" }, figures([_("Active members"), chapter.memberships]), parts,
            figures([_("Not active"), Math.max(0, chapter.members - chapter.memberships)])),
         chapter.left_out && el("p", { class: "small" }, _("These members are not in the federation's total.")));
 }
@@ -53,7 +54,8 @@ function drawManagement({ entry, dissolved }, act) {
                act(_("Suspend"), suspendChapter)),
            row(_("Close the chapter and offer its members to another one."),
                act(_("Merge into another chapter"), mergeChapter, "danger")),
-           row(_("Close the chapter. Its members become direct members of headquarters, or are deleted."),
+           row(entry.type === "group" ? _("Close the interest group and delete its members' records.")
+               : _("Close the chapter. Its members become direct members of headquarters, or are deleted."),
                act(_("Dissolve"), dissolveChapter, "danger"))));
 }
 
@@ -94,8 +96,7 @@ export async function showChapter(main, page, code) {
                chapter.health && drawHealth(chapter.health),
                !chapter.dissolved && [
                    el("h2", {}, _("Officers")),
-                   isRevoked ? el("p", { class: "detail" }, _("All terms ended when the chapter was revoked."))
-                             : drawSeats(seats)],
+                   isRevoked ? noRows(_("All terms ended when the chapter was revoked.")) : drawSeats(seats)],
                mayEdit && drawManagement(chapter, act));
     };
 

@@ -6,9 +6,9 @@ import { _, ago, locale, number } from "./language.js";
 import { follow } from "./live.js";
 import { addressOf, record } from "./navigation.js";
 import { heading, mark, verdict } from "./pieces.js";
-import { markGroup, regionColumn, regionNames } from "./regions.js";
+import { directMembers, markGroup, regionColumn, regionNames } from "./regions.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
+import { noRows, table } from "./table.js";
 
 /* The color, the word, and how much attention the state needs. */
 const states = {
@@ -84,7 +84,7 @@ function drawName(row) {
         return row.name;
     }
     return [el("a", { href: `#/chapter/${row.chapter}` },
-               row.chapter === "hq" ? _("Headquarters (direct members)") : el("bdi", {}, row.name)),
+               row.chapter === "hq" ? directMembers : el("bdi", {}, row.name)),
             markGroup(row)];
 }
 
@@ -132,8 +132,8 @@ export async function showChapters(main, page) {
             el("select", { id: "region", onchange }, ["", ...regions].map((name) =>
                 el("option", { value: name, selected: name === region }, name || _("All regions")))))));
         update(list, region && el("p", { class: "print-only" }, fill(_("Region: {name}"), { name: region })),
-               drawChapters(page, shown) || el("p", { class: "detail" },
-                   region ? _("This region has no chapters.") : _("No chapter has joined yet.")));
+               drawChapters(page, shown) ||
+               noRows(region ? _("This region has no chapters.") : _("No chapter has joined yet.")));
     };
 
     await follow(list, page, async () => {

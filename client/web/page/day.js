@@ -12,9 +12,9 @@ import { follow } from "./live.js";
 import { trouble } from "./message.js";
 import { go } from "./navigation.js";
 import { backLink, figures, heading, mark } from "./pieces.js";
-import { drawRegions, regionColumn } from "./regions.js";
+import { directMembers, drawRegions, hqLast, regionColumn } from "./regions.js";
 import { ask, chapterNames } from "./server.js";
-import { table } from "./table.js";
+import { figureColumn, table } from "./table.js";
 
 /* Why a chapter's own count is not used. */
 const problems = {
@@ -31,7 +31,8 @@ const problems = {
     "not-here": _("The count that headquarters accepted has not arrived here."),
 };
 
-const nameCell = (row) => row.chapter ? el("bdi", {}, row.name || row.chapter) : _("Total");
+const nameCell = ({ chapter, name }) => chapter === undefined ? _("Total")
+    : chapter === "hq" ? directMembers : el("bdi", {}, name || chapter);
 
 function markCount(row) {
     if (row.signed_two) {
@@ -43,7 +44,7 @@ function markCount(row) {
     if (row.counted_by !== "chapter") {
         return mark("warn", row.counted_by === "hq" ? _("Counted by headquarters") : _("Missing"));
     }
-    return mark("good", row.compared ? _("Signed and compared") : _("Signed"));
+    return mark("good", row.compared ? _("Signed and verified") : _("Signed"));
 }
 
 function explainCount(day, row) {
@@ -77,29 +78,28 @@ function drawCounts(day, nameOf) {
     return el("section", { class: "counts" }, el("h2", {}, _("Members by chapter")),
         table(`${_("Members by chapter")} ${day.date}`, [
             [_("Chapter"), nameCell], regionColumn(day.chapters), [_("Status"), drawState], ...countColumns(day),
-        ], [...absent, ...counted].sort((a, b) => lacks(b) - lacks(a)), { total: day }),
+        ], [...absent, ...counted].sort((a, b) => lacks(b) - lacks(a) || hqLast(a, b)), { total: day }),
         day.closed && absent.length > 0 &&
             el("p", { class: "hint" }, _("The total also includes the counts that are missing here.")));
 }
 
-function drawDayRegions({ regions }) {
+function drawDayRegions({ date: when, regions }) {
     return drawRegions(_("Members by region"), regions, [
-        [_("Chapters"), (row) => number(row.chapters), "figure"],
-        regions?.some((row) => row.not_counted > 0) &&
-            [_("Chapters not counted"), (row) => number(row.not_counted), "figure"],
-        [_("Members"), (row) => number(row.memberships), "figure"],
-    ]);
+        figureColumn(_("Chapters"), "chapters"),
+        regions?.some((row) => row.not_counted > 0) && figureColumn(_("Chapters not counted"), "not_counted"),
+        figureColumn(_("Members"), "memberships"),
+    ], `${_("Members by region")} ${when}`);
 }
 
-function drawGroups({ groups }) {
+function drawGroups({ date: when, groups }) {
     return groups?.length > 0 && el("section", { class: "groups" },
         el("h2", {}, _("Interest groups")),
-        el("p", { class: "detail" }, _("Their members also belong to a chapter, so they are left out of the"
-          + " figures above, of dues and of elections.")),
-        table(_("Interest groups"), [
+        el("p", { class: "detail" }, _("Their members also belong to a chapter, so they do not count toward"
+          + " the figures above, dues or elections.")),
+        table(`${_("Interest groups")} ${when}`, [
             [_("Interest group"), nameCell], regionColumn(groups),
             [_("Members"), (row) => row.memberships === null ? _("Missing") : number(row.memberships), "figure"],
-        ], groups));
+        ], groups, { compact: true }));
 }
 
 async function drawDues(day, page) {
@@ -162,7 +162,8 @@ export async function showDay(main, page, when) {
             return;
         }
         update(summary, above);
-        update(tables, dues, day.opened && [drawCounts(day, nameOf), drawDayRegions(day), drawGroups(day)]);
+        update(tables, dues, day.opened && [drawCounts(day, nameOf),
+                                            el("div", { class: "two-tables" }, drawDayRegions(day), drawGroups(day))]);
         /* The election has fields, so it is drawn again only when its parts change. */
         if (state !== electionState) {
             electionState = state;

@@ -5,6 +5,7 @@ import { drawNotes, noteChapters, notesOfExpired, notesOfSigning } from "./day_n
 import { describeRates, isMonthly, purposeOf, purposes, types } from "./day_terms.js";
 import { openDialog } from "./dialog.js";
 import { el, fill, fillText } from "./dom.js";
+import { askDues } from "./dues.js";
 import { field, FieldError } from "./forms.js";
 import { _, date, number } from "./language.js";
 import { ask } from "./server.js";
@@ -112,17 +113,18 @@ export function withdrawDay(day) {
         title: fillText(_("Withdraw the count date {date}?"), { date: date(day.date) }),
         content: [
             el("p", {}, isMonthly(day)
-                ? _("Its purpose and its rates are dropped. Members are still counted, as on the first of"
+                ? _("Its purpose and rates will be removed. Members are still counted, as on the first of"
                   + " every month.")
                 : _("Members will not be counted on this date, so it will have no dues and no voter roll.")),
-            el("p", {}, _("You can declare it again until 7 days before the date."))],
+            el("p", {}, _("You can declare it again up to 7 days before the date."))],
         confirm: _("Withdraw"), danger: true, run: () => ask("days.withdraw", { date: day.date }),
     });
 }
 
 export async function closeDay(when, nameOf) {
     const day = await ask("days.show", { date: when });
-    const stateOf = (one) => JSON.stringify([termsOf(one), one.missing, one.memberships]);
+    const dues = day.currency && await askDues(day);
+    const stateOf = (one) => JSON.stringify([termsOf(one), one.missing, types.map(({ key }) => one[key])]);
     const run = async () => {
         if (stateOf(await ask("days.show", { date: when })) !== stateOf(day)) {
             throw new Error(_("The rates or the figures have just changed, so the count date was not"
@@ -137,7 +139,10 @@ export async function closeDay(when, nameOf) {
         content: [
             el("p", {}, _("Closing makes these figures and rates final. It cannot be undone.")),
             el("p", {}, el("strong", {}, fill(_("Members: {count}"), { count: number(day.memberships) })),
-               el("br", {}), await describeRates(day)),
+               el("br", {}),
+               dues && [el("strong", {}, fill(_("Total dues: {amount}"), { amount: dues.money.format(dues.total) })),
+                        el("br", {})],
+               await describeRates(day)),
             drawNotes(noteChapters(_("{names}: no valid signed count. Headquarters will use its own count,"
               + " from the last changes that it received."), day.missing, nameOf),
                       notesOfExpired(day.chapters, day.lapses_unknown, nameOf), notesOfSigning(day, nameOf))],

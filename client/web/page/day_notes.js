@@ -34,7 +34,8 @@ export function notesOfExpired(rows, unknown, nameOf) {
 }
 
 export const notesOfRates = (day) => Promise.all([...day.former_rates ?? []].reverse().map(async (former) =>
-    note(_("Headquarters changed the rates on {date}. Former rates: {rates}"),
+    note(former.currency ? _("Headquarters changed the rates on {date}. Former rates: {rates}")
+                         : _("Headquarters set the rates on {date}. Until then, this count date had no dues."),
          { date: date(former.until.slice(0, 10)), rates: await describeRates(former) })));
 
 export const noteClosedTwice = (day) => day.closed_twice &&

@@ -2,8 +2,9 @@
 /* day_terms.js - Describe a count date's purpose, state and rates, for all pages about count dates. */
 import { moneyOf } from "./amounts.js";
 import { fillText } from "./dom.js";
-import { _, n_, number } from "./language.js";
+import { _, locale, n_, number } from "./language.js";
 import { mark } from "./pieces.js";
+import { figureColumn } from "./table.js";
 
 export const purposes = { dues: _("Dues"), election: _("Election"), report: _("Report") };
 
@@ -16,6 +17,10 @@ export const types = [
 ];
 
 export const titleOfDays = (page) => page.isHq ? _("Dues and elections") : _("Dues");
+
+/* Write a date in full, for a document. */
+export const longDate = (text) =>
+    new Intl.DateTimeFormat(locale, { dateStyle: "long", timeZone: "UTC" }).format(new Date(text));
 
 export const isMonthly = (day) => day.date.endsWith("-01");
 
@@ -56,9 +61,7 @@ export async function describeRates({ currency, rates }) {
 /* Make the columns for the numbers of members.  Types that nobody has are left out. */
 export function countColumns(total) {
     const used = types.filter(({ key }) => total[key] > 0);
-    const column = (title, key) =>
-        [title, (row) => typeof row[key] === "number" && number(row[key]), "figure", (row) => row[key]];
 
-    return [...used.length > 1 ? used.map(({ title, key }) => column(title, key)) : [],
-            column(_("Members"), "memberships")];
+    return [...used.length > 1 ? used.map(({ title, key }) => figureColumn(title, key)) : [],
+            figureColumn(_("Members"), "memberships")];
 }

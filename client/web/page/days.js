@@ -3,7 +3,7 @@
 import { declareDay, editDay } from "./day_dialogs.js";
 import { drawNotes, note, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
 import { describeRates, isMonthly, markDay, purposeOf, titleOfDays } from "./day_terms.js";
-import { dialogButton } from "./dialog_button.js";
+import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { askDuesOf, drawDuesCard } from "./dues.js";
 import { _, date, number } from "./language.js";
@@ -12,7 +12,7 @@ import { trouble } from "./message.js";
 import { go } from "./navigation.js";
 import { heading, mark } from "./pieces.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
+import { actionColumn, noRows, table } from "./table.js";
 
 const LOOK_MS = 10000;
 
@@ -36,20 +36,14 @@ async function drawOwnDues(days, page) {
     const cards = (await Promise.all([...dates].map((day) => drawOwnDuesOf(day, page).catch(trouble))))
         .filter(Boolean);
 
-    return cards.length === 0 ? el("p", { class: "card" }, _("No dues have been set for this chapter."))
+    return cards.length === 0 ? noRows(_("No dues have been set for this chapter."))
         : [el("div", { class: "cards" }, cards),
-           el("p", { class: "hint" }, _("Payments are not recorded here, so an amount stays after you have paid it."))];
+           el("p", { class: "hint" }, _("Payments are not tracked here. An amount is still shown after it has been paid."))];
 }
 
 async function drawDates(label, days, edit) {
     const rows = await Promise.all(days.map(async (day) =>
         ({ ...day, terms: day.currency && await describeRates(day) })));
-    const drawEdit = (day) => {
-        const control = dialogButton(_("Edit"), () => edit(day.date), "quiet");
-
-        control.ariaLabel = fillText(_("Edit the count date {date}"), { date: date(day.date) });
-        return control;
-    };
 
     return table(label, [
         [_("Date"), (day) => el("a", { href: `#/day/${day.date}` }, date(day.date)), "date", (day) => day.date],
@@ -58,7 +52,7 @@ async function drawDates(label, days, edit) {
             day.former_rates?.length > 0 && el("div", { class: "small" }, mark("warn", _("Rates changed")))]],
         [_("Status"), markDay],
         [_("Members in the federation"), (day) => day.opened && number(day.memberships), "figure"],
-        edit && [_("Actions"), (day) => !day.closed && drawEdit(day), "figure"],
+        edit && actionColumn((day) => !day.closed && rowButton(_("Edit"), date(day.date), () => edit(day.date))),
     ], rows.reverse());
 }
 
@@ -78,7 +72,7 @@ export async function showDays(main, page) {
                el("p", { class: "lead" }, _("At 00:00 UTC on each count date, every chapter counts its members"
                  + " and signs the result. Dues, elections and reports are based on these counts.")),
                declared.length > 0 ? el("div", { class: "declared" }, await drawDates(_("Count dates"), declared, edit))
-                   : el("p", { class: "card" }, _("Headquarters has not declared a count date yet.")),
+                   : noRows(_("Headquarters has not declared a count date yet.")),
                monthly.length > 0 && el("details", { class: "monthly" },
                   el("summary", {},
                      fillText(_("Automatic monthly counts ({count})"), { count: number(monthly.length) })),

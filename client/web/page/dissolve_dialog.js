@@ -9,6 +9,7 @@ import { el, fill, replace } from "./dom.js";
 import { FieldError, field } from "./forms.js";
 import { _, locale, n_, number } from "./language.js";
 import { trouble } from "./message.js";
+import { directMembers } from "./regions.js";
 import { ask } from "./server.js";
 
 const DELETE = "(delete)"; /* a choice that is no chapter's code */
@@ -133,7 +134,7 @@ function receiversOf(chapter, nodes) {
 }
 
 const headquartersFor = ({ type, entry }) => type === "group" || entry.into === "hq" ? []
-    : [["hq", _("Headquarters (direct members)")]];
+    : [["hq", directMembers]];
 const deletion = [DELETE, _("Nowhere: delete them permanently")];
 
 export function mergeChapter(chapter, nodes) {

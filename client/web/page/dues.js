@@ -6,7 +6,7 @@ import { el, fill, fillText } from "./dom.js";
 import { _, number } from "./language.js";
 import { drawRegions, regionColumn } from "./regions.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
+import { figureColumn, table } from "./table.js";
 
 /* Get the dues of all chapters, or of one.  Until the date is closed, they are an estimate. */
 export async function askDues(day, chapter) {
@@ -26,37 +26,42 @@ export async function askDuesOf(day, chapter) {
 
 const states = { final: _("Final"), provisional: _("Provisional"), estimate: _("Estimate") };
 
-const counters = { chapter: _("The chapter"), hq: _("Headquarters") };
+const counters = { chapter: _("The chapter"), hq: _("Headquarters"), today: _("Estimate") };
 
 export const markDues = ({ state }) => el("span", { class: `badge dues-${state}` }, states[state]);
 
 export const explainState = ({ state }) => ({
     final: _("Headquarters has closed this count date. The figures and the rates are final."),
     provisional: _("Headquarters has not closed this count date. The figures and the rates may still change."),
-    estimate: _("This estimate uses today's active members. Those who join, lapse or leave before the count"
-      + " date will change it."),
+    estimate: _("This estimate is based on today's active members. It will change if members join, lapse or"
+      + " leave before the count date."),
 })[state];
 
 const itemOf = (row, kind) => row.items.find((item) => item.kind === kind);
 
+const amountColumn = (money, currency) =>
+    [`${_("Amount")} (${currency})`, (row) => money.format(row.amount), "figure", (row) => money.raw(row.amount)];
+
 /* Draw a chapter's members by type, times the rate. */
-export function drawItems({ money }, row) {
+export function drawItems({ money, currency, date, state }, row) {
     const items = types.map(({ kind, title }) => ({ title, ...itemOf(row, kind) }))
         .filter((item) => item.count > 0 || item.rate !== 0);
     const count = items.reduce((sum, item) => sum + item.count, 0);
+    const title = fillText(_("Dues of {name}"), { name: row.name || row.chapter });
 
-    return el("div", { class: "items" }, table(fillText(_("Dues of {name}"), { name: row.name || row.chapter }), [
+    return el("div", { class: "items" }, table(`${title} ${date} (${states[state]})`, [
         [_("Type"), (item) => item.title],
-        [_("Members"), (item) => number(item.count), "figure"],
-        [_("Rate"), (item) => "rate" in item && `×\u00a0${money.format(item.rate)}`, "figure"],
-        [_("Amount"), (item) => money.format(item.amount), "figure"],
-    ], items, { total: { title: _("Total"), count, amount: row.amount }, download: false }));
+        figureColumn(_("Members"), "count"),
+        [_("Rate"), (item) => "rate" in item && `×\u00a0${money.format(item.rate)}`, "figure",
+         (item) => "rate" in item ? money.raw(item.rate) : null],
+        amountColumn(money, currency),
+    ], items, { total: { title: _("Total"), count, amount: row.amount }, compact: true }));
 }
 
 export function drawOwed({ money, state }, { amount }) {
     const [byChapter, byHq] = state === "final"
-        ? [_("The chapter owes"), _("Headquarters owes the chapter")]
-        : [_("The chapter would owe"), _("Headquarters would owe the chapter")];
+        ? [_("Amount due"), _("Headquarters owes the chapter")]
+        : [_("Estimated amount due"), _("Headquarters would owe the chapter")];
 
     return el("p", { class: "owed" }, el("span", {}, amount < 0 ? byHq : byChapter), " ",
               el("strong", {}, money.format(Math.abs(amount))));
@@ -80,8 +85,7 @@ export function drawAllDues(day, dues) {
     const countOf = (row, kind) => row.items ? itemOf(row, kind).count
         : rows.reduce((sum, one) => sum + itemOf(one, kind).count, 0);
     const shown = types.filter(({ kind }) => day.rates[kind] !== 0 || countOf({}, kind) > 0);
-    const amount = [`${_("Amount")} (${currency})`, (row) => money.format(row.amount), "figure",
-                    (row) => money.raw(row.amount)];
+    const amount = amountColumn(money, currency);
     const unbilled = day.chapters.find((row) => row.chapter === "hq")?.memberships;
 
     return el("section", { class: "dues" },
@@ -96,11 +100,12 @@ export function drawAllDues(day, dues) {
                 : el("a", { href: `#/day/${dues.date}/statements/${row.chapter}` },
                      el("bdi", {}, row.name || row.chapter))],
             regionColumn(rows),
-            rows.some((row) => row.counted_by === "hq") && [_("Counted by"), (row) => counters[row.counted_by]],
+            day.opened && rows.some((row) => row.counted_by !== "chapter") &&
+                [_("Counted by"), (row) => counters[row.counted_by]],
             ...shown.map(({ kind, title }) => [`${title} × ${money.format(day.rates[kind])}`,
                 (row) => number(countOf(row, kind)), "figure", (row) => countOf(row, kind)]),
             amount,
         ], rows, { total: { amount: dues.total } }),
         drawRegions(`${_("Dues by region")}${day.closed ? "" : ` (${states[dues.state]})`}`, dues.regions,
-                    [[_("Chapters"), (row) => number(row.chapters), "figure"], amount]));
+                    [figureColumn(_("Chapters"), "chapters"), amount], name(_("Dues by region"))));
 }

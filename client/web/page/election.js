@@ -33,7 +33,7 @@ function refresher(place, draw) {
 
 const drawVerdict = (good, ...text) => el("p", { class: `verdict ${good ? "good" : "bad"}` }, text);
 
-const sayOtherType = (kind) => fill(_("The type of member ({type}) is not one of those that vote."),
+const sayOtherType = (kind) => fill(_("Members of this type ({type}) do not vote."),
                                     { type: kinds[kind] });
 
 function quorumPart({ day, nameOf, voting }) {
@@ -43,7 +43,7 @@ function quorumPart({ day, nameOf, voting }) {
     const input = share.querySelector("input");
     const compute = (text) => ask("roll.quorum", { date: day.date, kinds: voting(), share: text });
     const refresh = refresher(result, async (isNewest) => {
-        const text = input.value.trim().replace(/\s*(%|\/)\s*/g, "$1");
+        const text = input.value.trim().replace(/\s*(%|\/)\s*/g, "$1").replace(",", ".");
         const wanted = text === "" ? { quorum: null } : await compute(text);
         const all = wanted.quorum === null ? await compute("100%") : wanted;
 
@@ -99,7 +99,7 @@ function lookUpPart({ day, page, voting }) {
     return { refresh, drawn: [
         memberSearch("voter", _("Look up a member"), { type: "search", oninput: () => choose(null) }, {
             chapter: page.chapter, choose,
-            none: _("No present member matches."),
+            none: _("No current member matches."),
         }), result] };
 }
 
@@ -170,7 +170,7 @@ function explainRoll(day, page) {
         return _("This chapter has no signed voter roll for this date.");
     }
     return page.isHq ? _("This roll has only the direct members of headquarters. Each chapter keeps its own.")
-        : _("The members who were active when the count date began, with their present names and addresses.");
+        : _("The members who were active when the count date began, with their current names and addresses.");
 }
 
 /* Draw the election of a count date that has begun. */

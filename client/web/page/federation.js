@@ -13,6 +13,7 @@ import { drawReceiving } from "./progress.js";
 import { drawRegionTotals } from "./region_totals.js";
 import { askSeats, drawNext } from "./seats.js";
 import { ask } from "./server.js";
+import { noRows } from "./table.js";
 
 const CHAPTERS_SHOWN = 6;
 
@@ -52,7 +53,7 @@ function drawState({ counts, status }, countries) {
     return [
         el("div", { class: "apart" },
            el("div", {}, headline(counts.memberships), inStep(counts), drawReceiving(status.node)),
-           el("div", { class: "totals" }, drawParts(counts),
+           el("div", { class: "key-figures" }, drawParts(counts),
               figures([_("Countries"), countries.rows.filter((row) => row.key).length],
                       [_("Chapters"), counts.chapters_total]))),
         drawNotes(counts)];
@@ -66,7 +67,7 @@ function drawChapterList(page, { nodes, chapters }) {
     return [
         el("div", { class: "apart" }, el("h2", {}, _("Chapters")),
            way && el("a", { href: way[0], class: "screen-only" }, way[1])),
-        chapters.length === 0 ? el("p", { class: "detail" }, _("No chapter has joined yet."))
+        chapters.length === 0 ? noRows(_("No chapter has joined yet."))
             : el("div", { class: isLong && "screen-only" }, drawChapters(page, nodes, CHAPTERS_SHOWN)),
         isLong && el("div", { class: "print-only" }, drawChapters(page, nodes))];
 }
@@ -81,7 +82,7 @@ function drawRegionList(page, { nodes }) {
 async function drawBoard(place) {
     const next = drawNext(await askSeats("hq"));
 
-    update(place, next && [el("h2", {}, _("Officers of the federation")), next]);
+    update(place, next && [el("h2", {}, _("Board of the federation")), next]);
 }
 
 export async function showFederation(main, page) {

@@ -4,14 +4,14 @@
  * Amounts in different currencies are never added.  Only HQ knows the amounts. */
 import { moneyOf, readAmount } from "./amounts.js";
 import { openDialog } from "./dialog.js";
-import { dialogButton } from "./dialog_button.js";
+import { dialogButton, rowButton } from "./dialog_button.js";
 import { el, fill, fillText, replace, update } from "./dom.js";
 import { FieldError, field } from "./forms.js";
 import { _, locale, number } from "./language.js";
 import { say } from "./message.js";
 import { heading } from "./pieces.js";
 import { ask } from "./server.js";
-import { table } from "./table.js";
+import { actionColumn, noRows, table } from "./table.js";
 
 const percent = new Intl.NumberFormat(locale, { style: "percent", minimumFractionDigits: 1 });
 
@@ -34,21 +34,21 @@ const sayMoney = (currencies, { amount, currency }) => currencies.get(currency).
 
 function moneyColumns(currencies) {
     return currencies.size === 0 ? [] : [
-        [_("Currency"), (row) => row.currency, "detail"],
+        [_("Currency"), (row) => row.currency, "detail wide-only"],
         [_("Amount"), (row) => sayMoney(currencies, row), "figure",
          ({ amount, currency }) => currencies.get(currency).raw(amount)]];
 }
 
-function drawTotals(title, first, rows, currencies) {
+function shareColumn(currencies) {
     const share = ({ amount, currency }) =>
         currencies.get(currency).total > 0 ? amount / currencies.get(currency).total : null;
 
-    return el("section", {}, el("h2", {}, title), table(title, [
-        first, ...moneyColumns(currencies),
-        currencies.size > 0 && [_("Share (%)"), (row) => share(row) !== null && percent.format(share(row)), "figure",
-                                (row) => share(row) === null ? null : Math.round(1000 * share(row)) / 10],
-        [_("Entries"), (row) => number(row.entries), "figure"]], rows));
+    return currencies.size > 0 && [_("Share (%)"), (row) => share(row) !== null && percent.format(share(row)), "figure",
+                                   (row) => share(row) === null ? null : Math.round(1000 * share(row)) / 10];
 }
+
+const drawTotals = (title, columns, rows) => el("section", {}, el("h2", {}, title),
+    table(title, [...columns, [_("Entries"), (row) => number(row.entries), "figure wide-only"]], rows, { compact: true }));
 
 async function addEntry({ income }) {
     const understood = new Set();
@@ -88,29 +88,31 @@ function drawRemove(entry, currencies, redraw) {
         await redraw();
     };
 
-    return el("span", { id: entry.id }, dialogButton(_("Remove"), remove, "quiet"));
+    return el("span", { id: entry.id }, rowButton(_("Remove"), describe(entry, currencies), remove, "danger"));
 }
 
 function drawFunding({ income, currencies, years, sources }, drawAction) {
     const byShare = (a, b) => (a.currency ?? "").localeCompare(b.currency ?? "") || b.amount - a.amount;
+    const money = moneyColumns(currencies);
 
-    return income.length === 0 ? el("p", { class: "detail" }, _("No income has been recorded yet.")) : [
+    return income.length === 0 ? noRows(_("No income has been recorded yet.")) : [
         currencies.size === 0 ? el("p", { class: "detail" }, _("Only headquarters can see the amounts."))
-            : el("dl", { class: "figures" }, [...currencies].map(([currency, { format, total }]) => el("div", {},
+            : el("dl", { class: "figures amounts" }, [...currencies].map(([currency, { format, total }]) => el("div", {},
                 el("dt", {}, fill(_("Total in {currency}"), { currency })), el("dd", {}, format(total))))),
-        el("div", { class: "funding-totals" },
-           drawTotals(_("Income by year"), [_("Year"), (row) => row.key, null, (row) => Number(row.key)],
-                      [...years].sort((a, b) => b.key - a.key), currencies),
-           drawTotals(_("Income by source"), [_("Source"), (row) => el("bdi", {}, row.key)],
-                      [...sources].sort(byShare), currencies)),
+        el("div", { class: "two-tables" },
+           drawTotals(_("Income by year"), [[_("Year"), (row) => row.key, null, (row) => Number(row.key)], ...money],
+                      [...years].sort((a, b) => b.key - a.key)),
+           drawTotals(_("Income by source"),
+                      [[_("Source"), (row) => el("bdi", {}, row.key)], ...money, shareColumn(currencies)],
+                      [...sources].sort(byShare))),
         currencies.size > 1 && el("p", { class: "small" }, _("Each currency has its own totals and shares.")),
         el("h2", {}, _("Entries")),
         table(_("Income"), [
             [_("Source"), (entry) => el("bdi", {}, entry.source)],
             [_("Year"), (entry) => String(entry.year), null, (entry) => entry.year],
-            ...moneyColumns(currencies),
-            drawAction && [_("Actions"), drawAction, "row-action screen-only"],
-        ], [...income].sort((a, b) => b.year - a.year))];
+            ...money,
+            drawAction && actionColumn(drawAction),
+        ], [...income].sort((a, b) => b.year - a.year), { compact: true })];
 }
 
 export async function showFunding(main, page) {

@@ -2,7 +2,7 @@
 /* growth.js - Chart the number of members over time, up to today. */
 import { el, fill, fillText, svg, update } from "./dom.js";
 import { _, date, locale, n_, number } from "./language.js";
-import { downloadButton, table } from "./table.js";
+import { downloadButton, figureColumn, table } from "./table.js";
 
 const SIZE = 1000; /* of the drawing in both directions; it is stretched to fit */
 const TICKS_MAX = 5;
@@ -108,9 +108,8 @@ export function drawGrowth(place, trend, counts) {
     const columns = [
         [_("Date"), (point) => date(point.date), null, (point) => point.date],
         [_("Based on"), (point) => sources[point.source], "detail"],
-        [_("Members"), (point) => number(point.memberships), "figure"],
-        points.some((point) => point.groups > 0) &&
-        [_("In interest groups"), (point) => number(point.groups), "figure"]];
+        figureColumn(_("Members"), "memberships"),
+        points.some((point) => point.groups > 0) && figureColumn(_("In interest groups"), "groups")];
 
     update(place,
            el("div", { class: "apart" }, el("h2", {}, _("Growth")),
@@ -119,6 +118,6 @@ export function drawGrowth(place, trend, counts) {
                drawLine(points), drawNotes(trend),
                el("div", { class: "below-chart screen-only" },
                   el("details", {}, el("summary", {}, _("Year by year")),
-                     table(_("Growth"), columns, years.reverse(), { download: false })),
+                     table(_("Growth"), columns, years.reverse(), { download: false, compact: true })),
                   downloadButton(_("Growth"), columns, points))]);
 }

@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* invitations.js - Invite a chapter with a letter to send, and list the invitations. */
+import { openDialog } from "./dialog.js";
+import { rowButton } from "./dialog_button.js";
 import { el, fill, replace, update } from "./dom.js";
 import { field, form, guardForm } from "./forms.js";
 import { letterOf } from "./invitation_letter.js";
@@ -9,6 +11,7 @@ import { action, say, trouble } from "./message.js";
 import { backLink, heading, mark } from "./pieces.js";
 import { regionField } from "./regions.js";
 import { ask } from "./server.js";
+import { actionColumn, noRows, table } from "./table.js";
 
 const states = { waiting: ["warn", _("Awaiting approval")], open: ["good", _("Invited")],
                  expired: ["off", _("Expired")], used: ["off", _("Has joined")] };
@@ -42,32 +45,46 @@ async function drawLetter(place, write) {
     text.focus();
 }
 
-function drawInvitation({ id, chapter, name, state, expires, key }, page, redraw) {
-    const act = (text, command, look) => !page.readOnly &&
-        action(text, () => ask(command, { invitation: id }).then(redraw), look);
+function drawState({ state, key }) {
+    return [mark(...states[state] ?? ["off", state]), state === "waiting" &&
+        el("div", { class: "small" }, _("Call the chapter and check that it has this key:"), " ", el("code", {}, key))];
+}
 
-    return el("li", { id },
-              el("div", {}, el("span", { class: "who" }, el("bdi", {}, name || chapter)),
-                 state === "open" && el("span", { class: "detail" },
-                                        fill(_("Valid until {time}"), { time: time(expires) })),
-                 state === "waiting" && el("span", { class: "detail" },
-                     _("Call the chapter and check that it has this key:"), " ", el("code", {}, key))),
-              mark(...states[state] ?? ["off", state]),
-              state === "waiting" && act(_("Approve"), "invite.approve", "main"),
-              ["open", "waiting"].includes(state) && act(_("Withdraw invitation"), "invite.revoke"));
+function drawActions({ id, chapter, name, state }, redraw) {
+    const title = name || chapter;
+    const withdraw = () => openDialog({
+        title: fill(_("Withdraw the invitation for {name}?"), { name: title }), confirm: _("Withdraw"), danger: true,
+        content: el("p", {}, _("The letter that you sent will stop working. You can invite the chapter again.")),
+        run: () => ask("invite.revoke", { invitation: id }) }).then(redraw);
+
+    return el("span", { id },
+              state === "waiting" &&
+              rowButton(_("Approve"), title, () => ask("invite.approve", { invitation: id }).then(redraw)),
+              rowButton(_("Withdraw"), title, withdraw, "danger"));
+}
+
+function drawInvitations(invitations, page, redraw) {
+    const isPending = ({ state }) => state === "open" || state === "waiting";
+
+    return invitations.length === 0 ? noRows(_("No chapter has been invited yet.")) : table(_("Invitations"), [
+        [_("Chapter"), ({ name, chapter }) => el("bdi", {}, name || chapter)],
+        [_("Code"), ({ chapter }) => chapter, "detail"],
+        [_("Status"), drawState],
+        [_("Valid until"), (one) => isPending(one) && time(one.expires), "detail",
+         (one) => isPending(one) ? one.expires.slice(0, 10) : null],
+        !page.readOnly && actionColumn((one) => isPending(one) && drawActions(one, redraw)),
+    ], invitations);
 }
 
 export async function showInvitations(main, page) {
     const letter = el("div", {});
-    const list = el("section", {});
+    const list = el("section", { class: "invited" });
     const place = ({ state }) => Object.keys(states).indexOf(state);
     const redraw = async () => {
         const { invitations } = await ask("invite.list");
 
         invitations.sort((a, b) => place(a) - place(b) || b.expires.localeCompare(a.expires));
-        update(list, el("h2", {}, _("Invited chapters")),
-               invitations.length === 0 ? el("p", { class: "detail" }, _("No chapter has been invited yet."))
-                   : el("ul", { class: "pasts" }, invitations.map((one) => drawInvitation(one, page, redraw))));
+        update(list, el("h2", {}, _("Invited chapters")), drawInvitations(invitations, page, redraw));
     };
     const invite = async (given) => {
         const invitation = await ask("invite", { ...given, chapter: given.chapter?.toLowerCase(),

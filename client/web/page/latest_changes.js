@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* latest_changes.js - List the latest changes to members on the overview.
  *
- * Only a member's own chapter keeps earlier versions.  For another chapter's member, the list says
- * whether the member is new, and gives the status and the paid-until date after the change. */
+ * Only a member's own chapter keeps earlier versions.  For another chapter's member, it is unknown what
+ * changed or whether the member is new, so the list gives the status and paid-until date afterward. */
 import { el, fill, replace, update } from "./dom.js";
 import { fieldName, fieldValue } from "./fields.js";
 import { _, ago, date } from "./language.js";
@@ -10,24 +10,17 @@ import { ask } from "./server.js";
 
 const SHOWN = 5;
 
-/* A version 7 id starts with the time at which the member was added, in milliseconds.  The change's
- * time is in whole seconds, and may come from a separate reading of the clock. */
-const isNew = ({ id, time }) => id[14] === "7" &&
-    Math.abs(Math.floor(parseInt(id.replace("-", "").slice(0, 12), 16) / 1000) - Date.parse(time) / 1000) <= 1;
-
-function sayChange(change) {
-    const { op, step, fields } = change;
-
+function sayChange({ op, step, fields }) {
     if (op === "remove") {
         return _("Removed");
     }
-    if (step ? step.op === "add" : isNew(change)) {
+    if (step?.op === "add") {
         return _("Added");
     }
     if (step?.fields.length > 0) {
         return fill(_("Changed: {fields}"), { fields: step.fields.map(({ field }) => fieldName(field)).join(", ") });
     }
-    return fill(fields.expires ? _("Updated: {status}, paid until {day}") : _("Updated: {status}"),
+    return fill(fields.expires ? _("{status}, paid until {day}") : "{status}",
                 { status: fieldValue("status", fields.status), day: date(fields.expires) });
 }
 
@@ -45,8 +38,10 @@ function drawChange(change, feeds, now) {
 /* Fetch the history's entry for a change, or null if it has none. */
 async function askStep({ id, time }) {
     const { changes } = await ask("members.history", { id }).catch(() => ({ changes: [] }));
+    const steps = changes.filter((step) => step.time === time);
 
-    return changes.find((step) => step.time === time && !step.gap) ?? null;
+    /* Times are in whole seconds, so of several entries any could be the right one. */
+    return steps.length === 1 && !steps[0].gap ? steps[0] : null;
 }
 
 /* Return a function that draws the list, given the feeds of `status` and the daemon's time.  It reads
@@ -77,7 +72,7 @@ export function makeLatestChanges(place, page) {
         if (moved.length > 0) {
             await readNews(feeds, moved);
         }
-        update(list, changes.length === 0 && el("li", { class: "detail" }, _("No changes yet.")),
+        update(list, changes.length === 0 && el("li", { class: "detail" }, _("No recent changes.")),
                changes.slice(0, SHOWN).map((change) => drawChange(change, feeds, now)));
         if (list.parentNode === null) {
             replace(place, el("h2", {}, _("Latest changes")), list);

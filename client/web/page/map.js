@@ -2,7 +2,7 @@
 /* map.js - Show the members by country, as a map and as a list.  ../world.py makes the shapes. */
 import { el, fill, replace, svg, update } from "./dom.js";
 import { _, country, n_, number } from "./language.js";
-import { downloadButton } from "./table.js";
+import { downloadButton, figureColumn } from "./table.js";
 
 const SHADES = 5;
 const DOT_RADIUS = 6;
@@ -36,12 +36,10 @@ function sayTotal(known, unknown) {
 }
 
 function drawDownload(rows) {
-    const figure = (title, key) => [title, null, "figure", (row) => row[key]];
-
     return downloadButton(_("Members by country"), [
         [_("Country"), nameOf], [_("Code"), (row) => row.key],
-        figure(_("Individuals"), "individuals"), figure(_("Organizations"), "organizations"),
-        figure(_("Affiliates"), "affiliates"), figure(_("Members"), "memberships")], rows);
+        figureColumn(_("Individuals"), "individuals"), figureColumn(_("Organizations"), "organizations"),
+        figureColumn(_("Affiliates"), "affiliates"), figureColumn(_("Members"), "memberships")], rows);
 }
 
 function drawCountry(row, most) {

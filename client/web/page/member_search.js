@@ -39,7 +39,7 @@ export function memberSearch(name, label, attributes, { chapter, choose = () => 
             return;
         }
         replace(matches, members.filter((member) => member.name).map(drawMatch),
-                found > SHOWN && el("p", { class: "hint" }, fill(_("Further matches: {count}. Keep typing."),
+                found > SHOWN && el("p", { class: "hint" }, fill(_("{count} more. Keep typing to narrow the list."),
                                                                  { count: number(found - SHOWN) })),
                 text && found === 0 && none && el("p", { class: "hint" }, none));
     };

@@ -5,7 +5,7 @@ import { el } from "./dom.js";
 import { _, number } from "./language.js";
 import { addressOf } from "./navigation.js";
 import { regionNames } from "./regions.js";
-import { table } from "./table.js";
+import { figureColumn, table } from "./table.js";
 
 function totalsOf(nodes) {
     const counted = nodes.filter((node) => !node.left_out);
@@ -22,19 +22,21 @@ export function drawRegionTotals(page, nodes, more = false) {
         .sort((a, b) => b.counted - a.counted);
     const others = { name: _("(no region)"), ...totalsOf(nodes.filter((node) => !node.region)) };
     const total = { name: _("Total"), ...totalsOf(nodes) };
-    const figure = (title, key) => [title, (row) => number(row[key]), "figure"];
+    /* A region's member list includes its interest groups, so it would not match the figure. */
+    const isListed = (region) => region && !nodes.some((node) =>
+        node.region === region && node.apart > 0 && node.entry.state !== "revoked");
 
     return named.length > 0 && [table(_("Members by region"), [
         [_("Region"), ({ region, name }) => name ??
             el("a", { href: addressOf("chapters", { region }) }, el("bdi", {}, region))],
-        figure(_("Chapters"), "chapters"),
-        figure(_("Individuals"), "individuals"),
-        figure(_("Organizations"), "organizations"),
-        total.affiliates > 0 && figure(_("Affiliates"), "affiliates"),
-        [_("Members"), ({ counted, region }) => drawMembers(page, counted, region && { region }), "figure"],
+        figureColumn(_("Chapters"), "chapters"),
+        figureColumn(_("Individuals"), "individuals"),
+        figureColumn(_("Organizations"), "organizations"),
+        total.affiliates > 0 && figureColumn(_("Affiliates"), "affiliates"),
+        [_("Members"), ({ counted, region }) => drawMembers(page, counted, isListed(region) && { region }), "figure"],
         total.apart > 0 && [_("Not in the total"), ({ apart }) => apart > 0 && number(apart), "figure"],
         more,
     ], others.chapters + others.counted + others.apart > 0 ? [...named, others] : named, { total }),
     total.apart > 0 && el("p", { class: "small" }, _("Members of interest groups and of revoked or dissolved"
-      + " chapters are not in the total, but they appear in a region's member list."))];
+      + " chapters are not in the total."))];
 }

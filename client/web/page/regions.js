@@ -25,11 +25,17 @@ export function regionField(rows, value = null) {
 export const markGroup = ({ type }) => type === "group" &&
     [" ", el("span", { class: "badge" }, _("Interest group"))];
 
-/* Draw a reply's subtotals, if any chapter has a region.  columns: those after the region's name. */
-export function drawRegions(title, regions, columns) {
+export const directMembers = _("Headquarters (direct members)");
+
+/* Sort headquarters after the chapters. */
+export const hqLast = (a, b) => (a.chapter === "hq") - (b.chapter === "hq");
+
+/* Draw a reply's subtotals, if any chapter has a region.  columns are those after the region's name,
+ * and label names the download. */
+export function drawRegions(title, regions, columns, label = title) {
     return Boolean(regions?.some((row) => row.region)) && el("section", { class: "regions" },
         el("h2", {}, title),
-        table(title, [
+        table(label, [
             [_("Region"), ({ region }) => region ? el("bdi", {}, region) : _("(no region)")], ...columns,
-        ], regions));
+        ], regions, { compact: true }));
 }

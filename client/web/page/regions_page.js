@@ -4,16 +4,17 @@
  * A region exists only as a name in its chapters' entries, so it is saved chapter by chapter. */
 import { askChapters } from "./chapters.js";
 import { openDialog } from "./dialog.js";
-import { dialogButton } from "./dialog_button.js";
-import { el, fill, fillText, replace, update } from "./dom.js";
+import { dialogButton, rowButton } from "./dialog_button.js";
+import { el, fill, replace, update } from "./dom.js";
 import { FieldError, field } from "./forms.js";
-import { _, locale, number } from "./language.js";
+import { _, locale } from "./language.js";
 import { follow } from "./live.js";
 import { say } from "./message.js";
 import { backLink, heading } from "./pieces.js";
 import { drawRegionTotals } from "./region_totals.js";
-import { REGION_LENGTH_MAX, drawRegions } from "./regions.js";
+import { REGION_LENGTH_MAX, directMembers, drawRegions, hqLast } from "./regions.js";
 import { ask } from "./server.js";
+import { actionColumn, figureColumn, noRows } from "./table.js";
 
 const folded = (name) => name.normalize().toLowerCase();
 
@@ -52,8 +53,7 @@ function drawChoice(entry, region) {
 
     return el("label", { class: "choice" },
               el("input", { type: "checkbox", name: `in-${entry.chapter}`, checked: isIn }),
-              el("bdi", {}, entry.chapter === "hq" ? _("Headquarters (direct members)")
-                                                   : entry.name || entry.chapter),
+              el("bdi", {}, entry.chapter === "hq" ? directMembers : entry.name || entry.chapter),
               entry.region && !isIn && el("span", { class: "small" },
                                           fill(_("now in {region}"), { region: entry.region })));
 }
@@ -62,7 +62,7 @@ function drawChoice(entry, region) {
 async function editRegion(region) {
     const entries = (await ask("chapters.list")).chapters
         .filter((entry) => entry.state !== "revoked" || (region !== null && entry.region === region))
-        .sort((a, b) => (a.chapter === "hq") - (b.chapter === "hq") || a.name.localeCompare(b.name, locale));
+        .sort((a, b) => hqLast(a, b) || a.name.localeCompare(b.name, locale));
     const run = (values) => {
         const codes = entries.map(({ chapter }) => chapter);
         const chosen = codes.filter((code) => `in-${code}` in values);
@@ -97,10 +97,10 @@ async function editRegion(region) {
 }
 
 function drawHealthByRegion({ chapters, regions }) {
-    const figure = (title, key) => [title, (row) => number(row[key]), "figure"];
     const totals = chapters.some(({ health }) => health?.rules.length > 0) &&
         drawRegions(_("Health by region"), regions, [
-            figure(_("Failing"), "failing"), figure(_("At risk"), "at_risk"), figure(_("Good"), "good")]);
+            figureColumn(_("Failing"), "failing"), figureColumn(_("At risk"), "at_risk"),
+            figureColumn(_("Good"), "good")]);
 
     return totals && [totals, chapters.some(({ type, health }) => type === "group" && health) &&
                       el("p", { class: "small" }, _("The health figures include interest groups."))];
@@ -110,14 +110,12 @@ export async function showRegions(main, page) {
     const list = el("div", {});
     const mayEdit = page.isHq && !page.readOnly;
     const edit = (region) => editRegion(region).then(redraw);
-    const drawEdit = ({ region }) => region && Object.assign(
-        dialogButton(_("Edit"), () => edit(region), "quiet"),
-        { ariaLabel: fillText(_("Edit {name}"), { name: region }) });
+    const drawEdit = ({ region }) => region && rowButton(_("Edit"), region, () => edit(region));
     const redraw = async () => {
         const all = await askChapters();
 
-        update(list, drawRegionTotals(page, all.nodes, mayEdit && [_("Actions"), drawEdit, "row-action screen-only"]) ||
-               el("p", { class: "detail" }, _("There are no regions yet. Regions group chapters in the"
+        update(list, drawRegionTotals(page, all.nodes, mayEdit && actionColumn(drawEdit)) ||
+               noRows(_("There are no regions yet. Regions group chapters in the"
                  + " figures for members, dues and health.")),
                drawHealthByRegion(all));
     };

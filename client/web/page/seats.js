@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* seats.js - Show a chapter's officers and the federation's board, with the seats that are vacant. */
-import { dialogButton } from "./dialog_button.js";
-import { el, fill, fillText, replace, update } from "./dom.js";
+import { dialogButton, rowButton } from "./dialog_button.js";
+import { el, fill, replace, update } from "./dom.js";
+import { askOwnHealth } from "./health.js";
 import { _, date } from "./language.js";
 import { say } from "./message.js";
 import { officerTitle } from "./officer_titles.js";
 import { heading, mark } from "./pieces.js";
 import { editTerm, endTerm, removeTerm } from "./seat_dialogs.js";
-import { ask, pages } from "./server.js";
-import { table } from "./table.js";
+import { pages } from "./server.js";
+import { actionColumn, noRows, table } from "./table.js";
 
 const DEFAULT_BODIES = ["board", "officers"];
 
@@ -26,10 +27,9 @@ export async function askSeats(chapter, all = false) {
 
 /* Get the seats that the federation requires of this chapter, and those that are held. */
 async function askRequired(page) {
-    const { health } = page.isHq ? { health: [] } : await ask("health", { chapter: page.chapter }).catch(
-        (error) => error.code === 422 ? { health: [] } : Promise.reject(error)); /* a revoked chapter */
+    const [health] = await askOwnHealth(page);
 
-    return health[0]?.rules.find(({ rule }) => rule === "offices") ?? { wanted: [], found: [] };
+    return health?.rules.find(({ rule }) => rule === "offices") ?? { wanted: [], found: [] };
 }
 
 export function drawNext(terms) {
@@ -46,7 +46,7 @@ export function drawNext(terms) {
 }
 
 function drawHolder(term) {
-    return term.vacant ? mark("warn", _("Vacant, but required"))
+    return term.vacant ? mark("warn", _("Vacant (required)"))
         : [text(term.holder), term.state === "coming" && [" ", el("span", { class: "badge" }, _("Upcoming"))]];
 }
 
@@ -64,8 +64,7 @@ function drawTerms(label, terms, actions) {
 
 /* Draw present and upcoming terms.  actions is a further column. */
 export function drawSeats(terms, actions = false, label = _("Officers")) {
-    return terms.length === 0 ? el("p", { class: "card" }, _("No one has been entered yet."))
-        : drawTerms(label, terms, actions);
+    return terms.length === 0 ? noRows(_("No one has been added yet.")) : drawTerms(label, terms, actions);
 }
 
 export async function showSeats(main, page) {
@@ -73,7 +72,7 @@ export async function showSeats(main, page) {
     const own = el("div", {});
     let required = [];
 
-    const change = (label, open, look) => dialogButton(label, async () => {
+    const change = (open) => async () => {
         const outcome = await open();
 
         await redraw();
@@ -81,21 +80,17 @@ export async function showSeats(main, page) {
             say(_("This term overlaps another term in the same position. If the position has only one holder"
               + " at a time, check the dates of both terms."));
         }
-    }, look);
-    const drawActions = (term) => {
-        const controls = term.vacant
-            ? [change(_("Fill this position"), () => editTerm({ seat: term.seat }, required, page), "quiet")]
-            : [change(_("Edit"), () => editTerm(term, required, page), "quiet"),
-               term.state === "serving" && change(_("End term"), () => endTerm(term), "quiet"),
-               change(_("Remove"), () => removeTerm(term), "quiet danger")].filter(Boolean);
-
-        controls.forEach((control) => {
-            control.ariaLabel = fillText(_("{action}: {name}"),
-                                         { action: control.textContent, name: term.holder || officerTitle(term.seat) });
-        });
-        return el("span", { class: "term-actions", "data-term": JSON.stringify(term) }, controls);
     };
-    const actions = !page.readOnly && [_("Actions"), drawActions, "figure screen-only"];
+    const drawActions = (term) => {
+        const act = (label, open, look) => rowButton(label, term.holder || officerTitle(term.seat), change(open), look);
+
+        return el("span", { "data-term": JSON.stringify(term) }, term.vacant
+            ? act(_("Fill this position"), () => editTerm({ seat: term.seat }, required, page))
+            : [act(_("Edit"), () => editTerm(term, required, page)),
+               term.state === "serving" && act(_("End term"), () => endTerm(term)),
+               act(_("Remove"), () => removeTerm(term), "danger")]);
+    };
+    const actions = !page.readOnly && actionColumn(drawActions);
     const redraw = async () => {
         const [terms, { wanted, found }] = await Promise.all([askSeats(page.chapter, true), askRequired(page)]);
         const vacant = wanted.filter((seat) => !found.includes(seat)).map((seat) => ({ seat, vacant: true }));
@@ -109,8 +104,8 @@ export async function showSeats(main, page) {
     };
     const [board] = await Promise.all([page.isHq ? [] : askSeats("hq"), redraw()]);
 
-    replace(main, heading(title, !page.readOnly && change(page.isHq ? _("Add a board member") : _("Add an officer"),
-                                                          () => editTerm({}, required, page), "main")),
+    replace(main, heading(title, !page.readOnly && dialogButton(page.isHq ? _("Add a board member") : _("Add an officer"),
+                                                                change(() => editTerm({}, required, page)), "main")),
             own, board.length > 0 && el("section", { class: "board" }, el("h2", {}, _("Board of the federation")),
                                         drawSeats(board, false, _("Board")), drawNext(board)));
 }

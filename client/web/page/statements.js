@@ -1,16 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* statements.js - Show the dues statement of one chapter, or of all, for printing on a page each. */
 import { drawNotes, noteClosedTwice, notesOfExpired, notesOfRates } from "./day_notes.js";
+import { longDate } from "./day_terms.js";
 import { button, el, fill, replace } from "./dom.js";
 import { askDues, askDuesOf, drawItems, drawOwed, explainState, markDues } from "./dues.js";
-import { _, date } from "./language.js";
+import { _, date, locale } from "./language.js";
 import { backLink, heading } from "./pieces.js";
 import { ask, chapterNames } from "./server.js";
+import { noRows } from "./table.js";
 
 const sources = {
     chapter: _("Counted and signed by the chapter"),
     hq: _("Counted by headquarters, from the last changes that it had received"),
-    today: _("Active members today"),
+    today: _("Active members on the statement date"),
 };
 
 function drawStatement(dues, row, nameOf, notes) {
@@ -22,9 +24,10 @@ function drawStatement(dues, row, nameOf, notes) {
         el("div", { class: "apart" }, el("h2", {}, _("Dues statement")), markDues(dues)),
         el("dl", { class: "facts" },
            fact(_("Chapter"), [el("bdi", {}, nameOf(row.chapter)), ` (${row.chapter})`]),
-           fact(_("Count date"), fill(_("{date}, at 00:00 UTC"), { date: date(dues.date) })),
-           fact(_("Members"), sources[row.counted_by])),
-        drawItems(dues, row), drawOwed(dues, row), el("p", {}, explainState(dues)),
+           fact(_("Statement date"), new Date().toLocaleDateString(locale, { dateStyle: "long" })),
+           fact(_("Count date"), fill(_("{date}, at 00:00 UTC"), { date: longDate(dues.date) })),
+           fact(_("Member count"), sources[row.counted_by])),
+        drawItems(dues, row), drawOwed(dues, row), el("p", { class: "closing" }, explainState(dues)),
         drawNotes(noteClosedTwice(dues), notesOfExpired([row], unknown, nameOf),
                   notes.map((note) => note.cloneNode(true))));
 }
@@ -38,6 +41,6 @@ export async function showStatements(main, page, when, chapter) {
     replace(main, el("div", { class: "paper-tools screen-only" }, backLink(`#/day/${when}`, date(when)),
                      heading(chapter ? _("Dues statement") : _("Dues statements"),
                              rows.length > 0 && button(_("Print"), () => print(), "main"))),
-            rows.length === 0 && el("p", {}, _("No dues are owed for this count date.")),
+            rows.length === 0 && noRows(_("No dues are owed for this count date.")),
             rows.map((row) => drawStatement(dues, row, nameOf, notes)));
 }

@@ -68,15 +68,26 @@ export function downloadButton(label, columns, rows) {
     return control;
 }
 
+/* Make a column for a whole number. */
+export const figureColumn = (title, key) =>
+    [title, (row) => typeof row[key] === "number" && number(row[key]), "figure", (row) => row[key]];
+
+/* Make a last column for the buttons that draw(row) returns. */
+export const actionColumn = (draw) => [_("Actions"), draw, "row-action screen-only"];
+
+/* Draw a text in place of a table that has no rows. */
+export const noRows = (text) => el("p", { class: "nobody" }, text);
+
 /* Draw a table.  total is a last row that is set apart.  download is false for no button, or all
- * the rows (as for downloadButton) if the table shows only some. */
-export function table(label, columns, rows, { total = null, download: all = true } = {}) {
+ * the rows (as for downloadButton) if the table shows only some.  On a phone, each row becomes a card,
+ * unless the table is compact: it then only loses the columns of the class "wide-only". */
+export function table(label, columns, rows, { total = null, download: all = true, compact = false } = {}) {
     const shown = columns.filter(Boolean);
     const drawRow = (row) => el("tr", {}, shown.map(([title, cell, look], at) =>
         el(at === 0 ? "th" : "td", { scope: at === 0 && "row", class: look, "data-title": title }, cell(row))));
     const saved = all === true ? rows : all;
 
-    return el("div", { class: "table" },
+    return el("div", { class: compact ? "table compact" : "table" },
         el("div", { class: "scrolls", role: "group", "aria-label": label, tabindex: "0" },
            el("table", {},
               el("thead", {}, el("tr", {}, shown.map(

@@ -16,6 +16,7 @@
 #include "daemon/own/tiers_preset.h"
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
+#include "daemon/records/today.h"
 #include "daemon/trust/roster.h"
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/links.h"
@@ -507,6 +508,23 @@ enum status control_days_show(struct request *request, struct mp_writer *writer)
     return status == OK ? day_show(request, writer) : status;
 }
 
+int32_t day_today(struct node *node)
+{
+    const int32_t newest = calendar_of(node)->newest;
+    const int32_t today = today_stamp_date(node);
+
+    return today > newest ? today : newest;
+}
+
+/* Write the dates between which a new count date can be declared. */
+static void write_limits(struct node *node, struct mp_writer *writer)
+{
+    const int32_t today = day_today(node);
+
+    day_write_date(writer, "earliest", today + DAY_NOTICE_DAYS);
+    day_write_date(writer, "latest", today + DAY_AHEAD_DAYS_MAX);
+}
+
 enum status control_days_list(struct request *request, struct mp_writer *writer)
 {
     struct node *node = request->node;
@@ -539,7 +557,7 @@ enum status control_days_list(struct request *request, struct mp_writer *writer)
         write_summary(writer, &held, &sum);
         mp_map_end(writer, entry);
     }
-    day_write_limits(node, writer);
+    write_limits(node, writer);
     mp_map_end(writer, map);
     return OK;
 }

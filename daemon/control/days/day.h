@@ -12,6 +12,9 @@
 /* Open the turn's transaction.  Returns AGAIN while newly arrived tallies are being
  * processed. */
 enum status day_await_ledger(struct request *request) MUST_CHECK;
+#define DAY_AHEAD_YEARS_MAX 5 /* catches typos */
+#define DAY_AHEAD_DAYS_MAX (DAY_AHEAD_YEARS_MAX * 366)
+
 enum day_stage { DAY_ANY, DAY_OPENED, DAY_CLOSED };
 /* Load the count date named by the argument "date".  If it has not reached `stage`, set the
  * request's error and fail. */
@@ -36,10 +39,10 @@ bool day_expired_is_unknown(const struct tally_record *record, enum ledger_slot 
 /* Write the key "lapses_unknown", with the code of each participant whose index is set. */
 void day_write_lapses_unknown(struct mp_writer *writer, const struct day *day,
                               const bool unknown[ORIGINS_MAX]);
-/* Write the keys "earliest" and "latest", between which a new count date can be declared. */
-void day_write_limits(struct node *node, struct mp_writer *writer);
 /* Write the key "former_rates". */
 void day_write_former_rates(struct mp_writer *writer, const struct day *day);
 void day_write_date(struct mp_writer *writer, const char *key, int32_t date);
+/* Return today, or the newest count date that has begun if that is later. */
+int32_t day_today(struct node *node);
 
 #endif

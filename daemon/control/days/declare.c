@@ -17,32 +17,13 @@
 #include <stdio.h>
 #include <string.h>
 
-#define AHEAD_YEARS_MAX 5 /* catches typos */
-#define AHEAD_DAYS_MAX (AHEAD_YEARS_MAX * 366)
-
-static int32_t today_of(struct node *node)
-{
-    const int32_t newest = calendar_of(node)->newest;
-    const int32_t today = today_stamp_date(node);
-
-    return today > newest ? today : newest;
-}
-
 static enum status get_today(struct request *request, int32_t *out_today)
 {
     if (today_by_clock() == 0)
         return request_refuse(request, REFUSAL("clock"), REFUSED, "set this machine's clock",
                               "this machine's clock shows a date before 2024");
-    *out_today = today_of(request->node);
+    *out_today = day_today(request->node);
     return OK;
-}
-
-void day_write_limits(struct node *node, struct mp_writer *writer)
-{
-    const int32_t today = today_of(node);
-
-    day_write_date(writer, "earliest", today + DAY_NOTICE_DAYS);
-    day_write_date(writer, "latest", today + AHEAD_DAYS_MAX);
 }
 
 /* --- declaring ---------------------------------------------------------------------------- */
@@ -155,11 +136,11 @@ static enum status check_date(struct request *request, const struct ledger_day *
             request, REFUSAL("busy"), REFUSED, "try again in a minute",
             "HQ has just recovered, and a chapter may still send back a result "
             "of this count");
-    if (date > today + AHEAD_DAYS_MAX)
+    if (date > today + DAY_AHEAD_DAYS_MAX)
         return request_refuse(
-            request, REFUSAL("date-too-far", .field = "date", .limit = AHEAD_YEARS_MAX),
+            request, REFUSAL("date-too-far", .field = "date", .limit = DAY_AHEAD_YEARS_MAX),
             REFUSED, "check the year and this machine's clock",
-            "%s is more than %d years in the future", text, AHEAD_YEARS_MAX);
+            "%s is more than %d years in the future", text, DAY_AHEAD_YEARS_MAX);
     if (calendar->count >= CALENDAR_DAYS_MAX / 2 && calendar_find(calendar, date) == NULL)
         return request_refuse(
             request, REFUSAL("too-many-dates"), REFUSED,
