@@ -169,6 +169,21 @@ static bool shares_word(const char *path, const char *name)
     return false;
 }
 
+static enum status forget_tags(struct node *node, const char *name)
+{
+    struct import bulk = { .number = UINT64_MAX };
+    enum status status;
+
+    while ((status = imports_bulk_before(node, bulk.number, &bulk)) == OK) {
+        if (!import_has_tag(&bulk) || !shares_word(bulk.file, name))
+            continue;
+        bulk.file[0] = '\0';
+        if ((status = imports_put(node, &bulk)) != OK)
+            return status;
+    }
+    return status == NOT_FOUND ? OK : status;
+}
+
 enum status files_forget_name(struct node *node, const char *name)
 {
     struct store_txn *txn = &node->turn->txn;
@@ -193,5 +208,5 @@ enum status files_forget_name(struct node *node, const char *name)
         if ((status = imports_put(node, &import)) != OK)
             return status;
     }
-    return status == NOT_FOUND ? OK : status;
+    return status == NOT_FOUND ? forget_tags(node, name) : status;
 }

@@ -37,7 +37,8 @@ int64_t files_next_ms(const struct node *node);
 enum status files_next_backup(struct store_txn *txn, char key[META_NAME_SIZE],
                               struct made_backup *out) MUST_CHECK;
 /* Replace the stored names of backups and imported files that contain a word of a person's
- * name.  `name` must not point into the store. */
+ * name, and empty such tags in the list of bulk changes.  `name` must not point into the
+ * store. */
 enum status files_forget_name(struct node *node, const char *name) MUST_CHECK;
 
 #endif

@@ -205,7 +205,7 @@ def after_an_erasure(f, fr, lu):
     lu.ask("transfers.answer_all", answer="accept")
     wait_until(lambda: fr.ask("transfers.list")["transfers"] == [], 60, "the transfers")
     fr.ctl("members", "erase", erased, "--wait", str(CLEARED), timeout=CLEARED + 30)
-    for text in ("Odile", "canaries"):
+    for text in ("Quennevat", "canaries"):
         check(not f.files_contain("fr", text), text + " is still stored")
     check(undo(fr, bulk) == (1, {moved: "removed", edited: "removed"}), "the undo of the removal")
     check(undo(fr, tagged) == (0, {}), "the undo of the tag")

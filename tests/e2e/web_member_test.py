@@ -73,7 +73,7 @@ def second_window(browser):
 def check_untouched_values(node, browser):
     odd = {"Address": "12 Long Road\r\nFlat 3\r\nSampletown", "Postal": "\nBox 1\rTown\n",
            "city": " Paris ", "notes": "\nfirst\n\n", "language": "x-private", "mail": "NO",
-           "payment_date": "last spring", "elements": "a", "__proto__": "b"}
+           "renewal_note_date": "last spring", "elements": "a", "__proto__": "b"}
     ann = node.add(name="Ann Bee", status="lapsed", expires="2030-01-31")["id"]
     node.ask("members.apply", ops=[{"op": "put", "id": ann, "fields": odd}])
     before = stored(node, ann)

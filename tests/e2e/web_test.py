@@ -73,9 +73,9 @@ def test_what_it_asks():
         with page_of(f.hq) as page:
             page.enter()
             check(page.ask("members.get", id=added)[1]["member"]["name"] == NAME, "a member")
-            for name, arguments in (("backup", {"file": "/tmp/x"}), ("keys.rotate", {}),
-                                    ("compact", {}), ("", {}), ("status/", {})):
+            for name, arguments in (("keys.rotate", {}), ("compact", {}), ("", {}), ("status/", {})):
                 check(page.ask(name, **arguments)[0] == 404, name)
+            check(page.ask("backup", file=os.path.join(f.dir, "x"))[0] == 400, "a backup's path")
             check(page.ask("members.apply", ops=[], confirm=True)[0] == 400, "another argument")
             code, answer = page.ask("members.get", id="01a29590-0000-7000-8000-000000000000")
             check(code == 422 and "no member has the id" in answer["error"], answer)
@@ -159,7 +159,7 @@ def test_personal_links():
                   dict.fromkeys(("Nora", "Luc", "Mia"), "Zoé D"), log)
             check("(by Zoé D)" in fr.ctl("log")[1] and "Zoé D" in fr.ctl("import", "list")[1], "named")
             check(page.ask("members.apply", ops=put, who="Rob")[0] == 400, "in another's name")
-            check(page.ask("web.list")[0] == 404, "links are not the page's")
+            check(page.ask("web.list", secret=link)[0] == 400, "a link is looked up by its secret")
             f.agree()
             check(not f.files_contain("hq", "Zoé D"), "her name has left the chapter")
             for secret in (link, page.cookie):

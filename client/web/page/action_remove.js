@@ -39,8 +39,9 @@ export async function remove(selection) {
         title: titleOf(selection, _("Remove {name}?"), n_("Remove {count} member?", "Remove {count} members?", ids.length)),
         content: [
             el("p", {}, _("Removed members leave your list and are no longer counted."), " ",
-               counted(n_("You can restore them for {count} day.", "You can restore them for {count} days.", limits.days),
-                       limits.days)),
+               limits.days === 0 ? _("This cannot be undone.") : counted(
+                   n_("You can restore them for {count} day.", "You can restore them for {count} days.", limits.days),
+                   limits.days)),
             el("p", {}, _("Removing is not erasing: their details stay in the history. If a person asks you to delete their data, use \"Erase permanently\" on their page instead.")),
             limits.needs_confirm && drawGuard(ids.length), progress],
         confirm: _("Remove"),

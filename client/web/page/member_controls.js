@@ -31,7 +31,7 @@ const attributes = new Map([
     ["phone", { type: "tel", dir: "ltr" }],
     ["joined", { type: "date", max: "9999-12-31" }],
     ["expires", { type: "date", max: "9999-12-31" }],
-    ["payment_date", { type: "date", max: "9999-12-31" }],
+    ["renewal_note_date", { type: "date", max: "9999-12-31" }],
 ]);
 
 const hints = new Map([

@@ -7,7 +7,7 @@ import { _, locale } from "./language.js";
 
 const contact = ["name", "email", "phone", "city", "country", "language", "mail"];
 const membership = ["status", "kind", "external_id", "joined", "expires"];
-const payment = ["payment_amount", "payment_date"];
+const payment = ["renewal_note_amount", "renewal_note_date"];
 
 export const editableFields = [...contact, ...membership, "notes"];
 
