@@ -44,13 +44,11 @@ export function withoutCommands(text) {
     return sentences.length > 1 && /chapterctl | --\w/.test(sentences.at(-1)) ? sentences.slice(0, -1).join(". ") : text;
 }
 
-/* A notice about a cell begins with its field, under the name that the command line uses. */
-function textOf({ code, column, text }) {
-    const named = standardFields.includes(column) && [" ", ":"].some((next) => text.startsWith(column + next));
+/* A text about a cell begins with its field, under the name that the command line uses. */
+export const withFieldName = (text) => text.replace(/^\w+(?=[ :])/, (field) =>
+    standardFields.includes(field) ? _("\"{field}\"").replace("{field}", fieldName(field)) : field);
 
-    return texts[code] ?? withoutCommands(
-        named ? _("\"{field}\"").replace("{field}", fieldName(column)) + text.slice(column.length) : text);
-}
+const textOf = ({ code, column, text }) => texts[code] ?? withoutCommands(column ? withFieldName(text) : text);
 
 /* Notices of one kind with the same text become one line, which names their rows. */
 function drawKind(picture, code, notices) {

@@ -8,7 +8,8 @@ import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
 import { drawValue, groupsOf } from "./member_fields.js";
 import { drawHistory } from "./member_history.js";
-import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn } from "./member_record.js";
+import { describeAbsence, destinationOf, fetchReport, isErased, isRestorable, lookUp, nameIn,
+         watchErasure } from "./member_record.js";
 import { action, say, trouble } from "./message.js";
 import { addressOf, go } from "./navigation.js";
 import { backLink, heading } from "./pieces.js";
@@ -163,5 +164,6 @@ export async function showMember(main, page, id) {
         await showErasure(main, page, report, nameOf);
     } else {
         await drawFormerMember(main, page, report, nameOf);
+        await watchErasure(main, page, id);
     }
 }

@@ -2,7 +2,11 @@
 /* member_record.js - Fetch what is held about one person, who may no longer be a member. */
 import { fill } from "./dom.js";
 import { _ } from "./language.js";
+import { follow } from "./live.js";
+import { go } from "./navigation.js";
 import { ask, pages } from "./server.js";
+
+const ERASURE_LOOK_MS = 10000;
 
 const isNotFound = (error) => error.status === "NOT_FOUND";
 
@@ -28,6 +32,20 @@ export async function fetchReport(id) {
 }
 
 export const isErased = (report) => ["erased", "presumed_erased"].includes(report.state);
+
+/* Take the person's data off the screen when someone else erases them. */
+export function watchErasure(main, page, id) {
+    let isFirstLook = true;
+
+    return follow(main, page, async () => {
+        const report = !isFirstLook && await fetchReport(id);
+
+        isFirstLook = false;
+        if (report && isErased(report) && !page.signal.aborted) {
+            go(`#/member/${id}`, { replace: true });
+        }
+    }, ERASURE_LOOK_MS);
+}
 
 /* The name of a person who is no longer a member is in the change that removed them. */
 export const nameIn = (report) => report.fields.find(({ field }) => field === "name")?.value ??

@@ -8,7 +8,7 @@ import { fieldName, fieldValue } from "./fields.js";
 import { _, date, language, locale, number, time } from "./language.js";
 import { drawValue, groupsOf } from "./member_fields.js";
 import { describeRetention, drawChange } from "./member_history.js";
-import { describeAbsence, fetchReport, isErased, nameIn } from "./member_record.js";
+import { describeAbsence, fetchReport, isErased, nameIn, watchErasure } from "./member_record.js";
 import { go } from "./navigation.js";
 import { officerTitle } from "./officer_titles.js";
 import { backLink, heading, save } from "./pieces.js";
@@ -170,4 +170,5 @@ export async function showPersonalData(main, page, id) {
                button(_("Download JSON"), () => save(`${fileName}.json`, json())),
                button(_("Download document"), () => save(`${fileName}.html`, fileOf(article)), "main"))),
             drawAdvice(report), article);
+    await watchErasure(main, page, id);
 }

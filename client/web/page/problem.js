@@ -19,8 +19,9 @@ export function learnEffects(known) {
 /* Sends "change" after a request that may have changed data, and "outage" if the server is silent. */
 export const requests = new EventTarget();
 
-/* Assume the worst of a request that is not known yet. */
-export const effectOf = (name) => effects.get(name) ?? "steps";
+/* Assume the worst of a request that is not known yet.  "bulk.begin" only reserves a number, so its
+ * failure must not suggest that members may have changed. */
+export const effectOf = (name) => name === "bulk.begin" ? "reads" : effects.get(name) ?? "steps";
 
 function describeStatus(status) {
     switch (status) {

@@ -44,6 +44,12 @@ export class Selection {
                 .forEach((member) => this.#set(member, target.checked));
             this.#draw();
         });
+        view.table.addEventListener("keydown", (event) => { /* the actions may be a hundred Tabs away */
+            if (event.key === "Enter" && event.target.matches(".pick input")) {
+                event.preventDefault();
+                this.#focusActions();
+            }
+        });
         this.#draw();
     }
 
@@ -51,6 +57,10 @@ export class Selection {
         this.#clearings++;
         this.#members.clear();
         this.#draw();
+    }
+
+    #focusActions() {
+        this.bar.querySelector(".tools button")?.focus();
     }
 
     #set({ id, chapter, name }, selected) {
@@ -69,7 +79,7 @@ export class Selection {
         if (clearings === this.#clearings && JSON.stringify(request) === JSON.stringify(this.#view.request)) {
             this.#members = new Map(ids.map((id) => [id, { chapter: request.chapter }]));
             this.#draw();
-            this.bar.querySelector(".tools button")?.focus();
+            this.#focusActions();
         }
     }
 

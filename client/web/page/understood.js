@@ -2,7 +2,7 @@
 /* understood.js - Show what an import does with each row, and the totals. */
 import { button, el, fill, replace } from "./dom.js";
 import { drawStatus, fieldName, fieldValue, fieldsOf, textOf } from "./fields.js";
-import { withoutCommands } from "./import_notices.js";
+import { withFieldName, withoutCommands } from "./import_notices.js";
 import { _, country, n_, number } from "./language.js";
 import { figures } from "./pieces.js";
 import { table } from "./table.js";
@@ -15,7 +15,8 @@ const acceptedRows = (picture, action) =>
     rowsOf(picture, action).filter((row) => !picture.refused.some(({ line }) => line === row.line));
 const lineColumn = [_("Row"), (row) => number(row.line), "line"];
 const nameColumn = [_("Name"), (row) => el("bdi", {}, row.name)];
-const reasonColumn = [_("Reason"), (row) => el("span", { class: "sentence" }, withoutCommands(row.reason)), "long"];
+const reasonColumn = [_("Reason"),
+                      (row) => el("span", { class: "sentence" }, withoutCommands(withFieldName(row.reason))), "long"];
 
 export function drawSums({ added, changed, same, doubtful, rejected }) {
     const wrong = rejected - doubtful;
