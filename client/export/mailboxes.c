@@ -18,7 +18,7 @@ struct scan {
     struct session *session;
     const struct own_chapter *own; /* the members to visit: a chapter's, or else ... */
     struct selection *selection;   /* ... these */
-    struct mailbox_counts *counts;
+    struct mailbox_counts counts;
     struct spool members;
     struct sorter *by_address; /* the address's key, the rank, and the place in members */
     struct sorter *chosen;     /* places in members */
@@ -52,7 +52,7 @@ static enum exit_code take_member(void *context, struct slice member)
     enum status status;
 
     if (address.size == 0) {
-        scan->counts->without_address++;
+        scan->counts.without_address++;
         return EXIT_OK;
     }
     if (!text_key_normalised(address, &record.high))
@@ -97,7 +97,7 @@ static enum status choose(struct scan *scan, bool subscribed)
     while ((status = sorter_next(scan->by_address, &record)) == OK) {
         if (record.high != address) {
             address = record.high;
-            reason = reason_of(scan->counts, record.low);
+            reason = reason_of(&scan->counts, record.low);
             has_member = false;
         }
         if (record.low == RANK_VETO)
@@ -105,11 +105,11 @@ static enum status choose(struct scan *scan, bool subscribed)
         if (reason != NULL)
             ++*reason;
         if (has_member) {
-            scan->counts->sharing += reason == NULL;
+            scan->counts.sharing += reason == NULL;
             continue;
         }
         has_member = true;
-        scan->counts->unsubscribed += reason != NULL;
+        scan->counts.unsubscribed += reason != NULL;
         if ((reason == NULL) == subscribed &&
             (status =
                  sorter_add(scan->chosen, (struct sort_record){ .value = record.value })) != OK)
@@ -146,11 +146,11 @@ static enum exit_code take_all(struct scan *scan)
                                 : exit_code;
 }
 
-static enum exit_code run(struct scan *scan, bool subscribed, own_visit *visit, void *context)
+static enum exit_code run(struct scan *scan, bool subscribed, own_visit *visit, void *context,
+                          struct mailbox_counts *out_counts)
 {
     enum exit_code exit_code;
 
-    *scan->counts = (struct mailbox_counts){ 0 };
     if (sorter_new(SORTER_MEMORY, &scan->by_address) != OK ||
         sorter_new(SORTER_MEMORY, &scan->chosen) != OK)
         exit_code = stable_scan_report(scan->session, NO_MEMORY);
@@ -159,6 +159,7 @@ static enum exit_code run(struct scan *scan, bool subscribed, own_visit *visit, 
     sorter_free(&scan->by_address);
     sorter_free(&scan->chosen);
     spool_done(&scan->members);
+    *out_counts = scan->counts;
     return exit_code;
 }
 
@@ -166,18 +167,16 @@ enum exit_code mailboxes_scan(struct session *session, const struct own_chapter 
                               bool subscribed, own_visit *visit, void *context,
                               struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = session, .own = own, .counts = out_counts };
+    struct scan scan = { .session = session, .own = own };
 
-    return run(&scan, subscribed, visit, context);
+    return run(&scan, subscribed, visit, context, out_counts);
 }
 
 enum exit_code mailboxes_scan_selection(struct selection *selection, bool subscribed,
                                         own_visit *visit, void *context,
                                         struct mailbox_counts *out_counts)
 {
-    struct scan scan = { .session = selection->session,
-                         .selection = selection,
-                         .counts = out_counts };
+    struct scan scan = { .session = selection->session, .selection = selection };
 
-    return run(&scan, subscribed, visit, context);
+    return run(&scan, subscribed, visit, context, out_counts);
 }

@@ -159,9 +159,23 @@ static bool write_list(struct mp_writer *writer, const char *key, const char *it
     return listing.count == used;
 }
 
+static void write_facets(struct mp_writer *writer, struct facets *facets, bool complete)
+{
+    const size_t map = mp_map_begin(writer);
+
+    mp_write_key_bool(writer, "complete", complete);
+    if (!write_list(writer, "countries", "country", &facets->countries))
+        mp_write_key_bool(writer, "countries_cut", true);
+    if (!write_list(writer, "fields", "field", &facets->fields))
+        mp_write_key_bool(writer, "fields_cut", true);
+    if (!write_list(writer, "tags", "tag", &facets->tags))
+        mp_write_key_bool(writer, "tags_cut", true);
+    mp_map_end(writer, map);
+}
+
 enum status control_members_facets(struct request *request, struct mp_writer *writer)
 {
-    CLEANUP(facets_done) struct facets facets = { 0 };
+    struct facets facets = { 0 };
     uint32_t only = NO_PEER;
     bool complete = false;
     enum status status;
@@ -169,16 +183,10 @@ enum status control_members_facets(struct request *request, struct mp_writer *wr
     if ((status = request_feed(request, ARGUMENT(request, chapter), &only)) != OK ||
         (status = search_index_await(request, only, &complete)) != OK)
         return status;
-    if (!count_members(&facets, request->node, only))
-        return request_error(request, NO_MEMORY, "try again", "the daemon is out of memory");
-    const size_t map = mp_map_begin(writer);
-    mp_write_key_bool(writer, "complete", complete);
-    if (!write_list(writer, "countries", "country", &facets.countries))
-        mp_write_key_bool(writer, "countries_cut", true);
-    if (!write_list(writer, "fields", "field", &facets.fields))
-        mp_write_key_bool(writer, "fields_cut", true);
-    if (!write_list(writer, "tags", "tag", &facets.tags))
-        mp_write_key_bool(writer, "tags_cut", true);
-    mp_map_end(writer, map);
-    return OK;
+    if (count_members(&facets, request->node, only))
+        write_facets(writer, &facets, complete);
+    else
+        status = request_error(request, NO_MEMORY, "try again", "the daemon is out of memory");
+    facets_done(&facets);
+    return status;
 }

@@ -160,8 +160,8 @@ static enum status read_member(struct request *request, struct similar *similar,
 enum status control_members_similar(struct request *request, struct mp_writer *writer)
 {
     struct similar similar = { .node = request->node };
-    struct record_view view;
     struct change change;
+    struct record_view view = { .change = &change };
     uint32_t feed;
     enum status status;
 
