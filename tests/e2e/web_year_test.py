@@ -190,6 +190,7 @@ def merge_luxembourg(f, browser):
     for step in ("Suspend", "Resume"):
         browser.press(step, "main button")
         finish_dialog(browser, step)
+    f.all_linked()  # or the preview could change between showing and confirming it
     f.all_current()
     browser.press("Merge into another chapter")
     browser.sees("dialog", "3 members are offered to France")
