@@ -98,6 +98,7 @@ def check_selection(browser, node):
     browser.sees(".results:not(.loading) tbody tr:first-child:has(:checked)", "Member 0500")
     browser.sees(".selection strong", "112 selected")
     browser.type("#search", "member 05")
+    wait_until(lambda: not browser.all(".count", "113 members"), 60, "the search")
     browser.sees(".selection", "not on this page")
     browser.fits("members")
     browser.choose("#field-country", "FR")
