@@ -304,6 +304,8 @@ def check_revoked_chapter(f, member):
         check(not browser.all("main button"), "a button that would change something")
         f.hq.ctl("chapters", "revoke", "fr")
         erase(browser)  # the page notices the change by itself
+        wait_until(lambda: not browser.all("dialog"), 60, "the erasure")
+        check(browser.sees("main h1").text == "Erased member", "the member is shown again")
         browser.sees(".erasure li", "Chapter fr is suspended or has left")
 
 

@@ -11,6 +11,9 @@ import { backLink, heading, mark } from "./pieces.js";
 import { ask } from "./server.js";
 import { lastTableAddress, readState, rememberState } from "./table_state.js";
 
+/* The ids that were erased from this page.  A revoked chapter's member stays readable for some seconds. */
+export const erasedHere = new Set();
+
 function forgetSearch() {
     rememberState({ ...readState(new URLSearchParams(lastTableAddress().split("?")[1])), search: "", page: "" });
 }
@@ -32,6 +35,7 @@ export async function askToErase(id, name) {
     });
 
     if (answer !== null) {
+        erasedHere.add(id);
         hush(); /* a message or the last search may hold the name */
         forgetSearch();
         go(`#/member/${id}`);

@@ -2,7 +2,7 @@
 /* member_page.js - Show one member with their details and history, or say what became of them. */
 import { removeMembers, renewMembers, transferMembers } from "./actions.js";
 import { el, fill, replace } from "./dom.js";
-import { askToErase, showErasure } from "./erasure.js";
+import { askToErase, erasedHere, showErasure } from "./erasure.js";
 import { drawStatus, fieldName, fieldsOf, isTagsField, splitTags, tiers } from "./fields.js";
 import { _, date, time } from "./language.js";
 import { follow } from "./live.js";
@@ -146,6 +146,10 @@ async function drawFormerMember(main, page, report, nameOf) {
 }
 
 export async function showMember(main, page, id) {
+    if (erasedHere.has(id)) {
+        await showErasure(main, page, { id, own: true }, await chapterNames());
+        return;
+    }
     /* The second request fails whenever the first finds nobody, so its error counts only later. */
     const [found, [seen], nameOf] = await Promise.all([
         lookUp(id), Promise.allSettled([ask("members.who_sees", { id })]), chapterNames()]);
