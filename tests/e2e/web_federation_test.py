@@ -46,6 +46,18 @@ def confirm(browser, text):
     wait_until(lambda: not browser.all("dialog"), 60, "the dialog closes", 0.05)
 
 
+def confirm_preview(browser, text):
+    """Confirm a dissolution.  Its preview says whether the chapter is online, and every change of
+    the roster makes the nodes reconnect, so the dialog may rightly ask again."""
+    for _ in range(5):
+        browser.press(text, CONFIRM)
+        wait_until(lambda: not browser.all("dialog:not(:has([role=alert]))"), 60, "an answer", 0.05)
+        if not browser.all("dialog"):
+            return
+        browser.sees("dialog [role=alert]", "have just changed")
+    check(False, "the preview keeps changing")
+
+
 def check_sums(browser):
     """Of 8 members, with 3 more in an interest group and a revoked chapter."""
     browser.sees("h1", "8 members")
@@ -87,7 +99,7 @@ def test_overview():
         f.hq_has_all()
         f.hq.ask("chapters.revoke", chapter="be")
         with browser_of(f.hq) as browser:
-            browser.sees(".sum", "People\n5")
+            browser.sees(".sum", "Distinct people\n5")
             check_sums(browser)
             browser.sees("tr", NAME)
             browser.sees(".gain", "+0 this year")
@@ -178,7 +190,7 @@ def suspend_and_dissolve(f, browser):
     browser.sees("dialog", "have just changed")
     browser.sees("dialog", "2 members are permanently deleted")
     check(entry_of(f, "be")["dissolved"] is None, "dissolved with figures that nobody saw")
-    confirm(browser, "Dissolve")
+    confirm_preview(browser, "Dissolve")
     browser.sees(".dissolution h2", "Dissolved on")
 
 
@@ -189,7 +201,7 @@ def merge(f, browser):
     browser.sees("dialog", "2 members are offered to Chapter fr")
     browser.type("#field-code", "lu")
     browser.fits("merge")
-    confirm(browser, "Merge")
+    confirm_preview(browser, "Merge")
     browser.sees(".dissolution", "Chapter fr has yet to accept or refuse 2 members")
     wait_until(lambda: sum(x["waits"] for x in fr.json("members", "transfers")) == 2, 60, "offers")
     fr.ctl("members", "transfers", "accept", "all", check=False)  # skips Ann, who is there already
@@ -201,7 +213,7 @@ def merge(f, browser):
     browser.choose("#field-to", "(delete)")
     browser.sees("dialog", "1 member is permanently deleted")
     browser.type("#field-code", "lu")
-    confirm(browser, "Confirm")
+    confirm_preview(browser, "Confirm")
     browser.sees(".dissolution", "Complete")
     names = sorted(member["name"] for member in f.hq.json("members", "list"))
     check(names == ["Ann", "Eva"], names)

@@ -32,7 +32,7 @@ Petit,Nora,nora@example.org,FR
 
 def undo(browser):
     browser.press("Undo", ".past-imports button:enabled")
-    browser.press("Undo import")
+    browser.press("Undo import", "dialog button")
     browser.sees(".past-imports tbody tr:first-child", "Undone")
 
 
@@ -77,13 +77,13 @@ def check_preview_and_undo(node, browser):
     browser.press("Undo", ".past-imports button:enabled")
     browser.sees("dialog", "1 member that it added will be removed.")
     check(state() == ("Dublin", 3), "undo asks first")
-    browser.press("Undo import")
+    browser.press("Undo import", "dialog button")
     browser.sees("#message", "was undone for 2 members")
     browser.sees(".past-imports", "Undone")
     check(state() == ("Cork", 2) and not browser.all(".receipt"), "undone, with its message")
     browser.press("Redo", ".past-imports button:enabled")
     browser.sees("dialog", "1 member will be added again.")
-    browser.press("Redo import")
+    browser.press("Redo import", "dialog button")
     browser.sees("#message", "was applied again to 2 members")
     check(state() == ("Dublin", 3), "the import is back")
 

@@ -12,6 +12,7 @@ from dated import Dated
 from days_test import equal, fill
 from federation import Federation, check, wait_until
 from web_days_test import DIALOG_BUTTON, count_pages, finish_dialog
+from web_federation_test import confirm_preview
 
 YEAR = datetime.date.today().year + 1  # the page offers months by the browser's clock
 DUE, OTHERS = 40, 25
@@ -190,12 +191,10 @@ def merge_luxembourg(f, browser):
     for step in ("Suspend", "Resume"):
         browser.press(step, "main button")
         finish_dialog(browser, step)
-    f.all_linked()  # or the preview could change between showing and confirming it
-    f.all_current()
     browser.press("Merge into another chapter")
     browser.sees("dialog", "3 members are offered to France")
     browser.type("#field-code", "lu")
-    finish_dialog(browser, "Merge")
+    confirm_preview(browser, "Merge")
     fr = f.nodes["fr"]
     wait_until(lambda: sum(x["waits"] for x in fr.json("members", "transfers")) == 3, 60, "offers")
     fr.ctl("members", "transfers", "accept", "all")

@@ -16,7 +16,7 @@ const links = [
     [["backup-due", "roll-unsaved", "live-copy"], "#/settings", _("Make a backup")],
     [["approval-waiting"], "#/invitations", _("Show invitations")],
     [["transfers-waiting", "transfers-refused", "transfers-unanswered", "counted-twice", "counted-nowhere"],
-     "#/transfers", _("Show transfers")],
+     "#/transfers", _("View transfers")],
     [["term-ended", "term-ending", "officers-lost"], "#/seats", _("Show officers")],
     [["amounts-lost"], "#/funding", _("Show funding")],
 ];

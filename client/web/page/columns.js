@@ -24,7 +24,7 @@ const groups = [
                         gone: _("Has resigned (yes or no)"), chapter: _("Chapter") }],
     [_("Mailings"), { ...standard("mail"), opt_in: _("Subscribed (yes or no)"), opt_out: _("Unsubscribed (yes or no)"),
                       unsubscribed: _("Unsubscribed, if filled in"), cleaned: _("E-mail bounces, if filled in") }],
-    [_("Other"), { ...standard("notes"), birth_date: _("Date of birth"), recorded: _("Date of the entry"),
+    [_("Other details"), { ...standard("notes"), birth_date: _("Date of birth"), recorded: _("Date of the entry"),
                    row_number: _("Row number"), id: _("ID assigned by chapterd") }],
 ];
 

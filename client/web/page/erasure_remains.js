@@ -21,7 +21,7 @@ const texts = {
     unrecorded: _("The erasure is not recorded elsewhere yet, so restoring an older backup could bring the person back. Open this page again later."),
     database: _("An external database at {chapter} has not confirmed the erasure yet."),
     database_copy: _("Dumps and logs of an external database may hold the person. Tell its administrator."),
-    roll: _("The person was on the election roll of {date}. Delete them from every export of that roll, including the election service's copy."),
+    roll: _("The person was on the voter roll of {date}. Delete them from every export of that roll, including the election service's copy."),
     import: _("The file {file}, imported on {date}, may hold the person. Delete their row from it, and from its file of rows with errors."),
     backup: _("The backup {file} of {date} may hold the person. When the erasure is done, make a new backup and delete this one."),
     files: _("{chapter} may have the person in its own files and backups. Ask that chapter to delete them."),
@@ -31,7 +31,7 @@ const texts = {
 const generalTexts = {
     former_chapter: _("The person may have come from another chapter, which would still have their data. Ask that chapter to erase them too."),
     later_chapter: _("The person moved to another chapter, which may still have their data. Ask that chapter to erase them too."),
-    roll: _("The person was on an election roll. Delete them from every export of that roll."),
+    roll: _("The person was on a voter roll. Delete them from every export of that roll."),
     import: _("An imported file may hold the person. Delete their row from it."),
     backup: _("More backups may hold the person. When the erasure is done, make a new backup and delete the older ones."),
     files: _("Delete the person from your spreadsheets and exports, and replace older backups. Ask headquarters and the other chapters to do the same."),

@@ -24,7 +24,7 @@ const extraOf = ({ individuals, persons }) =>
 /* Draw the figures whose sum is the number of members. */
 function drawParts(counts) {
     const extra = extraOf(counts);
-    const parts = figures(extra === null ? [_("Individuals"), counts.individuals] : [_("People"), counts.persons],
+    const parts = figures(extra === null ? [_("Individuals"), counts.individuals] : [_("Distinct people"), counts.persons],
                           [_("Organizations"), counts.organizations],
                           [_("Affiliates"), counts.affiliates || null],
                           [_("Extra memberships"), extra || null]);

@@ -26,7 +26,7 @@ function sayRule({ rule, kept, wanted, found, remedy }) {
                      { found: number(found), wanted: number(wanted) }),
                 !kept && [" ", _("Recruit new members, or ask lapsed members to renew.")]];
     case "offices":
-        return kept ? _("All required offices are filled.")
+        return kept ? _("All required positions are filled.")
             : fill(_("Vacant offices: {seats}. The chapter can fill them on its Officers page."), {
                 seats: new Intl.ListFormat(locale).format(wanted.filter((seat) => !found.includes(seat)).map(officerTitle)),
             });

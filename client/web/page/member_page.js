@@ -63,7 +63,7 @@ function drawPendingTransfer(report, nameOf) {
 
     return offer && el("p", { class: "note" },
         fill(_("A transfer to {chapter} was requested."), { chapter: nameOf(offer.to) }), " ",
-        el("a", { href: "#/transfers" }, _("Show transfers")));
+        el("a", { href: "#/transfers" }, _("View transfers")));
 }
 
 function drawMember(main, page, { member, revoked }, seen, nameOf) {

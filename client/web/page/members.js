@@ -198,7 +198,8 @@ class MemberTable {
                 found > 0 && this.#state.status === "" && el("span", {},
                     fill(n_("{count} active", "{count} active", active), { count: number(active) })),
                 this.#drawClear());
-        replace(this.#results, drawNotes(reply, this.#state, this.#page, (code) => this.#chapterName(code)),
+        replace(this.#results, drawNotes(reply, this.#state, this.#page, this.#lists.chapters,
+                                         (code) => this.#chapterName(code)),
                 found === 0 ? el("p", { class: "nobody" }, _("No members found.")) : rows,
                 drawPager(pageNumber(this.#state), found, turn));
         this.#selection.attach({ table, members, found, request });

@@ -88,7 +88,7 @@ export async function drawPastImports(place, page, changed) {
     const pasts = imports.filter((one) => !one.undoes);
     const title = fill(n_("Imports in the last day", "Imports in the last {count} days", days),
                        { count: number(days) });
-    const drawButton = (past) => button(past.undone_by ? _("Redo") : _("Undo"), async () => {
+    const drawButton = (past) => button(past.undone_by ? _("Redo import") : _("Undo import"), async () => {
         const undo = imports.find((one) => one.import === past.undone_by); /* newer, so it is listed */
 
         if (await reverse(undo ?? past, fileOf(past), undo ? describeRedo : describeUndo)) {

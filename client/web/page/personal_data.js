@@ -111,7 +111,7 @@ function drawDocument(report, nameOf) {
         el("h2", {}, fill(_("Personal data held by {chapter}"), { chapter: nameOf(report.node) })),
         drawPairs([[_("Name"), nameIn(report)], [_("Association"), report.federation_name], [_("Record ID"), report.id],
                    [_("Date of this report"), time(report.time)], [_("Time zone"), zone],
-                   [report.received ? _("Removal known here since") : _("Date of removal"), report.removed && time(report.removed)]]
+                   [report.received ? _("Removal recorded here on") : _("Date of removal"), report.removed && time(report.removed)]]
             .filter(([, value]) => value)),
         el("p", {}, state ?? describeAbsence(report, nameOf)),
         !report.own && report.chapter && el("p", {}, fill(_("This report covers only what {chapter} shares. That chapter may hold"

@@ -70,7 +70,7 @@ const texts = new Map(Object.entries({
     "has-signed": _("A chapter ({chapter}) has just sent its figures and can no longer be left out."),
     "no-count": _("There is no count for this date."),
     "no-dues": _("There are no dues for this date."),
-    "no-figures": _("This count cannot be closed, because there are no figures for one chapter ({chapter}). Schedule another count date."),
+    "no-figures": _("This count cannot be closed, because there are no figures for one chapter ({chapter}). Declare another count date."),
     "no-roll": _("No voter roll is available here for this date."),
     "not-on-roll": _("This person is not on the voter roll."),
     "not-received": _("Some of the figures have not arrived here yet. Try again later."),

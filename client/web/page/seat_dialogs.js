@@ -23,7 +23,7 @@ function usualSeats(required) {
     return USUAL.filter((seat) => !titles.includes(officerTitle(seat)));
 }
 
-/* Draw the list of seats, and a text field that appears for "Other".  The list shows each seat in the
+/* Draw the list of seats, and a text field that appears for "Other position".  The list shows each seat in the
  * reader's language, and its value is the word that the federation's rules expect. */
 function drawSeatFields(seat, required, usual) {
     const listed = !seat || [...required, ...usual].includes(seat);
@@ -40,7 +40,7 @@ function drawSeatFields(seat, required, usual) {
     select.append(...required.length === 0 ? options(usual)
         : [el("optgroup", { label: _("Required by the federation") }, options(required)),
            el("optgroup", { label: _("Optional") }, options(usual))],
-    el("option", { value: OTHER }, _("Other")));
+    el("option", { value: OTHER }, _("Other position")));
     select.value = listed ? seat ?? "" : OTHER;
     showOther(!listed);
     return [list, other];

@@ -63,7 +63,7 @@ export function showStatus(main, page) {
                el("p", { class: `sync ${state.tone}` }, el("span", {}, state.word)),
                status.node.at_hq && drawSending(status.node), drawReceiving(status.node),
                state.summary && drawFacts(status, state.summary, page)),
-            section(_("Needs attention"), problems.filter(({ kind }) => kind !== "information")),
+            section(_("Current problems"), problems.filter(({ kind }) => kind !== "information")),
             section(_("For your information"), problems.filter(({ kind }) => kind === "information")),
             health.map(drawHealth)));
     }

@@ -11,7 +11,7 @@ function sayRevoked({ chapter: code, members, shown }, state, nameOf) {
     const chapter = nameOf(code);
 
     return shown
-        ? fill(_("{chapter} is revoked, so these members are not counted and get no mail."), { chapter })
+        ? fill(_("{chapter} is revoked, so its members are not counted and get no mail."), { chapter })
         : [fill(n_("One member of the revoked chapter {chapter} is left out.",
                    "{count} members of the revoked chapter {chapter} are left out.", members),
                 { count: number(members), chapter }), " ",
@@ -30,12 +30,17 @@ function sayHidden({ dates_seen: dates = [], withholding = [] }, nameOf) {
         { chapters });
 }
 
-export function drawNotes(reply, state, page, nameOf) {
+const listsGroups = (state, page, chapters) => chapterOf(state, page) === undefined && state.region === "" &&
+    chapters.some((chapter) => chapter.type === "group" && chapter.state !== "revoked");
+
+export function drawNotes(reply, state, page, chapters, nameOf) {
     return [
         ...(reply.revoked ?? []).map((row) => sayRevoked(row, state, nameOf)),
         sayHidden(reply, nameOf),
         state.tag !== "" && chapterOf(state, page) !== page.chapter &&
             _("Chapters usually keep their tags private, so this filter may miss their members."),
+        listsGroups(state, page, chapters) &&
+            _("This list includes interest groups, which the federation's totals leave out."),
         reply.incomplete && _("This list may be incomplete, because some changes have not arrived yet."),
     ].filter(Boolean).map((text) => el("p", { class: "caution" }, text));
 }
