@@ -8,6 +8,7 @@ import { addressOf, record } from "./navigation.js";
 import { heading, mark, verdict } from "./pieces.js";
 import { directMembers, markGroup, regionColumn, regionNames } from "./regions.js";
 import { ask } from "./server.js";
+import { refreshSync } from "./sync.js";
 import { noRows, table } from "./table.js";
 
 /* The color, the word, and how much attention the state needs. */
@@ -27,6 +28,18 @@ const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? 
 export const markState = (chapter) => mark(...stateOf(chapter));
 
 export const sumOf = (rows, key) => rows.reduce((sum, row) => sum + row[key], 0);
+
+let offlineBefore = null;
+
+/* The header polls less often, and must not contradict the page. */
+function keepHeaderCurrent(feeds) {
+    const offline = feeds.filter((feed) => feed.state === "stale").length;
+
+    if (offline !== offlineBefore) {
+        offlineBefore = offline;
+        refreshSync();
+    }
+}
 
 /* Fetch the state of the federation.  nodes has headquarters and the chapters, first those that need
  * attention, then by size.  A node's active members are either `counted` or `apart` from the total. */
@@ -54,6 +67,7 @@ export async function askChapters() {
         };
     });
 
+    keepHeaderCurrent(status.feeds);
     nodes.sort((a, b) => attention(b) - attention(a) || b.counted - a.counted ||
                          a.name.localeCompare(b.name, locale));
     return { status, counts, regions, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
