@@ -195,37 +195,23 @@ static void format_line(struct line *line, enum log_level level, const char *tex
     line->bytes[line->size++] = '\n';
 }
 
-__attribute__((format(printf, 3, 0))) static void write_line(enum log_level level, bool is_kept,
-                                                             const char *format,
-                                                             va_list arguments)
+void log_event(enum log_level level, const char *format, ...)
 {
     struct line line = { .size = 0 };
     char text[TEXT_SIZE];
+    va_list arguments;
+    int length;
 
-    if (level > log_level || vsnprintf(text, sizeof text, format, arguments) < 0)
+    if (level > log_level)
+        return;
+    va_start(arguments, format);
+    length = vsnprintf(text, sizeof text, format, arguments);
+    va_end(arguments);
+    if (length < 0)
         return;
     format_line(&line, level, text);
-    if (is_kept)
-        keep(line.bytes, line.size);
+    keep(line.bytes, line.size);
     log_queue_put(line.bytes, line.size);
-}
-
-void log_event(enum log_level level, const char *format, ...)
-{
-    va_list arguments;
-
-    va_start(arguments, format);
-    write_line(level, true, format, arguments);
-    va_end(arguments);
-}
-
-void log_personal(enum log_level level, const char *format, ...)
-{
-    va_list arguments;
-
-    va_start(arguments, format);
-    write_line(level, false, format, arguments);
-    va_end(arguments);
 }
 
 static size_t format_gap(uint64_t count, char out[LOG_LINE_SIZE])

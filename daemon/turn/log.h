@@ -16,10 +16,6 @@ enum log_form { LOG_AS_TEXT, LOG_AS_JSON };
  * Never log a member's name or e-mail address. */
 void log_event(enum log_level level, const char *format, ...)
     __attribute__((format(printf, 2, 3)));
-/* Log a line that names a user.  It is not kept for log_recent(), whose lines are sent to
- * others. */
-void log_personal(enum log_level level, const char *format, ...)
-    __attribute__((format(printf, 2, 3)));
 /* Copy the most recent lines to `out`, oldest first and each with its newline. Return their
  * total size. */
 #define LOG_KEPT_SIZE (64 * 1024)

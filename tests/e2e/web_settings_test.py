@@ -100,8 +100,8 @@ def check_access(node, browser):
     with open(node.log) as file:
         log = file.read()
     for event in ("web_link_created", "web_link_revoked"):
-        check("event=%s name=<b>Paul by=Marie" % event in log, "%s is logged" % event)
-    check("Marie" not in str(node.ask("report")), "a troubleshooting report names nobody")
+        check("event=" + event in log, "%s is not logged" % event)
+    check("Marie" not in log and "Paul" not in log, "the log has a name that cannot be erased")
 
 
 def test_settings_page():

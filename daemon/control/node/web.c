@@ -81,27 +81,13 @@ static enum status find_named(struct request *request, struct personal_link *lin
     return store_get_meta(txn, link->key, &link->value);
 }
 
-/* Copy a name without double quotes, which could end its value in the log. */
-static const char *unquoted(struct slice name, char out[AUTHOR_SIZE])
-{
-    if (name.size == 0 || !slice_copy_text(name, out, AUTHOR_SIZE))
-        out[0] = '\0';
-    for (char *quote; (quote = strchr(out, '"')) != NULL;)
-        *quote = '\'';
-    return out;
-}
-
-/* Log who has changed a link, if `status` says that it was changed.  Return `status`. */
+/* Log the change of a link, if `status` says that it was made.  The line names nobody, because
+ * an erasure cannot reach the log. */
 static enum status log_change(const struct request *request, const char *event,
                               enum status status)
 {
-    char name[AUTHOR_SIZE];
-    char who[AUTHOR_SIZE];
-
     if (status == OK)
-        log_personal(LOG_NOTICE, "event=%s name=\"%s\" by=\"%s\" uid=%lld", event,
-                     unquoted(ARGUMENT(request, name)->text, name),
-                     unquoted(ARGUMENT(request, who)->text, who), (long long)request->uid);
+        log_event(LOG_NOTICE, "event=%s uid=%lld", event, (long long)request->uid);
     return turn_check(request->node, status);
 }
 
