@@ -56,6 +56,36 @@ static void check_field(const char *name, struct slice text, enum status verdict
     assert_int_equal(reason != NULL, verdict != OK);
 }
 
+static struct refusal refusal_of(const char *name, const char *text)
+{
+    return field_refusal(field_rule_of(slice_of_text(name)), slice_of_text(text));
+}
+
+static void test_causes_of_refusals(void **state)
+{
+    static const struct {
+        const char *name, *text, *cause;
+    } rows[] = {
+        { "name", "two\nlines", "control-character" },
+        { "notes", "escape \x1b[31m", "control-character" },
+        { "country", "fr", "not-a-country" },
+        { "expires", "2031-02-30", "not-a-date" },
+        { "language", "français", "not-a-language" },
+        { "email", "nowhere", "not-an-email" },
+        { "status", "asleep", "invalid" },
+    };
+    char phone[200] = "";
+
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        check_field(rows[i].name, slice_of_text(rows[i].text), INVALID);
+        assert_string_equal(refusal_of(rows[i].name, rows[i].text).cause, rows[i].cause);
+    }
+    memset(phone, '1', sizeof phone - 1);
+    assert_string_equal(refusal_of("phone", phone).cause, "too-long");
+    assert_int_equal(refusal_of("phone", phone).limit, 64);
+}
+
 static void test_field_texts(void **state)
 {
     static const struct {
@@ -342,11 +372,17 @@ static void test_calendar(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_tiers),       cmocka_unit_test(test_field_texts),
-        cmocka_unit_test(test_field_sizes), cmocka_unit_test(test_countries),
-        cmocka_unit_test(test_codes),       cmocka_unit_test(test_uuids),
-        cmocka_unit_test(test_uuid_v7),     cmocka_unit_test(test_uuids_ascend),
-        cmocka_unit_test(test_hex),         cmocka_unit_test(test_dates),
+        cmocka_unit_test(test_tiers),
+        cmocka_unit_test(test_field_texts),
+        cmocka_unit_test(test_causes_of_refusals),
+        cmocka_unit_test(test_field_sizes),
+        cmocka_unit_test(test_countries),
+        cmocka_unit_test(test_codes),
+        cmocka_unit_test(test_uuids),
+        cmocka_unit_test(test_uuid_v7),
+        cmocka_unit_test(test_uuids_ascend),
+        cmocka_unit_test(test_hex),
+        cmocka_unit_test(test_dates),
         cmocka_unit_test(test_calendar),
     };
 
