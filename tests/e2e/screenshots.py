@@ -94,7 +94,7 @@ def take_all():
             save(browser, "dues", 800)
             browser.open("chapter/fr")
             browser.sees("main button", "Merge")
-            save(browser, "chapter", 640)
+            save(browser, "chapter", 740)
 
 
 if __name__ == "__main__":
