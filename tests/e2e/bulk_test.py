@@ -227,6 +227,7 @@ def selections(f, fr, lu):
                       "notes": "secret"})
     change(fr, "renew", ids[:1], amount="25,50", paid="2026-01-02")
     change(fr, "tag", ids[:2], name="Board")
+    f.agree()
     f.hq_has_all()
     wait_until(lambda: all(get(f.hq, x, "name") == ["Abroad"] for x in (other, ids[7])), 60,
                "the names at HQ")

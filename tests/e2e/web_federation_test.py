@@ -184,7 +184,9 @@ def suspend_and_dissolve(f, browser):
     browser.sees("dialog", "1 member is permanently deleted")
     browser.type("#field-code", "fr\n")
     browser.sees(".field-error", "not the chapter's code")
+    f.agree()  # be knows that it is resumed
     put(f.nodes["be"], person("Late"))
+    f.agree()
     f.hq_has_all()
     browser.type("#field-code", "be\n")
     browser.sees("dialog", "have just changed")

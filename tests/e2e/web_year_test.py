@@ -98,6 +98,7 @@ def answer_a_data_request(browser):
 
 
 def erase(f, browser):
+    f.agree()
     f.hq_has_all()
     check(f.files_contain("hq", ERASED), "headquarters never had the name")
     open_member(browser, ERASED)
