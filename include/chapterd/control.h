@@ -44,7 +44,7 @@
     X("roll.prove", "return the proof that a member is eligible for an election")              \
     X("members.list", "list members, one page at a time")                                      \
     X("members.find", "search, filter and sort members, and return one page")                  \
-    X("members.facets", "count the own fields, tags and countries that members have")          \
+    X("members.facets", "count the custom fields, tags and countries that members have")       \
     X("members.get", "return one member")                                                      \
     X("members.similar", "list the likely duplicates of one member")                           \
     X("members.status_rule", "list how expiry dates decide the status of imported rows")       \

@@ -30,7 +30,7 @@ INTERESTS = ["IPv6", "DNS and routing security", "Community networks", "Éthique
 
 
 def member(number: int) -> dict[str, str]:
-    """Return a member with ten standard fields, an expiry date and four own fields."""
+    """Return a member with ten standard fields, an expiry date and four custom fields."""
     mixed = number * 2654435761 % 2 ** 32
     return {**dict(zip(COLUMNS.split(","), row(number).strip().split(","))),
             "expires": "2090-%02d-%02d" % (1 + mixed % 12, 1 + mixed // 12 % 28),
@@ -55,13 +55,13 @@ def requests(count: int) -> dict[str, dict[str, Any]]:
         "By status, which most members share": {"sort": "status", "offset": count // 2},
         "By country, in a given order": {
             "sort": "country", "order": COUNTRIES[::-1], "offset": count // 2},
-        "By an own amount, descending, last page": {"sort": "-Dues", "offset": count - PAGE},
-        "By an own date, middle page": {"sort": "Born", "offset": count // 2},
+        "By a custom amount, descending, last page": {"sort": "-Dues", "offset": count - PAGE},
+        "By a custom date, middle page": {"sort": "Born", "offset": count // 2},
         "One tag, by city": {"tag": "Bénévole", "sort": "city"},
         "Status, country and expiry range": {
             "status": "active", "country": "FR", "expires_from": "2090-01-01",
             "expires_to": "2090-06-30", "sort": "expires"},
-        "Search in an own field": {"search": "ipv6"},
+        "Search in a custom field": {"search": "ipv6"},
         "20,000 ids": {"brief": True, "limit": 20000},
     }
 
@@ -94,7 +94,7 @@ def measure_requests(node: Node, page: PageServer, count: int) -> dict[str, list
         ops = [{"op": "put", "id": one, "fields": {"name": "Edited", "Dues": "1"}}]
         edits.append(milliseconds(lambda: node.ask("members.apply", ops=ops)))
         after.append(find(sort="Dues", offset=count // 2))
-    return {**times, "Saving an edit": edits, "By an own amount, right after that edit": after}
+    return {**times, "Saving an edit": edits, "By a custom amount, right after that edit": after}
 
 
 def measure(count: int) -> tuple[dict[str, str], bool]:

@@ -210,7 +210,7 @@ def check_facets(node, members, **arguments):
 
 
 def test_against_a_model():
-    """HQ sees the chapter's dues, but none of its other own fields."""
+    """HQ sees the chapter's dues, but none of its other custom fields."""
     chance = random.Random(SEED)
     with Federation() as f:
         fr = f.join("fr", token=f.invite("fr", "--region", REGIONS["fr"]))
@@ -230,7 +230,7 @@ def test_against_a_model():
                 check_requests(node, members, chance)
                 check_facets(node, members)
                 check_facets(node, [m for m in members if m["chapter"] == "fr"], chapter="fr")
-        check(fr.ask("members.find", chapter="fr", search="ipv6")["found"] > 0, "an own field")
+        check(fr.ask("members.find", chapter="fr", search="ipv6")["found"] > 0, "a custom field")
         check(f.hq.ask("members.find", chapter="fr", search="ipv6")["found"] == 0, "not at HQ")
         undated = sum("expires" not in member for member in listed(f.hq, chapter="fr"))
         seen, = f.hq.ask("members.find", expires_to=DATES[0])["dates_seen"]

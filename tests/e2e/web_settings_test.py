@@ -35,8 +35,8 @@ def check_copy(node, browser):
     member = node.add(name="Ann", email="ann@example.org", **PRIVATE)["id"]
     name, data = browser.download(lambda: browser.press("Download the member list"))
     node.apply([{"op": "put", "id": member, "fields": dict.fromkeys(PRIVATE)}])
-    with Federation() as anew:
-        for target in (node, anew.hq):
+    with Federation() as fresh:
+        for target in (node, fresh.hq):
             with page_of(target) as page:
                 page.enter()
                 code, result = page.send_list(data, file=name, apply=True)

@@ -105,6 +105,7 @@ def check_selection(browser, node):
     wait_until(lambda: not browser.all(".selection button"), 60, "a filter clears the selection")
     browser.open("members?search=newcomer")
     browser.sees(".nobody")
+    check(not browser.all(".summary button:not([hidden])", "Export"), "an empty list has an export")
     node.add(name="Ann Newcomer")
     shows(browser, "1 member", "Ann Newcomer")
 

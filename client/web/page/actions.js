@@ -23,6 +23,3 @@ export const copyAddresses = lazy("action_export", "copyAddresses");
 export const exportMembers = lazy("action_export", "exportFile");
 export const transferMembers = lazy("action_transfer", "transfer");
 export const removeMembers = lazy("action_remove", "remove");
-
-export const drawRecentChanges = async (page, changed) =>
-    (await import("./recent_changes.js")).drawRecentChanges(page, changed);

@@ -70,8 +70,6 @@ export const drawProblems = (problems, toolsOf = () => null) => problems.length 
     problems.map(({ code, tone, lines, details }) =>
         el("li", { class: tone }, drawLines(lines), toolsOf(code), technicalDetails(details))));
 
-export const drawAlarms = (alarms) => drawProblems(problemsOf(alarms));
-
 /* Draw the reply to "explain", or nothing if all is well. */
 export function drawExplanation({ cause, cause_detail: detail = cause, own, name, chapter, dissolved, text, remedy }) {
     if (detail === "none") {

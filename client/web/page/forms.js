@@ -38,7 +38,7 @@ export function unmarkFields(element) {
 }
 
 /* The form's values by name.  Empty fields are left out. */
-export const valuesOf = (element) => Object.fromEntries(
+const valuesOf = (element) => Object.fromEntries(
     [...new FormData(element)].map(([name, value]) => [name, value.trim()]).filter(([, value]) => value !== ""));
 
 /* Run send(values) for a form.  An error is shown at the control named by error.field, or else in

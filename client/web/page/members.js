@@ -31,6 +31,8 @@ class MemberTable {
     #results = el("div", { class: "results", onclick: (event) =>
         event.target.matches(".loading .pick input") && event.preventDefault() });
     #summary = el("p", { class: "count", role: "status" });
+    #exportButton = action(_("Export this list"), async () =>
+        this.#run("exportMembers", { ids: await idsOf(this.#request(), this.#page.signal) }), "quiet");
     #loads = 0;     /* counts the requests, so that a late answer is dropped */
     #drawn = null;  /* the answer on the screen, as JSON */
     #position = null;
@@ -48,15 +50,13 @@ class MemberTable {
     }
 
     draw() {
-        const exportAll = async () =>
-            this.#run("exportMembers", { ids: await idsOf(this.#request(), this.#page.signal) });
         const choose = async () =>
             await chooseColumns(this.#page, this.#lists.facets.fields.map(({ field }) => field)) && this.load();
 
         return [this.#filters.element,
                 el("div", { class: "table-bar" },
                    el("div", { class: "summary" }, this.#summary, el("div", { class: "tools" },
-                      action(_("Columns"), choose, "quiet"), action(_("Export this list"), exportAll, "quiet"))),
+                      action(_("Columns"), choose, "quiet"), this.#exportButton)),
                    this.#selection.bar),
                 this.#results];
     }
@@ -193,6 +193,7 @@ class MemberTable {
         const rows = el("div", { class: "rows" }, table);
 
         this.#drawn = content;
+        this.#exportButton.hidden = found === 0;
         replace(this.#summary,
                 el("strong", {}, fill(n_("{count} member", "{count} members", found), { count: number(found) })),
                 found > 0 && this.#state.status === "" && el("span", {},

@@ -41,8 +41,7 @@ function drawChange(change, page, nameOf, changed) {
               control);
 }
 
-/* Resolve to an element with the list.  changed() is called after an undo. */
-export async function drawRecentChanges(page, changed = () => {}) {
+async function drawRecentChanges(page) {
     const place = el("div", { class: "recent-changes" });
     const nameOf = await chapterNames();
     let wanted = PAGE_ROWS;
@@ -62,7 +61,7 @@ export async function drawRecentChanges(page, changed = () => {}) {
                        answer.days), answer.days)),
                 changes.length === 0 ? el("p", { class: "card" }, _("There are no recent changes."))
                     : el("ul", { class: "pasts" }, changes.map(
-                        (change) => drawChange(change, page, nameOf, () => Promise.all([draw(), changed()])))),
+                        (change) => drawChange(change, page, nameOf, draw))),
                 answer.cursor && el("div", { class: "tools" }, action(_("Show more"), () => {
                     wanted += 4 * PAGE_ROWS;
                     return draw();

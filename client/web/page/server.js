@@ -34,27 +34,10 @@ export function sendList(file, choices) {
     return post("import", new Blob([JSON.stringify(choices), "\n", file]), choices.apply ? "import" : "reads");
 }
 
-/* An older daemon refuses "expect" and leaves a renewed member lapsed, so look at the member. */
-async function changeAtOlderDaemon({ expect, ...operation }) {
-    const { member } = await ask("members.get", { id: operation.id });
-    const field = Object.keys(expect).find((name) => (member[name] ?? null) !== expect[name]);
-    const { expires, status } = operation.fields;
-
-    if (field !== undefined) {
-        throw new Problem(422, { cause: "conflict", field, conflict: { field, value: member[field] ?? null } });
-    }
-    return { ...await change(operation),
-             warnings: expires && !status && member.status === "lapsed" ? [{ code: "still-lapsed" }] : [] };
-}
-
 /* One change of one member: the daemon's result for it. */
 export async function change(operation) {
-    const answer = await ask("members.apply", { ops: [operation] });
-    const [result] = answer.results;
+    const { results: [result] } = await ask("members.apply", { ops: [operation] });
 
-    if (operation.expect && !answer.status_rule) {
-        return changeAtOlderDaemon(operation);
-    }
     if (!result.ok) {
         throw new Problem(422, result);
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* facets.c - Handle "members.facets", which counts the own fields, tags and countries in use.
+/* facets.c - Handle "members.facets", which counts custom fields, tags and countries in use.
  *
  * The web UI offers them as columns and filters.  They are counted from the search index for
  * each request, so nothing outlasts the last member who had it. */

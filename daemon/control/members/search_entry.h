@@ -30,8 +30,8 @@ struct search_entry {
 
 /* A field's name, in the form that entries use. */
 struct search_field {
-    const struct field_rule *rule; /* NULL for one of the chapter's own fields */
-    struct slice name;             /* only for one of the chapter's own fields */
+    const struct field_rule *rule; /* NULL for a custom field */
+    struct slice name;             /* only for a custom field */
 };
 
 struct search_value {

@@ -3,7 +3,7 @@
  *
  * Keys are compared with strcmp().  Case, accents and punctuation do not matter, and a run of
  * digits is compared as a number, so "M-2" comes before "M-10" and ISO dates are in order.  The
- * chapter's own fields have no declared format, so amounts and local dates are recognized in
+ * chapter's custom fields have no declared format, so amounts and local dates are recognized in
  * them as well.  search_entry.c makes the keys when it indexes a member. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_KEY_H
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_KEY_H
@@ -28,7 +28,7 @@ struct search_key {
 
 /* Make the key of a standard field.  Only a blank value gives the key "". */
 void search_key_of_text(struct slice value, struct search_key *out_key);
-/* Make the key of one of the chapter's own fields. */
+/* Make the key of a custom field. */
 void search_key_of_own(struct slice value, struct search_key *out_key);
 
 #endif

@@ -51,7 +51,7 @@ enum status search_query_read(struct request *request, struct search_query *out_
     return OK;
 }
 
-/* Get the text of the notes or of one of the chapter's own fields. */
+/* Get the text of the notes or of a custom field. */
 static bool read_free_text(const struct field_view *field, struct slice *out_text)
 {
     return field->name.size != 0 &&

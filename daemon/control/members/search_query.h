@@ -2,7 +2,7 @@
 /* search_query.h - Decide whether a member matches the text that somebody searches for.
  *
  * A member matches if every word occurs in the name, e-mail address, city, external id, phone
- * number, notes or one of the chapter's own fields.  Case, accents, punctuation and the order
+ * number, notes or a custom field.  Case, accents, punctuation and the order
  * of the words do not matter.  The terminal (members.list) and the web UI (members.find) both
  * use this rule. */
 #ifndef CHAPTERD_CONTROL_MEMBERS_SEARCH_QUERY_H

@@ -134,7 +134,7 @@ static enum status finish(struct request *request, const struct backup_job *job)
     return status == OK ? OK : refuse(request, status);
 }
 
-/* The job is gone when a request runs again after a failed turn, so build the path anew. */
+/* Rebuild the path, because the job is gone if the request runs again after a failed turn. */
 static void write_file(const struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
