@@ -10,6 +10,7 @@ import subprocess
 from federation import (BIN, MENDED, SLOW, Federation, Node, check, free_port_pair, main,
                         wait_until)
 from forward_proxy import ForwardProxy
+from sanitizers import preload_options
 
 HQ = "hq.example.invalid"
 PASSWORD = "s3cr:t@é/#"
@@ -37,7 +38,7 @@ class Behind(Federation):
         super().__init__()
         self.public_port = public_port
         names = write(os.path.join(self.dir, "names"), HQ + " gone\nproxy.invalid gone\n")
-        self.prefix = ["env", "NAMES=" + names, "ASAN_OPTIONS=verify_asan_link_order=0",
+        self.prefix = ["env", "NAMES=" + names, "ASAN_OPTIONS=" + preload_options(),
                        "LD_PRELOAD=" + os.path.abspath(os.path.join(BIN, "libnames.so"))]
 
     def found(self):

@@ -8,6 +8,7 @@ import time
 from unittest import mock
 
 from federation import BIN, HEARD, Federation, wait_until
+from sanitizers import preload_options
 
 
 def seconds_of(moment):
@@ -32,10 +33,9 @@ class Dated(Federation):
         return path
 
     def run_under(self, node):
-        options = [os.environ.get("ASAN_OPTIONS"), "verify_asan_link_order=0"]
         return ["env", "LD_PRELOAD=" + os.path.abspath(os.path.join(BIN, "libclocks.so")),
                 "CLOCKS_PAGE=" + self.write_clock(node.code),
-                "ASAN_OPTIONS=" + ":".join(filter(None, options))]
+                "ASAN_OPTIONS=" + preload_options()]
 
     def daemon(self, *args, **options):
         """Found the federation under the test's clock, so that a lone HQ trusts its date."""

@@ -16,13 +16,12 @@ import zmq
 from control import Control, rows
 from federation import SLOW, Federation, check, main, need_descriptors, wait_until
 from peer import EPOCH_REQUEST, EVENT, Peer, SignKey, pack
+from sanitizers import SANITIZER_MEMORY, limit_quarantine
 
 ATTACKERS = ["at", "be", "ch", "de", "es", "fi", "gr", "hu", "it"]
 SECONDS = 2.5
 MEMBERS = 8000  # of HQ's feed: what can be asked for, in chunks as large as they get
 MORE_MEMORY_MAX = 96e6
-# The address sanitizer holds back 256 MiB of freed memory, whatever the program itself keeps.
-SANITIZER_MEMORY = 0 if SLOW == 1 else 288e6
 SEEN_MAX_S = 1.0 * SLOW
 
 
@@ -298,5 +297,6 @@ def test_subscribers_that_stop():
 
 
 if __name__ == "__main__":
+    limit_quarantine()
     main(test_storms_of_wants, test_unread_answers, test_bombs, test_floods,
          test_forgeries_and_new_epochs, test_subscribers_that_stop)

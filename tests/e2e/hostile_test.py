@@ -13,8 +13,9 @@ import uuid
 
 from federation import HEARD, MENDED, SLOW, Failed, Federation, check, main, wait_until
 from proxy import Proxied
+from sanitizers import SANITIZER_MEMORY, limit_quarantine
 
-MEMORY_MAX = (40 << 20) * (1 if SLOW == 1 else 8)  # sanitizers keep what was freed
+MEMORY_MAX = (40 << 20) + SANITIZER_MEMORY
 SEED = int(os.environ.get("CHAPTERD_TEST_SEED", "20260101"))
 
 
@@ -475,5 +476,6 @@ def test_nonsense_at_the_control_socket():
 
 
 if __name__ == "__main__":
+    limit_quarantine()
     main(test_flipped_bytes, test_strangers_at_both_ports, test_a_tap_reads_nothing,
          test_nonsense_at_the_control_socket)

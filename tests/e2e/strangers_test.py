@@ -17,6 +17,7 @@ import time
 
 from federation import SLOW, Federation, check, die_with_parent, main, need_descriptors, wait_until
 from hostile_test import CLAIM, CLAIM_FRAME, greeting, noises
+from sanitizers import SANITIZER_MEMORY, limit_quarantine
 
 STRANGERS = 5000
 BOMBS_PER_SECOND = 50
@@ -27,7 +28,7 @@ REQUESTS = int(160 / SLOW)  # a round
 MANY, FEW = 1200, 512
 LEAST = 0.8
 # libzmq's buffers of each connection, whose freed memory the C library keeps for the next ones
-MEMORY_MAX = STRANGERS * 24e3 * (1 if SLOW == 1 else 6)
+MEMORY_MAX = STRANGERS * 24e3 + SANITIZER_MEMORY
 
 
 def connect(port):
@@ -234,4 +235,5 @@ def test_more_strangers_than_descriptors():
 
 
 if __name__ == "__main__":
+    limit_quarantine()
     main(test_strangers_slow_nobody_down, test_more_strangers_than_descriptors)

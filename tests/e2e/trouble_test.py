@@ -9,6 +9,7 @@ import signal
 import subprocess
 
 from federation import BIN, MENDED, Failed, Federation, check, main, wait_until
+from sanitizers import preload_options
 from skips import skip
 
 MEDDLE = os.path.join(BIN, "libmeddle.so")
@@ -19,9 +20,8 @@ class Meddle:
 
     def __init__(self, federation, what=None):
         self.path = os.path.join(federation.dir, "meddle")
-        options = [os.environ.get("ASAN_OPTIONS"), "verify_asan_link_order=0"]
         self.prefix = ["env", "LD_PRELOAD=" + os.path.abspath(MEDDLE), "MEDDLE=" + self.path,
-                       "ASAN_OPTIONS=" + ":".join(filter(None, options))]
+                       "ASAN_OPTIONS=" + preload_options()]
         if what:
             self.begin(what)
 

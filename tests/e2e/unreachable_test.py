@@ -10,6 +10,7 @@ import time
 
 from federation import (BIN, HEARD, MENDED, SLOW, Federation, check, free_port_pair, main,
                         wait_until)
+from sanitizers import preload_options
 from skips import skip
 
 NAME = "hq.test"
@@ -21,7 +22,7 @@ class Named(Federation):
     def __init__(self):
         super().__init__()
         self.names = os.path.join(self.dir, "names")
-        self.prefix = ["env", "NAMES=" + self.names, "ASAN_OPTIONS=verify_asan_link_order=0",
+        self.prefix = ["env", "NAMES=" + self.names, "ASAN_OPTIONS=" + preload_options(),
                        "LD_PRELOAD=" + os.path.abspath(os.path.join(BIN, "libnames.so"))]
         self.say("127.0.0.1")
 
