@@ -14,7 +14,7 @@
     X("bulk.begin", "kind name", true)                                                         \
     X("bulk.limits", "count", false)                                                           \
     X("bulk.list", "cursor limit", false)                                                      \
-    X("bulk.undo", "bulk", true)                                                               \
+    X("bulk.undo", "bulk time", true)                                                          \
     X("backup.place", "", false)                                                               \
     X("chapters.dissolve", "chapter to remaining confirm", true)                               \
     X("chapters.edit", "chapter name country region type records_max bytes_max", true)         \
@@ -37,7 +37,7 @@
     X("health", "chapter", false)                                                              \
     X("import.check", "ops", true)                                                             \
     X("import.list", "", false)                                                                \
-    X("import.undo", "import cursor", true)                                                    \
+    X("import.undo", "import cursor time", true)                                               \
     X("invite", "chapter name country region type approve", true)                              \
     X("invite.approve", "invitation", true)                                                    \
     X("invite.list", "", false)                                                                \

@@ -64,7 +64,7 @@
     X("bulk.begin", control_bulk_begin, TAKES(kind) | TAKES(name), TAKES(kind), WRITES)        \
     X("bulk.limits", control_bulk_limits, TAKES(count), 0, READS)                              \
     X("bulk.list", control_bulk_list, TAKES(cursor) | TAKES(limit), 0, READS)                  \
-    X("bulk.undo", control_bulk_undo, TAKES(bulk), TAKES(bulk), WRITES)                        \
+    X("bulk.undo", control_bulk_undo, TAKES(bulk) | TAKES(time), TAKES(bulk), WRITES)          \
     X("members.history", control_members_history, TAKES(cursor) | TAKES(id), TAKES(id), READS) \
     X("members.removed", control_members_removed,                                              \
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(search), 0, READS)                 \
@@ -114,8 +114,8 @@
     X("import.edits", control_import_edits, TAKES(cursor) | TAKES(since), TAKES(since), READS) \
     X("import.limits", control_import_limits, 0, 0, READS)                                     \
     X("import.list", control_import_list, 0, 0, READS)                                         \
-    X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import), TAKES(import),        \
-      WRITES)                                                                                  \
+    X("import.undo", control_import_undo, TAKES(cursor) | TAKES(import) | TAKES(time),         \
+      TAKES(import), WRITES)                                                                   \
     X("log", control_log,                                                                      \
       TAKES(after) | TAKES(chapter) | TAKES(member) | TAKES(since) | TAKES(limit) |            \
           TAKES(newest) | TAKES(wait_ms),                                                      \

@@ -102,6 +102,7 @@ enum argument_form {
     X(status, FORM_TEXT)                                                                       \
     X(tag, FORM_TEXT)                                                                          \
     X(tier, FORM_TEXT)                                                                         \
+    X(time, FORM_TIME)                                                                         \
     X(timeout_ms, FORM_UINT)                                                                   \
     X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \

@@ -1,9 +1,13 @@
 # SPDX-License-Identifier: MPL-2.0
 """The dialogs and reports of the web UI's actions on selected members."""
 
+import os
+import shutil
+import time
+
 from browser import browser_of, run
-from bulk_test import PAID, add, get, people, rows_of
-from federation import Federation, check, wait_until
+from bulk_test import PAID, add, change, get, people, rows_of
+from federation import MENDED, Federation, check, wait_until
 
 START = """const [name, selection] = arguments;
 import("/actions.js").then((actions) => actions[name]({ changed() {}, ...selection }));"""
@@ -130,5 +134,51 @@ def test_actions():
             confirm(browser, "Accept anyway", "The transfer of Member 0 was accepted.")
 
 
+def test_undo_after_a_restore():
+    """An Undo button from before a restore leaves alone the change that has its number now."""
+    with Federation() as f:
+        fr = f.join("fr")
+        ids = add(fr, {"name": "Ann"})
+        backup = os.path.join(f.dir, "fr.backup")
+        fr.json("backup", backup)
+
+        def import_and_tag(name):
+            path = os.path.join(f.dir, name + ".csv")
+            with open(path, "w") as file:
+                file.write("name,email\n%s,%s@example.org\n" % (name, name))
+            fr.ctl("import", path, "--apply")
+            imported, = fr.ask("import.list")["imports"]
+            return imported["import"], change(fr, "tag", ids, name=name)[0]
+
+        def restore_and_reuse(name):
+            time.sleep(1)  # the times of changes are whole seconds
+            f.agree()
+            fr.stop()
+            shutil.rmtree(fr.dir)
+            f.daemon("restore", backup, "--dir", fr.dir)
+            fr.start()
+            wait_until(lambda: fr.status()["node"]["state"] == "ok", MENDED, "fr has recovered")
+            check(import_and_tag(name) == numbers, "the numbers are not reused")
+            return fr.json("members", "list")
+
+        def is_refused(place, members):
+            browser.sees(place, "a backup has been restored since")
+            check(fr.json("members", "list") == members, "another change was undone")
+
+        numbers = import_and_tag("first")
+        with browser_of(fr) as browser:
+            browser.open("changes")
+            browser.sees(".recent-changes li", "first")
+            members = restore_and_reuse("second")
+            browser.press("Undo", ".recent-changes button")
+            is_refused("#message", members)
+
+            browser.open("lists")
+            browser.press("Undo", ".past-imports button:enabled")
+            members = restore_and_reuse("third")
+            browser.press("Undo import", "dialog button")
+            is_refused("dialog", members)
+
+
 if __name__ == "__main__":
-    run(test_actions)
+    run(test_actions, test_undo_after_a_restore)

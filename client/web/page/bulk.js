@@ -27,10 +27,10 @@ export const slices = (ids, size) =>
 export const drawProgress = () => el("p", { class: "hint", role: "status" });
 
 /* Begin a bulk change, and call send(ids, bulk) for one slice of the ids after the other.  Resolve to
- * {bulk, total, sent, error}.  Throw if the first request fails, so that the dialog can try again. */
+ * {bulk, time, total, sent, error}.  Throw if the first request fails, so that the dialog can retry. */
 export async function runBulk({ kind, name, ids, size = IDS_PER_REQUEST, progress }, send) {
-    const { bulk } = await ask("bulk.begin", { kind, name });
-    const run = { bulk, total: ids.length, sent: 0, error: null };
+    const { bulk, time } = await ask("bulk.begin", { kind, name });
+    const run = { bulk, time, total: ids.length, sent: 0, error: null };
 
     try {
         for (const slice of slices(ids, size)) {
@@ -87,7 +87,7 @@ export function drawFailures(failed, linked = true) {
 
 /* Say how a bulk change ended.  Return whether every request was answered and something was changed. */
 export function report({ changed }, run, { text, undoable, notes = [] }) {
-    say(text, undoable || run.error ? undoButton(run.bulk, changed) : null,
+    say(text, undoable || run.error ? undoButton(run, changed) : null,
         run.error && [drawNote(fill(_("The work was interrupted after the first {done} of {total} selected members. The request for the next ones failed:"),
                                     { done: number(run.sent), total: number(run.total) })), trouble(run.error)],
         notes);
@@ -124,13 +124,13 @@ function describeUndo({ done, repeated }) {
     return repeated ? _("This change has already been undone.") : _("Nothing was undone.");
 }
 
-async function undo(bulk, changed) {
+async function undo({ bulk, time }, changed) {
     const total = { done: 0, accepted: 0, left: [], repeated: false };
     let error = null;
 
     try {
         for (let more = true; more;) {
-            const answer = await ask("bulk.undo", { bulk });
+            const answer = await ask("bulk.undo", { bulk, time });
 
             total.done += answer.done;
             total.accepted += answer.accepted;
@@ -144,7 +144,7 @@ async function undo(bulk, changed) {
         }
         error = failure;
     }
-    say(describeUndo(total), error && action(_("Undo the rest"), () => undo(bulk, changed)),
+    say(describeUndo(total), error && action(_("Undo the rest"), () => undo({ bulk, time }, changed)),
         error && [drawNote(_("The undo is not finished.")), trouble(error)], drawLeft(total.left),
         total.accepted > 0 && drawNote(counted(
             n_("The other chapter had already accepted {count} member, who now stays with you. Let that chapter know.",
@@ -153,4 +153,4 @@ async function undo(bulk, changed) {
     await changed();
 }
 
-export const undoButton = (bulk, changed, text = _("Undo")) => action(text, () => undo(bulk, changed));
+export const undoButton = (change, changed, text = _("Undo")) => action(text, () => undo(change, changed));

@@ -63,7 +63,7 @@ async function reverse(target, file, describe) {
 
     const run = async () => {
         left = [];
-        for await (const page of pages("import.undo", { import: target.import })) {
+        for await (const page of pages("import.undo", { import: target.import, time: target.time })) {
             done += page.done;
             left.push(...page.left);
         }

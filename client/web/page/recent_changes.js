@@ -28,7 +28,7 @@ function drawChange(change, page, nameOf, changed) {
     const { bulk, state, who } = change;
     const title = el("span", { id: `change-${bulk}` }, describe(change, nameOf));
     const control = state !== "undone" && !page.readOnly &&
-        undoButton(bulk, changed, state === "done" ? _("Undo") : _("Undo the rest"));
+        undoButton(change, changed, state === "done" ? _("Undo") : _("Undo the rest"));
 
     if (control) {
         control.setAttribute("aria-describedby", title.id);

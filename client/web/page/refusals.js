@@ -40,6 +40,7 @@ const texts = new Map(Object.entries({
     "member-too-large": _("This member's record is too long. Shorten the notes or other long fields."),
     "moved-away": _("This member was transferred to another chapter. Ask that chapter to transfer them back."),
     "no-member": _("This member is no longer in the chapter. They may have been removed or transferred."),
+    "number-reused": _("This can no longer be undone, because a backup has been restored since. Reload the page."),
     "other-chapter": _("This member belongs to another chapter. Only that chapter can make changes."),
     "too-many-fields": _("This member has too many fields. Empty one before you add another."),
     "too-old": _("This was too long ago and can no longer be undone."),

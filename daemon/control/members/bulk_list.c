@@ -36,6 +36,7 @@ enum status control_bulk_begin(struct request *request, struct mp_writer *writer
         return status;
     const size_t map = mp_map_begin(writer);
     mp_write_key_uint(writer, "bulk", record.number);
+    value_write_key_time(writer, "time", record.time_s);
     mp_map_end(writer, map);
     return OK;
 }

@@ -55,6 +55,19 @@ static void note_left(void *context, const struct undo_left *left)
     mp_map_end(writer, map);
 }
 
+/* A restored node gives out again the numbers that were used after its backup.  The time tells
+ * whether the client means the change that has the number now. */
+static enum status check_time(struct request *request, const struct import *record)
+{
+    const struct argument *time = ARGUMENT(request, time);
+
+    if (!time->given || time->number == record->time_s)
+        return OK;
+    return request_refuse(
+        request, REFUSAL("number-reused"), NOT_FOUND, "list the changes again",
+        "number %" PRIu64 " now belongs to a change made at another time", record->number);
+}
+
 /* Load the import to undo, and the import under which the undo is recorded.  The second is new,
  * unless an earlier undo was started and is still in effect. */
 static enum status open_undo(struct request *request, struct undo *undo)
@@ -71,10 +84,10 @@ static enum status open_undo(struct request *request, struct undo *undo)
                               " that can be undone. An import can be undone for %d days, and "
                               "only while its history is kept (history_days = %u).",
                               number, UNDO_DAYS, history_days(node));
-    if (status == OK && undo->undone.undone_by != 0)
-        return imports_get(&node->turn->txn, undo->undone.undone_by, &undo->by);
-    if (status != OK)
+    if (status != OK || (status = check_time(request, &undo->undone)) != OK)
         return status;
+    if (undo->undone.undone_by != 0)
+        return imports_get(&node->turn->txn, undo->undone.undone_by, &undo->by);
     memcpy(file, undo->undone.file, sizeof file);
     status = imports_begin(node, undo->who, slice_of_text(file), number, &undo->by);
     if (status != OK)
@@ -187,7 +200,7 @@ static enum status open_bulk_undo(struct request *request, struct undo *undo)
     struct import *undone = &undo->undone;
     enum status status = bulk_get(request, undone);
 
-    if (status != OK)
+    if (status != OK || (status = check_time(request, undone)) != OK)
         return status;
     undo->before = undone->undone_from != 0 ? undone->undone_from : undone->last + 1;
     if (undone->undone_by != 0)
