@@ -5,11 +5,10 @@ import glob
 import json
 import os
 import re
-import zipfile
 from concurrent.futures import ThreadPoolExecutor
 
 from federation import Federation, check, main
-from workbook_test import DATE, RULE, STRUCK, cell, row, sheet, xlsx
+from workbook_test import DATE, RULE, STRUCK, cell, row, sheet, write_workbook, xlsx
 
 CLIENT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "..", "..", "client")
 NEW = ["Ann Abel", "Bob Ito", "Cid Roy", "Dee Fox", "Eve Lund", "Fay Moss"]
@@ -104,9 +103,7 @@ def save(federation, code):
     os.mkdir(folder)
     path = os.path.join(folder, "unsubscribed.csv" if "unsubscribed" in code else "list")
     if isinstance(content, dict):
-        with zipfile.ZipFile(path, "w") as archive:
-            for name, text in content.items():
-                archive.writestr(name, text)
+        write_workbook(path, content)
     else:
         with open(path, "wb") as file:
             file.write(content if isinstance(content, bytes) else content.encode())

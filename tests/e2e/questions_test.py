@@ -11,11 +11,10 @@ import shlex
 import signal
 import subprocess
 import time
-import zipfile
 
 from federation import BIN, SLOW, Federation, check, main
 from page_server import page_of
-from workbook_test import row, sheet, xlsx
+from workbook_test import row, sheet, write_workbook, xlsx
 
 OK, FAILED, USAGE, UNREACHABLE, REJECTS = range(5)
 PROMPT = "q to stop: "
@@ -135,9 +134,7 @@ def test_a_sheet_is_remembered_for_the_same_sheets():
         sheets = [sheet(row("name", "email", "status", "tab"),
                         row("Ann S%d" % i, "s%d@example.org" % i, status, "x"))
                   for i in range(count)]
-        with zipfile.ZipFile(path, "w") as archive:
-            for name, text in xlsx(*sheets).items():
-                archive.writestr(name, text)
+        write_workbook(path, xlsx(*sheets))
         return path
 
     answer = answer_of(questions("import", book(2))[0], "sheet = S1")

@@ -84,12 +84,20 @@ def ods_row(*cells, more=""):
         more, "".join(text if text.startswith("<table:") else ods_cell(text) for text in cells))
 
 
+def write_workbook(path, parts):
+    """Write the same bytes for the same parts, because an `accept` answer is tied to the bytes.
+
+    Given only a name, writestr() would store the current time.  ZipInfo has a fixed date.
+    """
+    with zipfile.ZipFile(path, "w") as archive:
+        for name, text in parts.items():
+            archive.writestr(zipfile.ZipInfo(name), text, zipfile.ZIP_DEFLATED)
+
+
 class Lists(Federation):
     def run(self, parts, *args):
         path = os.path.join(self.dir, "list.xlsx")
-        with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
-            for name, text in parts.items():
-                archive.writestr(name, text)
+        write_workbook(path, parts)
         return self.hq.ctl("--json", "import", path, *args, check=False)
 
     def imports(self, parts, *answers, code=OK, options=()):
