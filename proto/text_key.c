@@ -4,6 +4,7 @@
  * libunistring supplies the Unicode rules.  Most texts are ASCII and take a faster path. */
 #include "proto/text_key.h"
 
+#include <pthread.h>
 #include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
@@ -71,15 +72,19 @@ struct slice text_trim(struct slice text)
 
 /* --- keys --------------------------------------------------------------------------------- */
 
+static uint8_t secret_bytes[crypto_shorthash_siphashx24_KEYBYTES];
+
+static void draw_secret(void)
+{
+    randombytes_buf(secret_bytes, sizeof secret_bytes);
+}
+
 static const uint8_t *secret(void)
 {
-    static uint8_t bytes[crypto_shorthash_siphashx24_KEYBYTES];
-    static bool known;
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
 
-    if (!known)
-        randombytes_buf(bytes, sizeof bytes);
-    known = true;
-    return bytes;
+    (void)pthread_once(&once, draw_secret);
+    return secret_bytes;
 }
 
 struct text_key text_key_of(struct slice text)

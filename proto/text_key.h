@@ -4,7 +4,7 @@
  * Two texts get the same key if they are equal after trimming, lowercasing and Unicode
  * normalization (NFC).  The importer uses these keys, and so does the daemon when it selects
  * candidates for the "like" argument of members.list.  A client with looser matching rules
- * therefore cannot use that argument.  The functions that make keys are not thread-safe. */
+ * therefore cannot use that argument.  The functions that hash names are not thread-safe. */
 #ifndef CHAPTERD_PROTO_TEXT_KEY_H
 #define CHAPTERD_PROTO_TEXT_KEY_H
 

@@ -198,3 +198,17 @@ const char *words_nearest(const char *word, const char *const *names, size_t cou
         words_offer(&suggestion, names[i]);
     return suggestion.best;
 }
+
+bool words_contain(const char *words, const char *word)
+{
+    const size_t size = strlen(word);
+
+    while (words[0] != '\0') {
+        const size_t length = strcspn(words, " ");
+
+        if (length == size && memcmp(words, word, size) == 0)
+            return true;
+        words += length + (words[length] != '\0');
+    }
+    return false;
+}

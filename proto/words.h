@@ -44,4 +44,7 @@ void words_offer(struct suggestion *suggestion, const char *candidate);
 /* Return the name that is closest to word, or NULL if none is close enough. */
 const char *words_nearest(const char *word, const char *const *names, size_t count);
 
+/* Check whether a list of words, separated by spaces, has this word. */
+bool words_contain(const char *words, const char *word);
+
 #endif

@@ -70,6 +70,14 @@
       TAKES(chapter) | TAKES(cursor) | TAKES(limit) | TAKES(search), 0, READS)                 \
     X("members.apply", control_members_apply,                                                  \
       TAKES(brief) | TAKES(confirm) | TAKES(import) | TAKES(ops), TAKES(ops), WRITES)          \
+    X("members.save", control_members_save,                                                    \
+      TAKES(again) | TAKES(by) | TAKES(confirm) | TAKES(fields) | TAKES(id) | TAKES(remove) |  \
+          TAKES(versions),                                                                     \
+      0, WRITES)                                                                               \
+    X("members.check", control_members_check, TAKES(email) | TAKES(external_id) | TAKES(id),   \
+      0, READS)                                                                                \
+    X("members.changes", control_members_changes,                                              \
+      TAKES(after) | TAKES(chapter) | TAKES(limit) | TAKES(wait_ms), 0, FOLLOWS)               \
     X("members.erase", control_members_erase, TAKES(id), TAKES(id), WRITES)                    \
     X("members.restore", control_members_restore, TAKES(id), TAKES(id), WRITES)                \
     X("members.who_sees", control_members_who_sees, TAKES(id), TAKES(id), READS)               \
@@ -135,6 +143,10 @@
       TAKES(name) | TAKES(secret), ACTS)                                                       \
     X("web.list", control_web_list, TAKES(secret), 0, READS)                                   \
     X("web.revoke", control_web_revoke, TAKES(name), TAKES(name), ACTS)                        \
+    X("web.token_add", control_web_token_add, TAKES(name) | TAKES(scope) | TAKES(secret),      \
+      TAKES(name) | TAKES(scope) | TAKES(secret), ACTS)                                        \
+    X("web.token_list", control_web_token_list, TAKES(secret), 0, READS)                       \
+    X("web.token_revoke", control_web_token_revoke, TAKES(name), TAKES(name), ACTS)            \
     X("web.serve", control_web_serve, TAKES(address) | TAKES(confirm), TAKES(address), ACTS)   \
     X("invite", control_invite,                                                                \
       TAKES(chapter) | TAKES(name) | TAKES(country) | TAKES(ttl_s) | TAKES(records_max) |      \

@@ -155,3 +155,12 @@ void request_name_writer(const struct request *request, char *out, size_t size)
     else
         (void)snprintf(out, size, "uid unknown");
 }
+
+bool request_keeps_waiting(struct request *request)
+{
+    const uint64_t wait_ms = ARGUMENT(request, wait_ms)->number;
+
+    request->due_ms = request->arrived_ms +
+                      (int64_t)(wait_ms < CONTROL_WAIT_MS_MAX ? wait_ms : CONTROL_WAIT_MS_MAX);
+    return turn_now(request->node) < request->due_ms;
+}

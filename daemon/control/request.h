@@ -22,6 +22,7 @@ struct write_usage;
 #define CONTROL_VISITS_MAX 20000                /* rows examined for one page */
 #define CONTROL_TURN_OPS_MAX DELTA_ONE_TURN_MAX /* changes accepted in one turn */
 #define CONTROL_TIME_MAX_MS 86400000            /* longest wait that a request may ask for */
+#define CONTROL_WAIT_MS_MAX 60000               /* for news; frees requests whose client left */
 #define CONTROL_TEXT_SIZE 512                   /* buffer for an error or a remedy */
 #define CONTROL_QUOTE_SIZE 72                   /* buffer for client text quoted in an error */
 
@@ -41,6 +42,7 @@ enum argument_form {
 #define ARGUMENT_TABLE(X)                                                                      \
     X(address, FORM_TEXT)                                                                      \
     X(after, FORM_MAP)                                                                         \
+    X(again, FORM_BOOL)                                                                        \
     X(against, FORM_CODE)                                                                      \
     X(all, FORM_BOOL)                                                                          \
     X(amount, FORM_TEXT)                                                                       \
@@ -60,11 +62,13 @@ enum argument_form {
     X(days, FORM_UINT)                                                                         \
     X(date, FORM_DATE)                                                                         \
     X(deep, FORM_BOOL)                                                                         \
+    X(email, FORM_TEXT)                                                                        \
     X(ends, FORM_TEXT)                                                                         \
     X(expires_before, FORM_DATE)                                                               \
     X(expires_from, FORM_DATE)                                                                 \
     X(expires_to, FORM_DATE)                                                                   \
     X(expiring, FORM_UINT)                                                                     \
+    X(external_id, FORM_TEXT)                                                                  \
     X(fields, FORM_MAP)                                                                        \
     X(file, FORM_TEXT)                                                                         \
     X(header, FORM_TEXT)                                                                       \
@@ -95,6 +99,8 @@ enum argument_form {
     X(recovery, FORM_TEXT)                                                                     \
     X(region, FORM_TEXT)                                                                       \
     X(remaining, FORM_TEXT)                                                                    \
+    X(remove, FORM_BOOL)                                                                       \
+    X(scope, FORM_TEXT)                                                                        \
     X(search, FORM_TEXT)                                                                       \
     X(secret, FORM_TEXT)                                                                       \
     X(since, FORM_TIME)                                                                        \
@@ -107,6 +113,7 @@ enum argument_form {
     X(to, FORM_CODE)                                                                           \
     X(ttl_s, FORM_UINT)                                                                        \
     X(type, FORM_TEXT)                                                                         \
+    X(versions, FORM_LIST)                                                                     \
     X(wait_ms, FORM_UINT)                                                                      \
     X(who, FORM_TEXT)                                                                          \
     X(without, FORM_LIST)                                                                      \
@@ -217,5 +224,7 @@ void request_name_writer(const struct request *request, char *out, size_t size);
 /* Return whether the request is parked, as it must be before a job keeps a pointer to it.  If
  * not, make it due at once.  The handler must then return AGAIN. */
 bool request_is_parked(struct request *request);
+/* Return whether the argument "wait_ms" has time left.  The handler may then return AGAIN. */
+bool request_keeps_waiting(struct request *request);
 
 #endif

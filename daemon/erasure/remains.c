@@ -136,18 +136,44 @@ static enum status find_income(const struct remains_search *search)
     return status;
 }
 
-static enum status find_web_link(const struct remains_search *search)
+/* Check whether a key with this prefix ends in one of the person's names. */
+static enum status find_named_key(const struct remains_search *search, const char *prefix,
+                                  bool *had)
 {
     char key[META_NAME_SIZE] = "";
     struct slice value;
-    bool had = false;
     enum status status = OK;
 
-    while (status == OK && !had &&
-           (status = store_next_meta(&search->node->turn->txn, META_WEB_LINK, key, key,
-                                     &value)) == OK)
+    while (status == OK && !*had &&
+           (status = store_next_meta(&search->node->turn->txn, prefix, key, key, &value)) == OK)
         status = erased_had_name(search->node, search->record,
-                                 slice_of_text(key + strlen(META_WEB_LINK)), &had);
+                                 slice_of_text(key + strlen(prefix)), had);
+    return status == NOT_FOUND ? OK : status;
+}
+
+static enum status find_api_token(const struct remains_search *search)
+{
+    bool had = false;
+    const enum status status = find_named_key(search, META_API_TOKEN, &had);
+
+    if (had)
+        remains_add(
+            search,
+            (struct remain){
+                .kind = "api_token",
+                .chapter = search->here.chapter,
+                .in_nodes = true,
+                .remedy =
+                    "chapterctl web token revoke NAME   (afterward, run chapterctl compact)" },
+            "An API token has this person's name.");
+    return status;
+}
+
+static enum status find_web_link(const struct remains_search *search)
+{
+    bool had = false;
+    const enum status status = find_named_key(search, META_WEB_LINK, &had);
+
     if (had)
         remains_add(search,
                     (struct remain){
@@ -157,7 +183,7 @@ static enum status find_web_link(const struct remains_search *search)
                         .remedy = "chapterctl web revoke NAME   (chapterctl web list shows "
                                   "the names; afterward, run chapterctl compact)" },
                     "A link to the web UI has this person's name.");
-    return status == NOT_FOUND ? OK : status;
+    return status;
 }
 
 /* There may be many notes, so they are not read while a client polls for confirmations. */
@@ -427,6 +453,7 @@ enum status remains_each(struct node *node, const uint8_t id[ID_SIZE],
                                            find_offices,
                                            find_income,
                                            find_web_link,
+                                           find_api_token,
                                            find_author,
                                            find_nodes,
                                            find_databases,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* history.c - Decode history entries, and extract or hash the fields of a record's version. */
 #include "daemon/own/history.h"
+#include "daemon/io/store.h"
 #include "daemon/turn/self.h"
 #include "daemon/turn/state.h"
 #include "proto/date.h"
@@ -14,6 +15,16 @@ unsigned history_days(const struct node *node)
     const struct node_config *config = &node->self->config;
 
     return config->sets_history_days ? config->history_days : HISTORY_DAYS;
+}
+
+bool history_has_gap_after(struct store_txn *txn, uint64_t number)
+{
+    struct store_history_entry oldest;
+    uint64_t last = 0;
+
+    if (store_last_history(txn, &last) == OK && last == number)
+        return false;
+    return store_next_history(txn, 0, &oldest) != OK || oldest.number > number + 1;
 }
 
 unsigned history_undo_days(const struct node *node)

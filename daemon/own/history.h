@@ -13,11 +13,14 @@
 #define HISTORY_OP_MARK "import" /* an entry that marks the one before it (members/imports.h) */
 
 struct node;
+struct store_txn;
 
 /* Return how many days the history is kept. */
 unsigned history_days(const struct node *node);
 /* Return for how many days a removal or an import can be undone. */
 unsigned history_undo_days(const struct node *node);
+/* Check whether entries after this number have already expired, as with history_days = 0. */
+bool history_has_gap_after(struct store_txn *txn, uint64_t number);
 
 /* Stored as [who, op, id, seq, previous value of each tier].  The slices point into the
  * entry. */

@@ -32,6 +32,7 @@
 
 #define META_AUTHOR "author."          /* + epoch, sequence number: members/authors.c */
 #define META_WEB_LINK "web_link."      /* + name: control/node/web.c */
+#define META_API_TOKEN "api_token."    /* + name: control/node/web.c */
 #define META_WEB_ORIGIN "web_origin"   /* text: the last --origin, which has priority */
 #define META_WEB_ADDRESS "web_address" /* text: where the web UI was last served */
 #define META_DAYS_OWED "days_owed"     /* first date for which a tally may be due */

@@ -56,6 +56,9 @@
     X("members.history", "return everything that this node holds about a person")              \
     X("members.removed", "search this chapter's removed members")                              \
     X("members.apply", "add, change or remove members of this chapter")                        \
+    X("members.save", "write one member, by id or external id and only if unchanged")          \
+    X("members.check", "say whether somebody is an active member")                             \
+    X("members.changes", "list the changes that keep a copy of the members current")           \
     X("members.erase", "erase a member on every node, or report the progress of that")         \
     X("members.restore", "restore a member who was removed within the last 30 days")           \
     X("members.who_sees", "show which nodes receive each field of a member")                   \
@@ -103,6 +106,9 @@
     X("web.invite", "create a personal link to the web UI")                                    \
     X("web.list", "list the personal links to the web UI")                                     \
     X("web.revoke", "revoke a personal link to the web UI")                                    \
+    X("web.token_add", "create a token for the HTTP API")                                      \
+    X("web.token_list", "list the tokens for the HTTP API")                                    \
+    X("web.token_revoke", "revoke a token for the HTTP API")                                   \
     X("web.serve", "record the address of the web UI")                                         \
     X("invite", "create an invitation token for a new chapter (HQ only)")                      \
     X("invite.list", "list the invitations (HQ only)")                                         \

@@ -11,6 +11,7 @@ const texts = {
     former_office: office,
     unchecked_offices: _("{chapter} no longer knew this person's name, so its list of officers has to be checked by hand."),
     income: _("A funding entry has this person's name. Headquarters has to enter it again under another name."),
+    api_token: _("An API token has this person's name. Ask your administrator to revoke it."),
     web_link: _("An access link has this person's name. Revoke it under Settings."),
     author: _("The history names this person as the author of changes to other members. The name disappears when that history expires."),
     former_chapter: _("The person's former chapter, {chapter}, has not finished erasing them. If this item stays, ask that chapter."),

@@ -42,6 +42,7 @@ function drawCurrent({ fields, updated }) {
 const otherTexts = {
     appointment: _("Someone with this name is recorded as having appointed an officer."),
     income: _("A funding entry has this name as its source."),
+    api_token: _("An API token has this name. Changes made with the token are recorded under that name."),
     web_link: _("An access link has this name. Changes made with the link are recorded under that name."),
     person: _("A fingerprint of the e-mail address is kept, so that each person is counted only once."),
     erased: _("A fingerprint shows that an erased membership had the same e-mail address or member number."),

@@ -439,23 +439,24 @@ static enum status list_person(struct held *held)
     return OK;
 }
 
-static enum status list_web_links(struct held *held)
+static enum status list_credentials(struct held *held, const char *prefix, const char *kind,
+                                    const char *what)
 {
     char key[META_NAME_SIZE] = "";
     struct slice value;
     enum status status;
 
-    while ((status = store_next_meta(held->txn, META_WEB_LINK, key, key, &value)) == OK) {
-        const char *name = key + strlen(META_WEB_LINK);
+    while ((status = store_next_meta(held->txn, prefix, key, key, &value)) == OK) {
+        const char *name = key + strlen(prefix);
         bool has = false;
 
         if ((status = held_has_trait(held, HELD_NAME, slice_of_text(name), &has)) != OK)
             break;
         if (has)
-            add_other(held, "web_link",
-                      "A personal link to the web UI has the name \"%s\". Changes made through "
-                      "it are recorded under that name. This was matched by name.",
-                      name);
+            add_other(held, kind,
+                      "%s has the name \"%s\". Changes made through it are recorded under that "
+                      "name. This was matched by name.",
+                      what, name);
     }
     return status == NOT_FOUND ? OK : status;
 }
@@ -488,7 +489,10 @@ enum status held_notes(struct held *held)
     enum status status;
 
     if ((held->node->self->is_hq && held->is_member && (status = list_person(held)) != OK) ||
-        (status = list_web_links(held)) != OK || (status = list_earlier_erasure(held)) != OK ||
+        (status = list_credentials(held, META_WEB_LINK, "web_link",
+                                   "A personal link to the web UI")) != OK ||
+        (status = list_credentials(held, META_API_TOKEN, "api_token", "An API token")) != OK ||
+        (status = list_earlier_erasure(held)) != OK ||
         (status = store_get_offered(held->txn, held->id, &offered)) != OK)
         return status;
     if ((status = provisional_find(held->txn, held->id)) != OK && status != NOT_FOUND)

@@ -14,8 +14,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#define WAIT_MS_MAX 60000 /* frees the requests of clients that left; others ask again */
-#define STEPS_MAX 64      /* rows without a timestamp that a search by time skips */
+#define STEPS_MAX 64 /* rows without a timestamp that a search by time skips */
 
 struct log {
     struct request *request;
@@ -357,18 +356,6 @@ static void write_answer(const struct log *log, struct mp_writer *writer)
     mp_map_end(writer, map);
 }
 
-static bool still_waits(const struct log *log)
-{
-    struct request *request = log->request;
-    const uint64_t wait_ms = ARGUMENT(request, wait_ms)->number;
-
-    if (wait_ms == 0 || has_news(log))
-        return false;
-    request->due_ms =
-        request->arrived_ms + (int64_t)(wait_ms < WAIT_MS_MAX ? wait_ms : WAIT_MS_MAX);
-    return turn_now(request->node) < request->due_ms;
-}
-
 static void log_done(struct log *log)
 {
     mp_writer_done(&log->changes);
@@ -391,7 +378,7 @@ enum status control_log(struct request *request, struct mp_writer *writer)
     if (limit->given && limit->number < log.limit)
         log.limit = limit->number;
     log.newest = ARGUMENT(request, newest)->flag;
-    if (still_waits(&log))
+    if (!has_news(&log) && request_keeps_waiting(request))
         return AGAIN;
     if ((status = request_read(request, &log.txn)) != OK)
         return status;

@@ -416,6 +416,7 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     struct store_txn *txn = NULL;
     struct record_view view;
     struct store_row row = { .tiers = 0 };
+    char version[RECORD_VERSION_SIZE];
     struct change change;
     enum status status;
 
@@ -430,6 +431,8 @@ enum status control_members_get(struct request *request, struct mp_writer *write
     record_view_write_member(&view, writer);
     if (view.feed->replica.revoked)
         mp_write_key_bool(writer, "revoked", true);
+    record_view_version(&view, version);
+    mp_write_key_text(writer, "version", version);
     mp_map_end(writer, map);
     return OK;
 }

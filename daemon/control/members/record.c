@@ -5,6 +5,7 @@
 #include "daemon/turn/feeds.h"
 #include "daemon/turn/state.h"
 
+#include <sodium.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -57,6 +58,22 @@ bool record_view_text(const struct record_view *view, const char *name, struct s
             mp_map_get_text(values[i], name, out_text))
             return true;
     return false;
+}
+
+void record_view_version(const struct record_view *view, char out[RECORD_VERSION_SIZE])
+{
+    const struct slice parts[] = { slice_of(view->change->id, ID_SIZE),
+                                   slice_of(&view->change->seq, sizeof view->change->seq),
+                                   view->change->value[TIER_FEDERATION], view->hq,
+                                   view->chapter };
+    uint8_t hash[RECORD_VERSION_SIZE / 2];
+    crypto_generichash_state state;
+
+    (void)crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++)
+        (void)crypto_generichash_update(&state, parts[i].data, parts[i].size);
+    (void)crypto_generichash_final(&state, hash, sizeof hash);
+    hex_format(hash, sizeof hash, out);
 }
 
 /* --- gathering ---------------------------------------------------------------------------- */

@@ -14,6 +14,7 @@ struct node_feed;
 struct store_txn;
 
 #define FIELD_VIEWS_MAX (3 * RECORD_FIELDS_MAX + 8)
+#define RECORD_VERSION_SIZE 33
 
 struct field_view {
     struct slice name;
@@ -48,6 +49,9 @@ bool field_view_text(const struct field_view *field, struct slice *out_text);
 void record_view_write_member(struct record_view *view, struct mp_writer *writer);
 /* Write only the stored fields, without id, chapter, seq and updated. */
 void record_view_write_fields(struct record_view *view, struct mp_writer *writer);
+/* Hash the visible fields and the sequence number into hexadecimal digits.  Unlike the sequence
+ * number, the version also changes with a field that stays in the chapter. */
+void record_view_version(const struct record_view *view, char out[RECORD_VERSION_SIZE]);
 bool record_view_text(const struct record_view *view, const char *name, struct slice *out_text);
 
 #endif

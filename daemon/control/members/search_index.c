@@ -31,6 +31,7 @@ static enum status take_change(struct reading *reading, const struct change *cha
     struct search_table *table = &reading->feed_index->table;
     struct record_view view;
     struct search_entry *item;
+    struct traits traits;
     enum status status;
 
     if (change->type != RECORD_MEMBER || value_is_removal(change->value[TIER_FEDERATION])) {
@@ -43,9 +44,11 @@ static enum status take_change(struct reading *reading, const struct change *cha
     status = record_view_init(&view, reading->node, reading->feed, reading->txn, change, true);
     if (status != OK)
         return status;
+    if (!traits_of_member(&view, &traits))
+        return NO_MEMORY;
     reading->feed_index->version++;
     item = search_entry_new(&view);
-    return item != NULL && search_table_put(table, item) ? OK : NO_MEMORY;
+    return item != NULL && search_table_put(table, item, &traits) ? OK : NO_MEMORY;
 }
 
 static enum status take_id(struct reading *reading, const uint8_t id[ID_SIZE])
@@ -146,24 +149,14 @@ static bool still_holds(const struct node *node, uint32_t index)
     return feed_index->commits_failed == node->turn->counters.commits_failed;
 }
 
-/* Check whether history entries expired before they were read, as with history_days = 0. */
-static bool missed_history(struct store_txn *txn, const struct feed_index *feed_index)
-{
-    struct store_history_entry oldest;
-    uint64_t last = 0;
-
-    if (store_last_history(txn, &last) == OK && last == feed_index->history)
-        return false;
-    return store_next_history(txn, 0, &oldest) != OK || oldest.number > feed_index->history + 1;
-}
-
 static enum status open_feed_index(struct reading *reading, uint32_t index)
 {
     struct node *node = reading->node;
     struct feed_index *feed_index = node->search_index->feed_indexes[index];
 
     if (feed_index != NULL && still_holds(node, index) &&
-        !(index == node->feeds->own && missed_history(reading->txn, feed_index)))
+        !(index == node->feeds->own &&
+          history_has_gap_after(reading->txn, feed_index->history)))
         return OK;
     drop(node->search_index, index);
     if ((feed_index = node->search_index->feed_indexes[index] =

@@ -13,7 +13,6 @@
 #define SEARCH_FIELDS 5        /* the standard fields, each of which is folded as one word */
 #define SEARCH_FIELD_SIZE 1024 /* of one of them, when it is folded */
 
-enum { FIELD_AT_NAME, FIELD_AT_EMAIL, FIELD_AT_CITY, FIELD_AT_EXTERNAL_ID };
 static const char *const searched_fields[SEARCH_FIELDS] = { "name", "email", "city",
                                                             "external_id", "phone" };
 
@@ -111,38 +110,6 @@ size_t search_text_of(struct record_view *member, char out_text[SEARCH_TEXT_SIZE
     }
     out_text[size] = '\0';
     return size;
-}
-
-/* Compare sums that do not depend on the order of the bytes.  Different letters can give the
- * same sum, so the caller must confirm a match. */
-static bool has_same_letters(const char *a, const char *b, size_t size)
-{
-    uint64_t difference = 0;
-
-    for (size_t i = 0; i < size; i++)
-        difference += ((uint64_t)1 << (uint8_t)a[i] % 61) - ((uint64_t)1 << (uint8_t)b[i] % 61);
-    return difference == 0;
-}
-
-enum search_likeness search_text_likeness(const char *a, const char *b)
-{
-    enum search_likeness likeness = SEARCH_UNLIKE;
-
-    for (int field = FIELD_AT_NAME; field <= FIELD_AT_EXTERNAL_ID; field++) {
-        const size_t size = strcspn(a, " ");
-        const size_t other_size = strcspn(b, " ");
-
-        if (size == other_size && size != 0) {
-            if (field == FIELD_AT_NAME && has_same_letters(a, b, size))
-                likeness = SEARCH_SAME_NAME;
-            if ((field == FIELD_AT_EMAIL || field == FIELD_AT_EXTERNAL_ID) &&
-                memcmp(a, b, size) == 0)
-                return SEARCH_SAME_IDENTIFIER;
-        }
-        a += size + 1;
-        b += other_size + 1;
-    }
-    return likeness;
 }
 
 bool search_query_matches_text(const struct search_query *query, const char *text)

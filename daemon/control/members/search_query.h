@@ -31,14 +31,6 @@ enum status search_query_read(struct request *request,
 /* Fold a member's searchable fields into one text, with the name first and a space after each
  * field.  Returns its length.  Calls record_view_gather(). */
 size_t search_text_of(struct record_view *member, char out_text[SEARCH_TEXT_SIZE]);
-/* Compare two results of search_text_of().  Folding loses detail, so a likeness only makes two
- * members candidates for an exact comparison. */
-enum search_likeness {
-    SEARCH_UNLIKE,
-    SEARCH_SAME_NAME,      /* the names have the same letters, in any order */
-    SEARCH_SAME_IDENTIFIER /* the e-mail address or the external id is the same */
-};
-enum search_likeness search_text_likeness(const char *a, const char *b);
 /* Match against the result of search_text_of().  A query without words matches everybody. */
 bool search_query_matches_text(const struct search_query *query, const char *text);
 /* Match against a member's record, which allows two more kinds of query.  Eight or more

@@ -32,10 +32,14 @@ static bool grow(struct search_table *table)
     struct search_entry **list =
         reallocarray(table->list, capacity, sizeof(struct search_entry *));
     struct search_entry **buckets;
+    struct traits *traits;
 
     if (list == NULL)
         return false;
     table->list = list;
+    if ((traits = reallocarray(table->traits, capacity, sizeof *traits)) == NULL)
+        return false;
+    table->traits = traits;
     if ((buckets = calloc(capacity, sizeof(struct search_entry *))) == NULL)
         return false;
     free(table->buckets);
@@ -47,7 +51,8 @@ static bool grow(struct search_table *table)
     return true;
 }
 
-bool search_table_put(struct search_table *table, struct search_entry *item)
+bool search_table_put(struct search_table *table, struct search_entry *item,
+                      const struct traits *traits)
 {
     search_table_remove(table, item->id);
     if (table->count == table->capacity && !grow(table)) {
@@ -55,6 +60,7 @@ bool search_table_put(struct search_table *table, struct search_entry *item)
         return false;
     }
     item->place = (uint32_t)table->count;
+    table->traits[table->count] = *traits;
     table->list[table->count++] = item;
     link_entry(table, item);
     return true;
@@ -87,6 +93,7 @@ void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE])
         return;
     *at = item->next;
     table->list[item->place] = table->list[--table->count];
+    table->traits[item->place] = table->traits[table->count];
     table->list[item->place]->place = item->place;
     search_entry_free(item);
 }
@@ -95,6 +102,7 @@ void search_table_done(struct search_table *table)
 {
     for (size_t i = 0; i < table->count; i++)
         search_entry_free(table->list[i]);
+    free(table->traits);
     free(table->list);
     free(table->buckets);
     memset(table, 0, sizeof *table);

@@ -7,19 +7,22 @@
 #define CHAPTERD_CONTROL_MEMBERS_SEARCH_TABLE_H
 
 #include "daemon/control/members/search_entry.h"
+#include "daemon/control/members/traits.h"
 
 /* A zeroed table is empty. */
 struct search_table {
     struct search_entry **list;    /* in no order */
+    struct traits *traits;         /* in the order of list, and contiguous for a fast scan */
     struct search_entry **buckets; /* by id */
     size_t count;
-    size_t capacity; /* of list and buckets; a power of two */
+    size_t capacity; /* of the three arrays; a power of two */
     uint8_t key[16]; /* secret hash key, because other nodes choose the ids */
 };
 
 /* Add an entry, or replace the one with its id.  The table takes the entry over even if memory
  * runs out, in which case the result is false. */
-bool search_table_put(struct search_table *table, struct search_entry *item) MUST_CHECK;
+bool search_table_put(struct search_table *table, struct search_entry *item,
+                      const struct traits *traits) MUST_CHECK;
 /* Return an entry during a scan of the list, and prefetch a later one. */
 const struct search_entry *search_table_at(const struct search_table *table, size_t place);
 void search_table_remove(struct search_table *table, const uint8_t id[ID_SIZE]);

@@ -5,25 +5,22 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/diagnosis/clock_doubt.h"
 #include "daemon/control/members/consequences.h"
+#include "daemon/control/members/operation.h"
 #include "daemon/control/request.h"
 #include "daemon/control/server.h"
 #include "daemon/control/values.h"
+#include "daemon/members/imports.h"
 #include "daemon/members/lapse.h"
-#include "daemon/members/reviews.h"
 #include "daemon/own/fields.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/today.h"
 #include "daemon/transfers/adoption.h"
-#include "daemon/transfers/transfers.h"
-#include "daemon/trust/standing.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/words.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <string.h>
-#include <strings.h>
 
 /* --- one change --------------------------------------------------------------------------- */
 
@@ -119,156 +116,19 @@ static void read_op(struct slice raw, bool trial, struct op_read *out)
         out->error = "\"expect\" needs an \"id\"";
 }
 
-static bool unsubscribes(const struct write_op *op)
-{
-    struct slice mail;
-
-    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) && mail.size == 2 &&
-           strncasecmp((const char *)mail.data, "no", 2) == 0;
-}
-
-static void format_error(char out[CONTROL_TEXT_SIZE], const char *field, const char *error)
-{
-    (void)snprintf(out, CONTROL_TEXT_SIZE, "%s%s%s", field, field[0] != '\0' ? ": " : "",
-                   error);
-}
-
-/* The outcome of one change.  error is empty on success. */
-struct op_outcome {
-    bool has_id;
-    uint8_t id[ID_SIZE];
-    struct write_result result;
-    char error[CONTROL_TEXT_SIZE];
-    enum status status; /* of the error */
-    struct refusal_copy refusal;
-};
-
-static void set_cause(struct op_outcome *out, enum status status, struct refusal refusal)
-{
-    out->status = status;
-    out->refusal = refusal_copy_of(refusal);
-}
-
-static void format_refusal(const struct write_result *result, char out[CONTROL_TEXT_SIZE])
-{
-    const char *mark = result->found.size == 0 ? "" : "\"";
-    char quote[CONTROL_QUOTE_SIZE];
-
-    if (result->conflict)
-        (void)snprintf(out, CONTROL_TEXT_SIZE,
-                       "%s: is %s%s%s, which is not the expected value. Someone else may have "
-                       "changed it.",
-                       result->field, mark,
-                       result->found.size == 0 ? "empty" : request_quote(result->found, quote),
-                       mark);
-    else
-        format_error(out, result->field,
-                     result->error != NULL ? result->error : status_text(result->status));
-}
-
-/* Apply one change.  A new member may be the corrected version of a row awaiting review, which
- * settles that review. */
-static enum status write_one(struct request *request, const struct write_op *op,
-                             const char *who, struct write_result *out_result)
-{
-    struct import *import = request->import;
-    const uint64_t added = import == NULL ? 0 : import->added;
-    const enum status status = imports_apply(request->node, import, op, who, out_result);
-
-    if (status != OK || import == NULL || import->added == added)
-        return status;
-    return turn_check(request->node, reviews_settle(request->node, op->fields));
-}
-
-/* Refuse an imported row that would bring back a transferred member, whom HQ would then count
- * twice. */
-static enum status check_transferred(struct node *node, const struct write_op *op,
-                                     struct op_outcome *out)
-{
-    char chapter[CODE_SIZE];
-    enum status status;
-
-    if (!op->listed || !op->has_id || op->remove || op->again)
-        return OK;
-    if ((status = transfers_destination(node, op->id, chapter)) != OK)
-        return status == NOT_FOUND ? OK : turn_check(node, status);
-    out->has_id = true;
-    memcpy(out->id, op->id, ID_SIZE);
-    set_cause(out, REFUSED, REFUSAL("transferred", .chapter = chapter));
-    (void)snprintf(out->error, sizeof out->error,
-                   "this member was transferred to chapter %s and is not added again. Delete "
-                   "the row. If they have come back, ask that chapter to transfer them to you",
-                   chapter);
-    return OK;
-}
-
-/* Apply one change, which may take in a member of a revoked chapter. */
-static enum status adopt_or_write(struct request *request, struct adoption *adoption,
-                                  struct write_op op, const char *who, struct op_outcome *out)
-{
-    struct adoption_verdict verdict = { .from = "" };
-    enum status status = OK;
-
-    if (op.has_id && !op.remove)
-        status = adoption_check(request->node, adoption, op.id, op.listed, &verdict);
-    if (status != OK)
-        return status;
-    if (verdict.refusal[0] != '\0') {
-        out->result.status = REFUSED;
-        set_cause(out, REFUSED, REFUSAL("other-chapter"));
-        format_error(out->error, "", verdict.refusal);
-        return OK;
-    }
-    op.adopts = verdict.from[0] != '\0';
-    if ((status = write_one(request, &op, who, &out->result)) != OK)
-        return status;
-    if (out->result.status == OK)
-        return op.adopts ? adoption_record(request->node, op.id, verdict.from, op.usage) : OK;
-    set_cause(out, out->result.status, fields_refusal(&out->result));
-    format_refusal(&out->result, out->error);
-    return OK;
-}
-
 static enum status apply_one(struct request *request, struct adoption *adoption,
                              struct slice raw, const char *who, struct op_outcome *out)
 {
-    struct node *node = request->node;
-    const struct write_result *result = &out->result;
     struct op_read read;
-    enum status status;
 
-    out->has_id = false;
-    out->error[0] = '\0';
-    out->result.conflict = false;
     read_op(raw, request->trial != NULL, &read);
     read.op.usage = request->trial;
     read.op.listed = request->import != NULL || read.op.trial;
     if (read.error == NULL && read.op.trial && read.op.remove)
         read.error = "only a put can be checked";
-    if (read.error != NULL) {
-        set_cause(out, USAGE, (struct refusal){ 0 });
-        format_error(out->error, "", read.error);
-        return OK;
-    }
-    if (read.op.remove && request->removals_refused) {
-        node->removals->refused++;
-        out->has_id = true;
-        memcpy(out->id, read.op.id, ID_SIZE);
-        set_cause(out, REFUSED, REFUSAL("many-removals"));
-        format_error(out->error, "",
-                     "more than 10% of the members would be removed within a day; use "
-                     "--confirm if this is intended");
-        return OK;
-    }
-    if ((status = check_transferred(node, &read.op, out)) != OK || out->error[0] != '\0')
-        return status;
-    if ((status = adopt_or_write(request, adoption, read.op, who, out)) != OK)
-        return status;
-    out->has_id = result->status == OK || read.op.has_id;
-    memcpy(out->id, result->status == OK ? result->id : read.op.id, ID_SIZE);
-    if (result->status == OK && unsubscribes(&read.op) &&
-        standing_of(node) != STANDING_ENROLLED)
-        out->result.warnings |= 1u << WARNING_CUT_OFF;
+    if (read.error == NULL)
+        return operation_apply(request, adoption, read.op, who, out);
+    operation_reject(read.error, out);
     return OK;
 }
 
@@ -432,18 +292,13 @@ static enum status apply_import(struct request *request, struct mp_reader *ops, 
     return status == OK ? imports_put(request->node, &import) : status;
 }
 
-/* Check whether every change sets a member's field "mail" to "no", and does nothing else. */
 static bool only_unsubscribes(struct mp_reader ops, size_t count)
 {
     for (size_t i = 0; i < count; i++) {
-        struct mp_reader fields;
         struct op_read read;
 
         read_op(mp_read_raw(&ops, CONTROL_SIZE_MAX), false, &read);
-        if (read.error != NULL || read.op.remove || !read.op.has_id)
-            return false;
-        mp_reader_init_validated(&fields, read.op.fields);
-        if (mp_read_map(&fields, SIZE_MAX) != 1 || !unsubscribes(&read.op))
+        if (read.error != NULL || !operation_only_unsubscribes(&read.op))
             return false;
     }
     return count != 0;

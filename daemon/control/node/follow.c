@@ -20,7 +20,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#define WAIT_MS_MAX 60000 /* frees the requests of clients that left; others ask again */
 #define POSITION_SIZE (6 * 21 + 2 * HASH_SIZE + 1)
 
 /* A client's position in a feed. */
@@ -214,15 +213,6 @@ static enum status write_list(struct request *request, const struct node_feed *f
     return list.status;
 }
 
-static bool waits_on(struct request *request)
-{
-    const uint64_t wait_ms = ARGUMENT(request, wait_ms)->number;
-
-    request->due_ms =
-        request->arrived_ms + (int64_t)(wait_ms < WAIT_MS_MAX ? wait_ms : WAIT_MS_MAX);
-    return turn_now(request->node) < request->due_ms;
-}
-
 enum status control_follow(struct request *request, struct mp_writer *writer)
 {
     const struct node_feed *feed;
@@ -240,7 +230,7 @@ enum status control_follow(struct request *request, struct mp_writer *writer)
     feed = request->node->feeds->list[index];
     if (find_list(feed, tier, &position))
         return write_list(request, feed, tier, &position, writer);
-    if (waits_on(request))
+    if (request_keeps_waiting(request))
         return AGAIN;
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "changes");
@@ -290,7 +280,8 @@ enum status control_heads(struct request *request, struct mp_writer *writer)
 
     hex_format(&sum, sizeof sum, position);
     if (!request_is_parked(request) ||
-        (slice_is_text(ARGUMENT(request, position)->text, position) && waits_on(request)))
+        (slice_is_text(ARGUMENT(request, position)->text, position) &&
+         request_keeps_waiting(request)))
         return AGAIN;
     const size_t map = mp_map_begin(writer);
     mp_write_key_text(writer, "chapter", node->self->code);

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* web.c - Handle the "web.*" commands, which manage personal links to the web UI.
+/* web.c - Handle the "web.*" commands, which manage personal links and API tokens.
  *
- * The web server has no files of its own, so the daemon stores the links.  The meta table holds
- * {created, hash, read_only} for each name.  Only the hash of a link's secret is stored. */
+ * The web server has no files of its own, so the daemon stores these credentials.  For each
+ * name, the meta table holds {created, hash, read_only} of a link, or {created, hash, scope} of
+ * a token.  Only the hash of a secret is stored. */
 #include "daemon/control/commands.h"
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
@@ -11,6 +12,7 @@
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
+#include "proto/scope.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -19,31 +21,56 @@
 #define SECRET_SIZE_MIN 32
 #define HASH_TEXT_SIZE (2 * HASH_SIZE + 1)
 
-/* A link, and an iterator over all links by name.  A zeroed one is before the first link. */
-struct personal_link {
+/* The two kinds are stored apart, so that a secret of one kind never works as the other. */
+struct kind {
+    const char *prefix; /* in the meta table */
+    const char *noun;
+    const char *plural;
+    const char *list_command;
+    const char *revoke_command;
+};
+static const struct kind links = { META_WEB_LINK, "link", "links", "chapterctl web list",
+                                   "chapterctl web revoke NAME   (then invite again)" };
+static const struct kind tokens = { META_API_TOKEN, "token", "tokens",
+                                    "chapterctl web token list",
+                                    "chapterctl web token revoke NAME   (then add it again)" };
+
+/* A link or a token, and an iterator over all of its kind.  The key "" is before the first. */
+struct credential {
+    const struct kind *kind;
     char key[META_NAME_SIZE];
     struct slice value;
 };
 
-static enum status next_link(struct store_txn *txn, struct personal_link *link)
+static const char *name_of(const struct credential *credential)
 {
-    const struct personal_link last = *link;
-
-    return store_next_meta(txn, META_WEB_LINK, last.key, link->key, &link->value);
+    return credential->key + strlen(credential->kind->prefix);
 }
 
-static void write_link(struct mp_writer *writer, const struct personal_link *link)
+static enum status next_credential(struct store_txn *txn, struct credential *credential)
+{
+    const struct credential last = *credential;
+
+    return store_next_meta(txn, last.kind->prefix, last.key, credential->key,
+                           &credential->value);
+}
+
+static void write_credential(struct mp_writer *writer, const struct credential *credential)
 {
     uint64_t created = 0;
     uint64_t read_only = 1;
+    struct slice scope;
 
-    (void)mp_map_get_uint(link->value, "created", &created);
-    (void)mp_map_get_uint(link->value, "read_only", &read_only);
+    (void)mp_map_get_uint(credential->value, "created", &created);
+    (void)mp_map_get_uint(credential->value, "read_only", &read_only);
     const size_t map = mp_map_begin(writer);
     mp_write_text(writer, "created");
     value_write_time(writer, created);
-    mp_write_key_text(writer, "name", link->key + strlen(META_WEB_LINK));
-    mp_write_key_bool(writer, "read_only", read_only != 0);
+    mp_write_key_text(writer, "name", name_of(credential));
+    if (mp_map_get_text(credential->value, "scope", &scope))
+        value_write_key_text(writer, "scope", scope);
+    else
+        mp_write_key_bool(writer, "read_only", read_only != 0);
     mp_map_end(writer, map);
 }
 
@@ -57,9 +84,9 @@ static const char *hash_secret(const struct request *request, char out[HASH_TEXT
     return out;
 }
 
-/* Look up the link with the request's name, in a write transaction.  NOT_FOUND does not set the
- * request's error. */
-static enum status find_named(struct request *request, struct personal_link *link)
+/* Look up the credential with the request's name, in a write transaction.  NOT_FOUND does not
+ * set the request's error. */
+static enum status find_named(struct request *request, struct credential *credential)
 {
     const struct slice name = ARGUMENT(request, name)->text;
     struct store_txn *txn;
@@ -74,27 +101,29 @@ static enum status find_named(struct request *request, struct personal_link *lin
                               "a name must be 1 to %d bytes long, with no control characters "
                               "and no space at either end",
                               AUTHOR_SIZE - 1);
-    (void)snprintf(link->key, sizeof link->key, META_WEB_LINK "%.*s", (int)name.size,
-                   (const char *)name.data);
+    (void)snprintf(credential->key, sizeof credential->key, "%s%.*s", credential->kind->prefix,
+                   (int)name.size, (const char *)name.data);
     if ((txn = turn_write(request->node)) == NULL)
         return request->node->turn->error;
-    return store_get_meta(txn, link->key, &link->value);
+    return store_get_meta(txn, credential->key, &credential->value);
 }
 
-/* Log the change of a link, if `status` says that it was made.  The line names nobody, because
- * an erasure cannot reach the log. */
-static enum status log_change(const struct request *request, const char *event,
-                              enum status status)
+/* Log the change of a credential, if `status` says that it was made.  The line names nobody,
+ * because an erasure cannot reach the log. */
+static enum status log_change(const struct request *request, const struct kind *kind,
+                              const char *event, enum status status)
 {
     if (status == OK)
-        log_event(LOG_NOTICE, "event=%s uid=%lld", event, (long long)request->uid);
+        log_event(LOG_NOTICE, "event=web_%s_%s uid=%lld", kind->noun, event,
+                  (long long)request->uid);
     return turn_check(request->node, status);
 }
 
-enum status control_web_invite(struct request *request, struct mp_writer *writer)
+static enum status add_credential(struct request *request, const struct kind *kind,
+                                  struct mp_writer *writer)
 {
     struct store_txn *txn = &request->node->turn->txn;
-    struct personal_link link = { .key = "" };
+    struct credential credential = { .kind = kind };
     struct slice address = slice_of_text("");
     uint8_t bytes[HASH_TEXT_SIZE + 64];
     char hash[HASH_TEXT_SIZE];
@@ -102,12 +131,12 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
     enum status status;
 
     if (ARGUMENT(request, secret)->text.size < SECRET_SIZE_MIN)
-        return request_error(request, USAGE, "chapterctl web invite NAME",
+        return request_error(request, USAGE, "chapterctl help web",
                              "\"secret\" must have at least %d bytes", SECRET_SIZE_MIN);
-    if ((status = find_named(request, &link)) == OK)
+    if ((status = find_named(request, &credential)) == OK)
         return request_refuse(request, REFUSAL("link-exists", .field = "name"), EXISTS,
-                              "chapterctl web revoke NAME   (then invite again)",
-                              "%s already has a link", link.key + strlen(META_WEB_LINK));
+                              kind->revoke_command, "%s already has a %s", name_of(&credential),
+                              kind->noun);
     if (status != NOT_FOUND)
         return status;
     if ((status = store_get_meta(txn, META_WEB_ORIGIN, &address)) == NOT_FOUND)
@@ -122,41 +151,46 @@ enum status control_web_invite(struct request *request, struct mp_writer *writer
     mp_write_map(&value, 3);
     mp_write_key_uint(&value, "created", clock_wall_s());
     mp_write_key_text(&value, "hash", hash_secret(request, hash));
-    mp_write_key_uint(&value, "read_only", ARGUMENT(request, read_only)->flag);
-    return log_change(request, "web_link_created",
-                      store_put_meta(txn, link.key, mp_writer_bytes(&value)));
+    if (kind == &tokens)
+        value_write_key_text(&value, "scope", ARGUMENT(request, scope)->text);
+    else
+        mp_write_key_uint(&value, "read_only", ARGUMENT(request, read_only)->flag);
+    return log_change(request, kind, "created",
+                      store_put_meta(txn, credential.key, mp_writer_bytes(&value)));
 }
 
-enum status control_web_revoke(struct request *request, struct mp_writer *writer)
+static enum status revoke_credential(struct request *request, const struct kind *kind,
+                                     struct mp_writer *writer)
 {
-    struct personal_link link = { .key = "" };
-    const enum status status = find_named(request, &link);
+    struct credential credential = { .kind = kind };
+    const enum status status = find_named(request, &credential);
 
     if (status == NOT_FOUND)
-        return request_refuse(request, REFUSAL("gone"), status, "chapterctl web list",
-                              "%s has no link", link.key + strlen(META_WEB_LINK));
+        return request_refuse(request, REFUSAL("gone"), status, kind->list_command,
+                              "%s has no %s", name_of(&credential), kind->noun);
     if (status != OK)
         return status;
-    write_link(writer, &link);
-    return log_change(request, "web_link_revoked",
-                      store_delete_meta(&request->node->turn->txn, link.key));
+    write_credential(writer, &credential);
+    return log_change(request, kind, "revoked",
+                      store_delete_meta(&request->node->turn->txn, credential.key));
 }
 
-/* If the request has a secret, list only the link with that secret. */
-static bool is_listed(const struct request *request, const struct personal_link *link)
+/* If the request has a secret, list only the credential with that secret. */
+static bool is_listed(const struct request *request, const struct credential *credential)
 {
     char hash[HASH_TEXT_SIZE];
     struct slice kept;
 
     return !ARGUMENT(request, secret)->given ||
-           (mp_map_get_text(link->value, "hash", &kept) &&
+           (mp_map_get_text(credential->value, "hash", &kept) &&
             slice_is_text(kept, hash_secret(request, hash)));
 }
 
-enum status control_web_list(struct request *request, struct mp_writer *writer)
+static enum status list_credentials(struct request *request, const struct kind *kind,
+                                    struct mp_writer *writer)
 {
     CLEANUP(mp_writer_done) struct mp_writer rows = { 0 };
-    struct personal_link link = { .key = "" };
+    struct credential credential = { .kind = kind };
     struct store_txn *txn = NULL;
     size_t count = 0;
     enum status status = request_read(request, &txn);
@@ -164,19 +198,52 @@ enum status control_web_list(struct request *request, struct mp_writer *writer)
     if (status != OK)
         return status;
     mp_writer_init_heap(&rows, CONTROL_SIZE_MAX);
-    while ((status = next_link(txn, &link)) == OK)
-        if (is_listed(request, &link)) {
-            write_link(&rows, &link);
+    while ((status = next_credential(txn, &credential)) == OK)
+        if (is_listed(request, &credential)) {
+            write_credential(&rows, &credential);
             count++;
         }
     if (status != NOT_FOUND)
         return request_store_error(request, status);
     const size_t map = mp_map_begin(writer);
-    mp_write_text(writer, "links");
+    mp_write_text(writer, kind->plural);
     mp_write_array(writer, count);
     mp_write_part(writer, &rows);
     mp_map_end(writer, map);
     return rows.status;
+}
+
+enum status control_web_invite(struct request *request, struct mp_writer *writer)
+{
+    return add_credential(request, &links, writer);
+}
+
+enum status control_web_list(struct request *request, struct mp_writer *writer)
+{
+    return list_credentials(request, &links, writer);
+}
+
+enum status control_web_revoke(struct request *request, struct mp_writer *writer)
+{
+    return revoke_credential(request, &links, writer);
+}
+
+enum status control_web_token_add(struct request *request, struct mp_writer *writer)
+{
+    if (scope_of(ARGUMENT(request, scope)->text) == SCOPE_NONE)
+        return request_error(request, USAGE, "chapterctl help web token",
+                             "the scope must be read, write or check");
+    return add_credential(request, &tokens, writer);
+}
+
+enum status control_web_token_list(struct request *request, struct mp_writer *writer)
+{
+    return list_credentials(request, &tokens, writer);
+}
+
+enum status control_web_token_revoke(struct request *request, struct mp_writer *writer)
+{
+    return revoke_credential(request, &tokens, writer);
 }
 
 enum status control_web_serve(struct request *request, struct mp_writer *writer)

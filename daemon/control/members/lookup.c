@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* lookup.c - Scan the search index's keys, and read only the matches from the store. */
+#include "daemon/control/members/lookup.h"
+#include "daemon/control/members/members.h"
+#include "daemon/control/members/search_index.h"
+#include "daemon/turn/feeds.h"
+#include "daemon/turn/state.h"
+#include "daemon/turn/turn.h"
+#include "proto/text_key.h"
+
+enum status lookup_by_id(struct node *node, uint32_t feed, const uint8_t id[ID_SIZE],
+                         struct found_member *out)
+{
+    const struct node_feed *source = node->feeds->list[feed];
+    const uint32_t generation = source->stored.tier[TIER_FEDERATION].generation;
+    struct store_txn *txn = &node->turn->txn;
+    struct store_row row;
+    const enum status status =
+        generation == 0 ? NOT_FOUND : store_get_row(txn, generation, id, &row);
+
+    if (status != OK)
+        return status;
+    if (row.type != RECORD_MEMBER || !(row.tiers & TIERS_FEDERATION) ||
+        value_is_removal(row.value[TIER_FEDERATION]))
+        return NOT_FOUND;
+    members_row_as_change(&row, &out->change);
+    return record_view_init(&out->view, node, source, txn, &out->change, true);
+}
+
+enum status lookup_next(struct lookup *lookup, struct found_member *out)
+{
+    const struct search_table *table =
+        &lookup->node->search_index->feed_indexes[lookup->feed]->table;
+    enum status status = NOT_FOUND;
+    size_t at = lookup->next;
+
+    for (; lookup->key != 0 && at < table->count && status == NOT_FOUND; at++)
+        if (table->traits[at].keys[lookup->trait] == lookup->key) {
+            lookup->traits = table->traits[at];
+            status = lookup_by_id(lookup->node, lookup->feed, table->list[at]->id, out);
+        }
+    lookup->next = at;
+    return status;
+}
+
+bool lookup_has_external_id(const struct found_member *member, struct slice external_id)
+{
+    struct slice stored;
+
+    return record_view_text(&member->view, "external_id", &stored) &&
+           slice_equal(text_trim(stored), text_trim(external_id));
+}

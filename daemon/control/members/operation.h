@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* operation.h - Apply one change that a client asks for to one member.
+ *
+ * "members.apply" (write.c) and "members.save" (save.c) both write through this module, so the
+ * same guards apply to every program. */
+#ifndef CHAPTERD_CONTROL_MEMBERS_OPERATION_H
+#define CHAPTERD_CONTROL_MEMBERS_OPERATION_H
+
+#include "daemon/control/request.h"
+#include "daemon/own/fields.h"
+#include "daemon/own/write.h"
+#include "daemon/transfers/adoption.h"
+
+/* The outcome of one change.  error is empty on success. */
+struct op_outcome {
+    bool has_id;
+    uint8_t id[ID_SIZE];
+    struct write_result result;
+    char error[CONTROL_TEXT_SIZE];
+    enum status status; /* of the error */
+    struct refusal_copy refusal;
+};
+
+/* Apply a change.  A refusal is reported in the outcome.  Any status other than OK means that
+ * the turn has failed. */
+enum status operation_apply(struct request *request, struct adoption *adoption,
+                            struct write_op op, const char *who,
+                            struct op_outcome *out) MUST_CHECK;
+/* Set the outcome of a malformed change. */
+void operation_reject(const char *error, struct op_outcome *out);
+/* Check whether a change sets a member's field "mail" to "no", and does nothing else. */
+bool operation_only_unsubscribes(const struct write_op *op);
+
+#endif

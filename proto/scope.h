@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* scope.h - Name what a token for the HTTP API may do.
+ *
+ * The daemon stores a token's scope by name, and the web server enforces it. */
+#ifndef CHAPTERD_PROTO_SCOPE_H
+#define CHAPTERD_PROTO_SCOPE_H
+
+#include "proto/mp.h"
+
+/* Each scope includes the ones before it. */
+enum scope { SCOPE_NONE, SCOPE_CHECK, SCOPE_READ, SCOPE_WRITE };
+
+const char *scope_name(enum scope scope);
+/* Return SCOPE_NONE for an unknown name. */
+enum scope scope_of(struct slice name);
+
+#endif
