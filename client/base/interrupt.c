@@ -3,9 +3,10 @@
 #include "client/base/interrupt.h"
 
 #include <signal.h>
+#include <stdatomic.h>
 #include <stddef.h>
 
-static volatile sig_atomic_t caught;
+static atomic_int caught; /* the web server's threads read it too */
 
 static const int signals[] = { SIGINT, SIGTERM };
 enum { SIGNAL_COUNT = sizeof signals / sizeof signals[0] };

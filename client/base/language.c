@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <locale.h>
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,7 +27,7 @@ struct catalog {
 
 #include "client/po/table.h"
 
-static const struct catalog *current; /* NULL: English */
+static _Thread_local const struct catalog *current; /* NULL: English */
 
 static int compare(const void *a, const void *b)
 {
@@ -52,6 +53,7 @@ static struct catalog *find_catalog(const char *name)
 
 void language_use(const char *names)
 {
+    static pthread_mutex_t sorting = PTHREAD_MUTEX_INITIALIZER;
     struct catalog *catalog = NULL;
 
     for (const char *at = names; at != NULL && catalog == NULL; at = strpbrk(at, ",:")) {
@@ -60,10 +62,12 @@ void language_use(const char *names)
             break;
         catalog = find_catalog(at);
     }
+    (void)pthread_mutex_lock(&sorting);
     if (catalog != NULL && !catalog->is_sorted) {
         qsort(catalog->texts, catalog->count, sizeof catalog->texts[0], compare);
         catalog->is_sorted = true;
     }
+    (void)pthread_mutex_unlock(&sorting);
     current = catalog;
 }
 

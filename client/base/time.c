@@ -141,3 +141,11 @@ void time_format_age(const char *rfc3339, char out_text[SPAN_TEXT_SIZE])
     if (strlen(rfc3339) > 10 && time_parse(rfc3339, now, &moment))
         time_format_span(now - moment, out_text);
 }
+
+int64_t time_monotonic_ms(void)
+{
+    struct timespec now = { 0 };
+
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}

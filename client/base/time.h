@@ -9,6 +9,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* Read a clock that only moves forward, for timeouts and rates. */
+int64_t time_monotonic_ms(void);
+
 /* Parse a duration between 0 and 10 years, such as "60", "1.5s", "5m", "72h" or "7d". */
 bool time_parse_span(const char *text, double *out_seconds);
 /* Parse a time ("2026-01-31T12:00:00Z", with any UTC offset), a date ("2026-01-31"), or a

@@ -353,27 +353,3 @@ bool arguments_fields(const struct options *options, int count, char **words,
             return false;
     return true;
 }
-
-void arguments_warn_unknown(const struct options *options, const json_t *fields,
-                            const char *consequence)
-{
-    size_t count;
-    const struct field_rule *rules = field_rules(&count);
-    const char *name;
-    json_t *value;
-
-    json_object_foreach((json_t *)fields, name, value)
-    {
-        struct suggestion suggestion = words_suggest(name);
-
-        if (strcmp(name, "id") == 0 || strcmp(name, "mail") == 0 ||
-            field_rule_of(slice_of_text(name)) != NULL)
-            continue;
-        for (size_t i = 0; i < count; i++)
-            words_offer(&suggestion, rules[i].name);
-        report_warning(options, "\"%s\" is not a standard field, so %s%s%s%s", name,
-                       consequence, suggestion.best == NULL ? "" : "; did you mean ",
-                       suggestion.best == NULL ? "" : suggestion.best,
-                       suggestion.best == NULL ? "" : "?");
-    }
-}

@@ -48,10 +48,6 @@ void arguments_done(struct arguments *arguments);
 /* Add FIELD=VALUE arguments to an object, as strings.  An empty value becomes null. */
 bool arguments_fields(const struct options *options, int count, char **words,
                       json_t *out_fields);
-/* Warn about field names that are not standard, because they may be typos.  consequence says
- * what happens to such a field, and must read well after "so". */
-void arguments_warn_unknown(const struct options *options, const json_t *fields,
-                            const char *consequence);
 /* Check that word is a member's id (a UUID, in either case).  Report an error if it is not. */
 bool arguments_id(const struct options *options, const char *word);
 /* Like arguments_id(), for other kinds of record.  remedy is the command that lists their

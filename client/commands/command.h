@@ -421,6 +421,23 @@
       "\n"                                                                                     \
       "Example:\n"                                                                             \
       "  chapterctl web revoke Ana\n")                                                         \
+    X(WEB, command_web_token, "web", "token",                                                  \
+      "add|list|revoke [NAME] [--scope read|write|check]",                                     \
+      "give a program access to the HTTP API, or take it away", 0,                             \
+      "chapterctl web also serves an API for other programs, under /api/v1.\n"                 \
+      "\n"                                                                                     \
+      "  add NAME     create a token and print it once. The log command shows NAME\n"          \
+      "               next to each change made with the token.\n"                              \
+      "  list         list the names and scopes of the tokens\n"                               \
+      "  revoke NAME  make a token stop working at once\n"                                     \
+      "\n"                                                                                     \
+      "A new token needs one of these scopes:\n"                                               \
+      "  --scope check  only ask whether somebody is an active member\n"                       \
+      "  --scope read   also read members, changes, counts and the status\n"                   \
+      "  --scope write  also import, add, change and remove members\n"                         \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl web token add website --scope check\n")                                    \
     X(STATUS, command_status, "status", "", "[CHAPTER] [-v]",                                  \
       "show whether this node is working and up to date", COMMAND_READS,                       \
       "Shows the state of this node and any alarms. Two tables follow. The first\n"            \

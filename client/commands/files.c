@@ -17,23 +17,6 @@
 
 /* --- import ------------------------------------------------------------------------------- */
 
-/* Return the index of the option's value in words.  Return 0 if the option is not given, and -1
- * if its value is invalid. */
-static int choose(const struct options *options, const json_t *args, const char *option,
-                  const char *const *words, const char *list)
-{
-    const char *given = json_string_value(json_object_get(args, option));
-
-    if (given == NULL)
-        return 0;
-    for (int at = 0; words[at] != NULL; at++)
-        if (strcmp(words[at], given) == 0)
-            return at;
-    report_error(options, "chapterctl help import", "--%s must be one of %s, not \"%s\"",
-                 option, list, given);
-    return -1;
-}
-
 /* Read a --map file.  If it is unusable, report that and return false. */
 static bool read_map(const struct options *options, const char *path,
                      struct column_map *out_map)
@@ -67,60 +50,16 @@ static bool has(const json_t *args, const char *option)
     return json_object_get(args, option) != NULL;
 }
 
-static bool check_answers(const struct options *options, const json_t *answers)
+/* Read the options of an import.  map is the storage for --map. */
+static enum exit_code read_settings(const struct options *options, const json_t *args,
+                                    struct column_map *map, struct import_settings *settings)
 {
-    char reason[MAP_REASON_SIZE];
-
-    for (size_t i = 0; i < json_array_size(answers); i++) {
-        const char *line = json_string_value(json_array_get(answers, i));
-
-        if (map_check(slice_of_text(line), reason) != OK) {
-            report_error(options, "chapterctl help import", "cannot use --answer \"%s\": %s",
-                         line, reason);
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Read the options that say how to read the list.  map is the storage for --map. */
-static enum exit_code read_reading(const struct options *options, const json_t *args,
-                                   struct column_map *map, struct import_settings *settings)
-{
-    static const char *const orders[] = {
-        [DATES_UNDECIDED] = "", [DATES_DAY_FIRST] = "dmy", [DATES_MONTH_FIRST] = "mdy", NULL
-    };
-    const int dates = choose(options, args, "dates", orders, "dmy, mdy");
     const char *map_path = json_string_value(json_object_get(args, "map"));
 
-    settings->answers = json_object_get(args, "answer");
-    if (dates < 0 || !check_answers(options, settings->answers))
+    if (!import_settings_read(options, args, settings))
         return EXIT_USAGE;
-    settings->dates = (enum date_order)dates;
-    settings->encoding = json_string_value(json_object_get(args, "encoding"));
     settings->map = map_path == NULL ? NULL : map;
     return map_path == NULL || read_map(options, map_path, map) ? EXIT_OK : EXIT_FAILED;
-}
-
-/* Read the options that say what to change.  If one is invalid, report that and return
- * false. */
-static bool read_changing(const struct options *options, const json_t *args,
-                          struct import_settings *settings)
-{
-    static const char *const modes[] = {
-        [PLAN_UPDATE] = "update", [PLAN_FILL] = "fill", [PLAN_LEAVE] = "skip", NULL
-    };
-    static const char *const absents[] = { "keep", "lapse", NULL };
-    const int mode = choose(options, args, "mode", modes, "update, fill, skip");
-    const int absent = mode < 0 ? -1 : choose(options, args, "absent", absents, "keep, lapse");
-
-    if (absent < 0)
-        return false;
-    settings->mode = (enum plan_mode)mode;
-    settings->lapse = absent == 1;
-    settings->apply = has(args, "apply");
-    settings->force = has(args, "force");
-    return true;
 }
 
 static void restart_import(void *context)
@@ -147,10 +86,9 @@ enum exit_code command_import(struct session *session, int argc, char **argv)
     enum exit_code exit_code;
 
     if (!arguments_parse(options, argc, argv, rules, sizeof rules / sizeof rules[0], 1, 1,
-                         &arguments) ||
-        !read_changing(options, arguments.args, &settings))
+                         &arguments))
         return EXIT_USAGE;
-    if ((exit_code = read_reading(options, arguments.args, &map, &settings)) != EXIT_OK)
+    if ((exit_code = read_settings(options, arguments.args, &map, &settings)) != EXIT_OK)
         return exit_code;
     settings.path = arguments.words[0];
     print.verbose = options->verbose || has(arguments.args, "verbose");
@@ -179,7 +117,7 @@ static enum exit_code compare(struct session *session, const json_t *args)
             "--diff compares with this chapter's members, so it cannot be used with --chapter");
         return EXIT_USAGE;
     }
-    if ((exit_code = read_reading(options, args, &map, &settings)) != EXIT_OK)
+    if ((exit_code = read_settings(options, args, &map, &settings)) != EXIT_OK)
         return exit_code;
     settings.view = diff_print_view(&print, options);
     exit_code = import_ask_run(session, &settings, NULL);

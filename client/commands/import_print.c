@@ -16,6 +16,7 @@
 #include "client/import/plan/preview.h"
 #include "client/import/plan/row_dates.h"
 #include "client/import/state.h"
+#include "client/import/totals.h"
 #include "client/output/print.h"
 #include "client/output/report.h"
 
@@ -323,23 +324,6 @@ static void print_sums(const struct import *import)
             "this was a dry run, so nothing was changed. To import the file, add --apply");
 }
 
-static json_t *sums(const struct import *import)
-{
-    const struct import_counts *counts = &import->counts;
-    const char separator[] = { csv_reader_separator(import->reader), '\0' };
-    json_t *number =
-        import->number == 0 ? json_null() : json_integer((json_int_t)import->number);
-
-    return json_pack("{s:s, s:s, s:s, s:I, s:I, s:I, s:I, s:I, s:I, s:I, s:b, s:o, s:s?}",
-                     "file", import->path, "encoding", import->input.encoding.name, "separator",
-                     separator, "rows", (json_int_t)counts->rows, "added",
-                     (json_int_t)counts->added, "changed", (json_int_t)counts->changed, "same",
-                     (json_int_t)counts->same, "rejected", (json_int_t)counts->rejected,
-                     "absent", (json_int_t)counts->absent, "lapsed", (json_int_t)counts->lapsed,
-                     "applied", import->apply, "import_id", number, "rejects_file",
-                     import->rejects.path);
-}
-
 static void print_csv(json_t *object)
 {
     const char *before = "";
@@ -382,7 +366,7 @@ static void print_result(void *context, struct import *import)
         print_sums(import);
         return;
     }
-    if ((object = sums(import)) == NULL) {
+    if ((object = totals_describe(import)) == NULL) {
         report_error(print->options, "rename the file so that its name is valid UTF-8",
                      "cannot show the result");
         return;

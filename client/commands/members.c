@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
 
 #include "client/commands/arguments.h"
 #include "client/commands/command.h"
@@ -15,6 +14,7 @@
 #include "client/output/print.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/session/warnings.h"
 #include "proto/record.h"
 
 #define LIST_ROWS_DEFAULT 100
@@ -287,7 +287,7 @@ static void print_applied(struct session *session, json_t *line, const char *don
     const struct options *options = session_options(session);
 
     if (strcmp(done, "added") == 0 && (options->form == OUTPUT_JSON || !options->quiet))
-        written_add_duplicates(session, line);
+        warnings_add_duplicates(session, line);
     if (options->form == OUTPUT_JSON)
         print_json(stdout, line);
     else if (options->quiet)
@@ -330,16 +330,6 @@ static void drop_nulls(json_t *fields)
         json_object_del(fields, key);
 }
 
-static void warn_of_fields(const struct options *options, const json_t *fields)
-{
-    const char *mail = json_text(fields, "mail");
-
-    arguments_warn_unknown(options, fields, "it stays in this chapter");
-    if (mail[0] != '\0' && strcasecmp(mail, "no") != 0 && strcasecmp(mail, "yes") != 0)
-        report_warning(options, "the field \"mail\" is only for unsubscribing (mail=no). Put "
-                                "an e-mail address in the field \"email\".");
-}
-
 enum exit_code command_members_add(struct session *session, int argc, char **argv)
 {
     static const struct argument_rule rules[] = { { "--again", "again", ARGUMENT_FLAG } };
@@ -371,7 +361,7 @@ enum exit_code command_members_add(struct session *session, int argc, char **arg
         (void)json_object_set(operation, "id", json_object_get(fields, "id"));
         (void)json_object_del(fields, "id");
     }
-    warn_of_fields(options, fields);
+    warnings_report_fields(options, fields);
     return apply_one(session, arguments.args, operation, "added");
 }
 
@@ -425,7 +415,7 @@ enum exit_code command_members_edit(struct session *session, int argc, char **ar
         return code;
     }
     json_decref(member);
-    warn_of_fields(options, json_object_get(operation, "fields"));
+    warnings_report_fields(options, json_object_get(operation, "fields"));
     return apply_one(session, arguments.args, operation, "changed");
 }
 

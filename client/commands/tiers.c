@@ -14,6 +14,7 @@
 #include "client/output/progress.h"
 #include "client/output/report.h"
 #include "client/output/table.h"
+#include "client/session/warnings.h"
 
 #define POLL_MS 200
 #define NAMED_MAX 3 /* receivers that are named rather than counted */
@@ -128,7 +129,7 @@ enum exit_code command_tiers_set(struct session *session, int argc, char **argv)
     (void)json_object_set_new(arguments.args, "fields", fields);
     if (!arguments_fields(options, arguments.word_count, arguments.words, fields))
         return EXIT_USAGE;
-    arguments_warn_unknown(options, fields, "the tier applies to a custom field of that name");
+    warnings_report_unknown(options, fields, "the tier applies to a custom field of that name");
     return change_tiers(session, "tiers.set", arguments.args);
 }
 

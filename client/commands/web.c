@@ -101,6 +101,7 @@ static enum exit_code serve(const struct options *options, struct web *web, cons
     struct http_settings settings = { .host = host,
                                       .anywhere = origin != NULL,
                                       .admit = web_admit,
+                                      .refuse = web_refuse,
                                       .handler = web_answer,
                                       .context = web };
     enum status status = address_parse(address, host, sizeof host, &settings.port);
@@ -149,9 +150,11 @@ enum exit_code command_web(struct session *session, int argc, char **argv)
     web.options.form = OUTPUT_TEXT;
     listen = json_object_get(arguments.args, "listen");
     web.read_only = json_object_get(arguments.args, "read_only") != NULL;
+    api_init(&web.api, &web.options, &web.guard, web.read_only);
     exit_code =
         serve(options, &web, listen == NULL ? ADDRESS_DEFAULT : json_string_value(listen),
               json_string_value(json_object_get(arguments.args, "origin")));
+    api_done(&web.api);
     web_files_done(&web.files);
     return exit_code;
 }

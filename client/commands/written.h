@@ -12,8 +12,6 @@
 void written_report(const struct options *options, const json_t *result, const char *id);
 /* Print only the warnings, on standard error. */
 void written_warn(const struct options *options, const json_t *result, const char *id);
-/* Add a warning to the result for each likely duplicate of its member. */
-void written_add_duplicates(struct session *session, json_t *result);
 /* Adapt the result of a members.apply operation if `reply` comes from an older daemon, which
  * ignores dates and does not know "expect". */
 void written_explain_older(const json_t *reply, const json_t *operation, json_t *result);

@@ -1,13 +1,18 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* http.c - Serve HTTP with libmicrohttpd, entirely in the caller's thread. */
+/* http.c - Serve HTTP with libmicrohttpd, which does all I/O in the caller's thread. */
 #include "client/http/http.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <microhttpd.h>
+#include <pthread.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/select.h>
+#include <unistd.h>
 #include <zlib.h>
 
 #include "client/http/idle.h"
@@ -19,20 +24,33 @@
 #define HEADERS_SIZE_MAX ((size_t)32 * 1024)
 /* The library needs this for the headers, a copy of the cookies and the answer's headers. */
 #define CONNECTION_MEMORY (4 * HEADERS_SIZE_MAX)
-#define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* for all pending requests */
+#define BODIES_SIZE_MAX ((size_t)128 * 1024 * 1024) /* for all pending large bodies */
+#define CLOSING_MS 50
 
 struct http {
     struct MHD_Daemon *daemon;
     struct http_settings settings;
     size_t bodies_size;
+    size_t deferred_count;
+    bool is_closing;
+    int finished[2]; /* a pipe, into which each thread writes the address of its exchange */
     struct idle idle;
 };
 
 /* The state of a request, from its first line to its response. */
-struct exchange {
+struct http_exchange {
     char *body;
     size_t size; /* from Content-Length */
     size_t filled;
+    struct http *http;
+    /* The rest is for a deferred request.  Its connection is suspended while the thread
+     * runs. */
+    http_handler *work; /* NULL: not deferred, or finished */
+    void *context;
+    struct http_request request;
+    struct http_answer answer;
+    pthread_t thread;
+    bool has_thread;
 };
 
 struct address {
@@ -122,6 +140,19 @@ void http_say(struct http_answer *out, unsigned code, const char *text)
         (void)snprintf(out->body, out->size + 1, "%s\n", text);
 }
 
+void http_add_header(struct http_answer *out, const char *name, const char *format, ...)
+{
+    struct http_added_header *header;
+    va_list arguments;
+
+    ASSERT(out->added_count < sizeof out->added / sizeof out->added[0]);
+    header = &out->added[out->added_count++];
+    header->name = name;
+    va_start(arguments, format);
+    (void)vsnprintf(header->value, sizeof header->value, format, arguments);
+    va_end(arguments);
+}
+
 static bool add_headers(struct MHD_Response *response, const struct http_answer *answer)
 {
     bool added =
@@ -133,6 +164,9 @@ static bool add_headers(struct MHD_Response *response, const struct http_answer 
     for (size_t i = 0; added && answer->headers != NULL && answer->headers[i] != NULL; i += 2)
         added = MHD_add_response_header(response, answer->headers[i], answer->headers[i + 1]) ==
                 MHD_YES;
+    for (size_t i = 0; added && i < answer->added_count; i++)
+        added = MHD_add_response_header(response, answer->added[i].name,
+                                        answer->added[i].value) == MHD_YES;
     if (added && answer->etag != NULL)
         added = MHD_add_response_header(response, "ETag", answer->etag) == MHD_YES &&
                 MHD_add_response_header(response, "Vary", "Accept-Encoding") == MHD_YES;
@@ -180,7 +214,7 @@ static bool pack(struct MHD_Connection *connection, struct http_answer *answer)
     bool smaller;
 
     if (!accepts_gzip(connection) || answer->size < PACKED_SIZE_MIN || answer->file != NULL ||
-        answer->may_hold_secret || (packed = malloc(answer->size)) == NULL)
+        answer->never_compress || (packed = malloc(answer->size)) == NULL)
         return false;
     stream.next_out = packed;
     smaller = deflateInit2(&stream, level, Z_DEFLATED, GZIP_WINDOW, MAX_MEM_LEVEL,
@@ -221,55 +255,92 @@ static enum MHD_Result send_answer(struct MHD_Connection *connection,
     return result;
 }
 
+static enum MHD_Result send_error(const struct http *http, const struct http_request *request,
+                                  unsigned code, const char *text)
+{
+    struct http_answer out = { 0 };
+
+    if (http->settings.refuse != NULL)
+        http->settings.refuse(request, code, text, &out);
+    else
+        http_say(&out, code, text);
+    return send_answer(request->connection, &out);
+}
+
+/* --- deferred requests -------------------------------------------------------------------- */
+
+static void *run_deferred(void *context)
+{
+    struct http_exchange *exchange = context;
+
+    exchange->work(exchange->context, &exchange->request, &exchange->answer);
+    /* The pipe has room for every deferred request, so this neither waits nor fails. */
+    const ssize_t written = write(exchange->http->finished[1], &context, sizeof context);
+    ASSERT(written == sizeof context);
+    return NULL;
+}
+
+bool http_defer(const struct http_request *request, http_handler *work, void *context)
+{
+    struct http_exchange *exchange = request->exchange;
+
+    if (exchange->http->deferred_count == HTTP_DEFERRED_MAX || exchange->http->is_closing)
+        return false;
+    exchange->http->deferred_count++;
+    exchange->work = work;
+    exchange->context = context;
+    exchange->request = *request;
+    return true;
+}
+
+static void start_deferred(struct http_exchange *exchange)
+{
+    note_activity(exchange->request.connection, true);
+    MHD_suspend_connection(exchange->request.connection);
+    exchange->has_thread = pthread_create(&exchange->thread, NULL, run_deferred, exchange) == 0;
+    if (!exchange->has_thread)
+        (void)run_deferred(exchange);
+}
+
+static void resume_finished(struct http *http)
+{
+    void *address;
+
+    while (read(http->finished[0], &address, sizeof address) == sizeof address) {
+        const struct http_exchange *exchange = address;
+
+        if (exchange->has_thread)
+            (void)pthread_join(exchange->thread, NULL);
+        MHD_resume_connection(exchange->request.connection);
+    }
+}
+
+/* Take the answer of a deferred request whose connection has been resumed. */
+static struct http_answer end_deferred(struct http_exchange *exchange)
+{
+    exchange->work = NULL;
+    exchange->http->deferred_count--;
+    return exchange->answer;
+}
+
 /* --- requests ----------------------------------------------------------------------------- */
 
-const char *http_header(const struct http_request *request, const char *name)
+/* A decoded NUL would silently cut a path or an argument short. */
+static size_t unescape(void *context, struct MHD_Connection *connection, char *text)
 {
-    return MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, name);
+    const size_t size = MHD_http_unescape(text);
+
+    (void)context;
+    (void)connection;
+    for (size_t i = 0; i < size; i++)
+        if (text[i] == '\0')
+            text[i] = '\xff';
+    return size;
 }
 
-const char *http_argument(const struct http_request *request, const char *name)
+static size_t counted_size(size_t body_size)
 {
-    return MHD_lookup_connection_value(request->connection, MHD_GET_ARGUMENT_KIND, name);
-}
-
-struct cookie_search {
-    const char *name;
-    const char *value; /* ends at ";" or at the end of its header; NULL until it is found */
-};
-
-static enum MHD_Result search_cookies(void *context, enum MHD_ValueKind kind,
-                                      const char *header, const char *text)
-{
-    struct cookie_search *search = context;
-    const size_t size = strlen(search->name);
-
-    (void)kind;
-    if (strcasecmp(header, "Cookie") != 0)
-        return MHD_YES;
-    for (const char *at = text; at != NULL; at = strchr(at, ';')) {
-        at += strspn(at, "; \t");
-        if (strncmp(at, search->name, size) == 0 && at[size] == '=') {
-            search->value = at + size + 1;
-            return MHD_NO;
-        }
-    }
-    return MHD_YES;
-}
-
-/* libmicrohttpd 1.0 stops parsing at the first cookie that has a comma or a space in its value.
- * Other sites of the same domain set such cookies, so the header is parsed here. */
-void http_cookie(const struct http_request *request, const char *name, char *out_value,
-                 size_t size)
-{
-    struct cookie_search search = { .name = name };
-    size_t length;
-
-    out_value[0] = '\0';
-    (void)MHD_get_connection_values(request->connection, MHD_HEADER_KIND, search_cookies,
-                                    &search);
-    if (search.value != NULL && (length = strcspn(search.value, "; \t")) < size)
-        (void)snprintf(out_value, size, "%.*s", (int)length, search.value);
+    return body_size > HTTP_SMALL_BODY ? body_size : 0;
 }
 
 /* Apply the default policy: allow only GET and HEAD, with a local host name. */
@@ -317,20 +388,16 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
 {
     const struct http_settings *settings = &http->settings;
     struct http_answer out = { 0 };
-    struct exchange *exchange;
+    struct http_exchange *exchange;
     bool admitted;
 
-    if (has_large_headers(request)) {
-        http_say(
-            &out, MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
+    if (has_large_headers(request))
+        return send_error(
+            http, request, MHD_HTTP_REQUEST_HEADER_FIELDS_TOO_LARGE,
             "the request's headers are too large. Delete this site's cookies and try again");
-        return send_answer(request->connection, &out);
-    }
-    if (!read_size(request, &request->body_size)) {
-        http_say(&out, MHD_HTTP_LENGTH_REQUIRED,
-                 "the request must have a valid Content-Length header");
-        return send_answer(request->connection, &out);
-    }
+    if (!read_size(request, &request->body_size))
+        return send_error(http, request, MHD_HTTP_LENGTH_REQUIRED,
+                          "the request must have a valid Content-Length header");
     admitted = settings->admit == NULL ? admit_reader(request, &out)
                                        : settings->admit(settings->context, request, &out);
     note_activity(request->connection, false);
@@ -338,36 +405,45 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
         return send_answer(request->connection, &out);
     if (settings->admit == NULL)
         request->body_size = 0; /* the body is ignored */
-    if (request->body_size > BODIES_SIZE_MAX - http->bodies_size) {
-        http_say(&out, MHD_HTTP_SERVICE_UNAVAILABLE, "the server is busy, so try again later");
-        return send_answer(request->connection, &out);
-    }
+    if (counted_size(request->body_size) > BODIES_SIZE_MAX - http->bodies_size)
+        return send_error(http, request, MHD_HTTP_SERVICE_UNAVAILABLE,
+                          "the server is busy, so try again later");
     if ((exchange = calloc(1, sizeof *exchange)) == NULL ||
         (exchange->body = malloc(request->body_size + 1)) == NULL) {
         free(exchange);
         return MHD_NO;
     }
     exchange->size = request->body_size;
-    http->bodies_size += exchange->size;
+    http->bodies_size += counted_size(exchange->size);
+    exchange->http = http;
     *state = exchange;
     return MHD_YES;
 }
 
 static enum MHD_Result finish(struct http *http, struct http_request *request,
-                              const struct exchange *exchange)
+                              struct http_exchange *exchange)
 {
     struct http_answer out = { 0 };
 
     exchange->body[exchange->filled] = '\0';
     request->body = exchange->body;
     request->body_size = exchange->filled;
-    http->settings.handler(http->settings.context, request, &out);
+    request->exchange = exchange;
+    if (exchange->work != NULL)
+        out = end_deferred(exchange);
+    else
+        http->settings.handler(http->settings.context, request, &out);
+    if (exchange->work != NULL) {
+        start_deferred(exchange);
+        return MHD_YES;
+    }
     if (out.body == NULL)
-        http_say(&out, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory");
+        return send_error(http, request, MHD_HTTP_INTERNAL_SERVER_ERROR, "out of memory");
     return send_answer(request->connection, &out);
 }
 
-/* Called once after the headers, then for each piece of the body, and once more at its end. */
+/* Called once after the headers, then for each piece of the body, and once more at its end.
+ * The last call is repeated when a deferred request has its answer. */
 static enum MHD_Result on_request(void *context, struct MHD_Connection *connection,
                                   const char *path, const char *method, const char *version,
                                   const char *upload, size_t *upload_size, void **state)
@@ -375,7 +451,7 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     struct http_request request = {
         .method = method, .path = path, .version = version, .connection = connection
     };
-    struct exchange *exchange = *state;
+    struct http_exchange *exchange = *state;
 
     if (exchange == NULL)
         return begin(context, &request, state);
@@ -396,19 +472,28 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
                          enum MHD_RequestTerminationCode code)
 {
     struct http *http = context;
-    struct exchange *exchange = *state;
+    struct http_exchange *exchange = *state;
 
     (void)code;
     note_activity(connection, false);
     if (exchange == NULL)
         return;
-    http->bodies_size -= exchange->size;
+    if (exchange->work != NULL)
+        free(end_deferred(exchange).body);
+    http->bodies_size -= counted_size(exchange->size);
     free(exchange->body);
     free(exchange);
     *state = NULL;
 }
 
 /* --- opening, serving --------------------------------------------------------------------- */
+
+static void http_free(struct http *http)
+{
+    (void)close(http->finished[0]);
+    (void)close(http->finished[1]);
+    free(http);
+}
 
 enum status http_open(const struct http_settings *settings, struct http **out)
 {
@@ -418,30 +503,58 @@ enum status http_open(const struct http_settings *settings, struct http **out)
     if (!read_address(settings->host, settings->port, &address) ||
         (!address.is_loopback && !settings->anywhere))
         return DENIED;
-    if ((http = calloc(1, sizeof *http)) == NULL)
+    if ((http = calloc(1, sizeof *http)) == NULL ||
+        pipe2(http->finished, O_CLOEXEC | O_NONBLOCK) != 0) {
+        free(http);
         return NO_MEMORY;
+    }
     http->settings = *settings;
     if (settings->idle_ms == 0)
         http->settings.idle_ms = IDLE_MS;
     /* Without MHD_USE_ITC, the library would close the connections beyond its limit. */
     errno = 0;
     http->daemon = MHD_start_daemon(
-        MHD_USE_ITC | (address.is_v6 ? MHD_USE_IPv6 : MHD_NO_FLAG), settings->port, NULL, NULL,
-        on_request, http, MHD_OPTION_SOCK_ADDR, &address.socket.any,
+        MHD_USE_ITC | MHD_ALLOW_SUSPEND_RESUME | (address.is_v6 ? MHD_USE_IPv6 : MHD_NO_FLAG),
+        settings->port, NULL, NULL, on_request, http, MHD_OPTION_SOCK_ADDR, &address.socket.any,
         MHD_OPTION_CONNECTION_LIMIT, (unsigned)IDLE_CONNECTIONS_MAX,
         MHD_OPTION_CONNECTION_MEMORY_LIMIT, CONNECTION_MEMORY, MHD_OPTION_NOTIFY_COMPLETED,
-        on_completed, http, MHD_OPTION_NOTIFY_CONNECTION, on_connection, http, MHD_OPTION_END);
+        on_completed, http, MHD_OPTION_NOTIFY_CONNECTION, on_connection, http,
+        MHD_OPTION_UNESCAPE_CALLBACK, unescape, NULL, MHD_OPTION_END);
     if (http->daemon != NULL) {
         *out = http;
         return OK;
     }
-    free(http);
+    http_free(http);
     return errno == EADDRINUSE ? ADDRESS_IN_USE : errno == ENOMEM ? NO_MEMORY : DENIED;
+}
+
+/* Wait for a client or a thread.  MHD_run_wait() would sleep through a resumed connection. */
+static void wait_for_work(struct http *http, int milliseconds)
+{
+    MHD_UNSIGNED_LONG_LONG due_ms;
+    MHD_socket last = http->finished[0];
+    fd_set reading, writing, failing;
+
+    FD_ZERO(&reading);
+    FD_ZERO(&writing);
+    FD_ZERO(&failing);
+    FD_SET(http->finished[0], &reading);
+    (void)MHD_get_fdset(http->daemon, &reading, &writing, &failing, &last);
+    if (MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)
+            ->num_connections >= IDLE_CONNECTIONS_MAX)
+        FD_CLR(MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_LISTEN_FD)->listen_fd,
+               &reading);
+    if (MHD_get_timeout(http->daemon, &due_ms) == MHD_YES && due_ms < (unsigned)milliseconds)
+        milliseconds = (int)due_ms;
+    (void)select(last + 1, &reading, &writing, &failing,
+                 &(struct timeval){ milliseconds / 1000, milliseconds % 1000 * 1000L });
 }
 
 void http_serve(struct http *http, int milliseconds)
 {
-    (void)MHD_run_wait(http->daemon, milliseconds);
+    wait_for_work(http, milliseconds);
+    resume_finished(http);
+    (void)MHD_run(http->daemon);
     idle_close_expired(&http->idle, http->settings.idle_ms);
 }
 
@@ -449,7 +562,12 @@ void http_close(struct http **http)
 {
     if (*http == NULL)
         return;
+    /* The library must not stop while a connection is suspended. */
+    (*http)->is_closing = true;
+    while ((*http)->deferred_count != 0)
+        http_serve(*http, CLOSING_MS);
+    http_serve(*http, 0); /* sends the last answers */
     MHD_stop_daemon((*http)->daemon);
-    free(*http);
+    http_free(*http);
     *http = NULL;
 }

@@ -7,15 +7,8 @@
 #include <poll.h>
 #include <stddef.h>
 #include <sys/socket.h>
-#include <time.h>
 
-static int64_t now_ms(void)
-{
-    struct timespec now = { 0 };
-
-    (void)clock_gettime(CLOCK_MONOTONIC, &now);
-    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
-}
+#include "client/base/time.h"
 
 struct idle_connection *idle_add(struct idle *idle, int socket)
 {
@@ -23,7 +16,7 @@ struct idle_connection *idle_add(struct idle *idle, int socket)
         struct idle_connection *connection = &idle->connections[i];
 
         if (!connection->is_open) {
-            *connection = (struct idle_connection){ true, false, socket, now_ms() };
+            *connection = (struct idle_connection){ true, false, socket, time_monotonic_ms() };
             return connection;
         }
     }
@@ -36,7 +29,7 @@ void idle_touch(struct idle_connection *connection, bool is_answering)
     if (connection == NULL)
         return;
     connection->is_answering = is_answering;
-    connection->active_ms = now_ms();
+    connection->active_ms = time_monotonic_ms();
 }
 
 void idle_remove(struct idle_connection *connection)
@@ -67,7 +60,7 @@ static bool is_downloading(const struct idle_connection *connection, int64_t lim
 
 void idle_close_expired(struct idle *idle, int64_t limit_ms)
 {
-    const int64_t now = now_ms();
+    const int64_t now = time_monotonic_ms();
 
     for (size_t i = 0; i < IDLE_CONNECTIONS_MAX; i++) {
         struct idle_connection *connection = &idle->connections[i];

@@ -5,6 +5,7 @@
 
 #include <stdio.h>
 
+#include "client/base/options.h"
 #include "client/import/interpret/dates.h"
 #include "client/import/plan/plan.h"
 #include "client/import/questions/map.h"
@@ -30,6 +31,11 @@ struct import_settings {
     bool asks_all; /* stop even for questions that only cost some rows */
     struct import_view view;
 };
+
+/* Read the options mode, absent, dates, apply, force, encoding and answer from args, which must
+ * outlive the settings.  If one is invalid, report that and return false. */
+bool import_settings_read(const struct options *options, const json_t *args,
+                          struct import_settings *settings);
 
 struct import_outcome {
     json_t *questions; /* see questions.h; NULL if there are none.  The caller releases it. */

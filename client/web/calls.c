@@ -4,6 +4,8 @@
 
 #include <string.h>
 
+#include "proto/words.h"
+
 static const struct call calls[] = {
 #define CALL_ROW(command, arguments, writes) { command, arguments, writes },
     CALL_TABLE(CALL_ROW)
@@ -18,20 +20,6 @@ const struct call *call_find(const char *command)
     return NULL;
 }
 
-static bool has_word(const char *words, const char *word)
-{
-    const size_t size = strlen(word);
-
-    while (words[0] != '\0') {
-        const size_t length = strcspn(words, " ");
-
-        if (length == size && memcmp(words, word, size) == 0)
-            return true;
-        words += length + (words[length] != '\0');
-    }
-    return false;
-}
-
 bool call_takes(const struct call *call, const json_t *args)
 {
     const char *name;
@@ -39,7 +27,7 @@ bool call_takes(const struct call *call, const json_t *args)
 
     json_object_foreach((json_t *)args, name, value)
     {
-        if (!has_word(call->arguments, name))
+        if (!words_contain(call->arguments, name))
             return false;
     }
     return true;

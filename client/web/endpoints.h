@@ -9,7 +9,7 @@
 #include "client/web/reply.h"
 #include "client/web/visitor.h"
 
-#define ENDPOINT_SMALL ((size_t)256 * 1024)       /* bytes in a request */
+#define ENDPOINT_SMALL HTTP_SMALL_BODY            /* bytes in a request */
 #define ENDPOINT_LARGE ((size_t)16 * 1024 * 1024) /* enough for the ids of 400,000 members */
 
 /* X(name, handler, largest request, whether it writes).  A row declares its handler. */

@@ -11,6 +11,7 @@
 #include "client/import/plan/preview.h"
 #include "client/import/state.h"
 #include "client/import/text.h"
+#include "client/import/totals.h"
 #include "client/output/json.h"
 #include "proto/country.h"
 
@@ -288,6 +289,7 @@ static void on_finished(void *context, struct import *import)
     (void)json_object_set_new(object, "preview", preview_describe(import));
     if (import->sheet.count > 1)
         (void)json_object_set_new(object, "sheet", text_of(slice_of_text(import->sheet.name)));
+    preview->totals = totals_describe(import);
     set_count(object, "read", counts->rows);
     set_count(object, "added", counts->added);
     set_count(object, "changed", counts->changed);
@@ -310,7 +312,8 @@ void import_preview_done(struct import_preview *preview)
 {
     transferred_done(&preview->removed);
     json_decref(preview->object);
-    preview->object = NULL;
+    json_decref(preview->totals);
+    preview->object = preview->totals = NULL;
 }
 
 struct import_view import_preview_view(struct import_preview *preview)

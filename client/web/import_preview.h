@@ -34,6 +34,7 @@
  *   readings   [{encoding, example}], the choices for an encoding */
 struct import_preview {
     json_t *object;
+    json_t *totals;                  /* see import/totals.h; NULL until the end */
     uint64_t shown[PLAN_REJECT + 1]; /* rows per action */
     uint64_t asked;                  /* rows that wait for a review */
     uint64_t noticed;                /* offset of the next notice */

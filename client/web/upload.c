@@ -3,6 +3,7 @@
  * other. */
 #include "client/web/upload.h"
 
+#include <pthread.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -15,9 +16,20 @@
 #include "client/import/text.h"
 #include "client/output/json.h"
 #include "client/output/report.h"
-#include "client/web/import_preview.h"
 
 #define IMPORT_SECONDS 60 /* the daemon may be busy with other clients */
+
+static pthread_mutex_t importer = PTHREAD_MUTEX_INITIALIZER;
+
+void upload_lock(void)
+{
+    (void)pthread_mutex_lock(&importer);
+}
+
+void upload_unlock(void)
+{
+    (void)pthread_mutex_unlock(&importer);
+}
 
 /* Parse the JSON on the body's first line.  The file follows that line. */
 static json_t *read_choices(const struct http_request *request, struct slice *out_file)
@@ -54,8 +66,7 @@ static bool read_lines(const json_t *lines, struct column_map *map,
     return true;
 }
 
-/* Save the file.  The import compares the time of its last change with that of edits. */
-static enum status keep(struct slice file, json_int_t modified_s, int *out_fd)
+enum status upload_save(struct slice file, json_int_t modified_s, int *out_fd)
 {
     const struct timespec times[2] = { { .tv_nsec = UTIME_OMIT }, { .tv_sec = modified_s } };
     enum status status = temporary_open(out_fd);
@@ -67,10 +78,29 @@ static enum status keep(struct slice file, json_int_t modified_s, int *out_fd)
     return status;
 }
 
+enum exit_code upload_import(struct reply *reply, struct import_settings *settings,
+                             struct import_preview *preview, char **out_rejects,
+                             size_t *out_size)
+{
+    struct import_outcome outcome;
+    enum exit_code exit_code;
+
+    if ((settings->rejects = open_memstream(out_rejects, out_size)) == NULL)
+        return EXIT_FAILED;
+    settings->view = import_preview_view(preview);
+    session_extend_timeout(reply->session, IMPORT_SECONDS);
+    exit_code = import_run(reply->session, settings, &outcome);
+    if (outcome.stopped)
+        report_error(&reply->options, NULL, "%s",
+                     json_text(questions_first(outcome.questions), "text"));
+    if (outcome.questions != NULL)
+        (void)json_object_set_new(preview->object, "questions", outcome.questions);
+    return fclose(settings->rejects) != 0 || preview->failed ? EXIT_FAILED : exit_code;
+}
+
 static void run(struct reply *reply, struct import_settings *settings, bool wants_rejects,
                 struct http_answer *out)
 {
-    struct import_outcome outcome;
     struct import_preview preview;
     char *rejects = NULL;
     size_t size = 0;
@@ -78,20 +108,7 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
 
     if (!import_preview_init(&preview))
         return;
-    if ((settings->rejects = open_memstream(&rejects, &size)) == NULL) {
-        import_preview_done(&preview);
-        return;
-    }
-    settings->view = import_preview_view(&preview);
-    session_extend_timeout(reply->session, IMPORT_SECONDS);
-    exit_code = import_run(reply->session, settings, &outcome);
-    if (outcome.stopped)
-        report_error(&reply->options, NULL, "%s",
-                     json_text(questions_first(outcome.questions), "text"));
-    if (outcome.questions != NULL)
-        (void)json_object_set_new(preview.object, "questions", outcome.questions);
-    if (fclose(settings->rejects) != 0 || preview.failed)
-        exit_code = EXIT_FAILED;
+    exit_code = upload_import(reply, settings, &preview, &rejects, &size);
     if (exit_code != EXIT_OK && exit_code != EXIT_DIFFERENCES)
         reply_failed(reply, exit_code, json_incref(preview.object), out);
     else if (wants_rejects) /* in the file's own encoding, for a spreadsheet */
@@ -107,8 +124,7 @@ static void run(struct reply *reply, struct import_settings *settings, bool want
     import_preview_done(&preview);
 }
 
-/* Return the file's name for messages.  The name is never used to open anything. */
-static const char *name_of(const json_t *choices)
+const char *upload_name(const json_t *choices)
 {
     const char *name = json_text(choices, "file");
     const char *slash = strrchr(name, '/');
@@ -139,7 +155,7 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
     if (json_is_true(json_object_get(choices, "fill")))
         settings.mode = PLAN_FILL;
     settings.read_only = read_only;
-    settings.path = name_of(choices);
+    settings.path = upload_name(choices);
     settings.encoding = text_or_null(choices, "encoding");
     settings.dates = date_order_of(json_text(choices, "dates"));
     settings.map = lines == NULL ? NULL : &map;
@@ -150,7 +166,7 @@ void upload_answer(struct reply *reply, const struct http_request *request, bool
         reply_error(out, 403, "you have read-only access", "");
     else if (!read_lines(lines, &map, reason) || !read_lines(settings.answers, NULL, reason))
         reply_error(out, 400, reason, "");
-    else if (keep(file, json_count(choices, "modified"), &settings.fd) != OK)
+    else if (upload_save(file, json_count(choices, "modified"), &settings.fd) != OK)
         reply_error(out, 507, "the server cannot store a temporary copy of the file",
                     "free some disk space in the server's directory for temporary files");
     else {

@@ -10,6 +10,7 @@
 #include "client/base/language.h"
 #include "client/export/export.h"
 #include "client/output/json.h"
+#include "client/web/api/problem.h"
 #include "client/web/calls.h"
 #include "client/web/endpoints.h"
 #include "client/web/reply.h"
@@ -17,7 +18,6 @@
 #include "client/web/visitor.h"
 
 #define API "/api/"
-#define UPLOAD_SIZE_MAX ((size_t)64 * 1024 * 1024)
 #define FIND_WAIT_MS 100
 #define SPREADSHEET "/members.xlsx"
 
@@ -114,8 +114,10 @@ static bool admit_api(const struct web *web, const struct http_request *request,
 
 bool web_admit(void *context, const struct http_request *request, struct http_answer *out)
 {
-    const struct web *web = context;
+    struct web *web = context;
 
+    if (api_owns(request))
+        return api_admit(&web->api, request, out);
     language_use(http_header(request, "Accept-Language"));
     if (!guard_knows_host(&web->guard, http_header(request, "Host")))
         return refuse(out, 403, "the server does not accept this host name",
@@ -296,11 +298,42 @@ static void answer_json(const struct visitor *visitor, struct reply *reply,
         endpoint->handle(visitor, reply, args, out);
     else
         reply_error(out, 404, "the web UI does not allow this request", "");
-    out->may_hold_secret = writes; /* such as a new link or an invitation */
+    out->never_compress = writes; /* the answer may hold a new link or an invitation */
     json_decref(args);
 }
 
 /* --- all ---------------------------------------------------------------------------------- */
+
+/* Answer a request that needs a signed-in user. */
+static void answer_visitor(const struct web *web, const struct http_request *request,
+                           struct http_answer *out)
+{
+    const char *name = api_name(request);
+    struct visitor visitor;
+    struct reply reply;
+
+    if (!is_known(web, request, &visitor, out) || !reply_begin(&reply, &web->options))
+        return;
+    if (visitor.name[0] != '\0')
+        session_act_for(reply.session, visitor.name);
+    if (name == NULL)
+        answer_spreadsheet(&reply, out);
+    else if (strcmp(name, "import") == 0)
+        upload_answer(&reply, request, visitor.read_only, out);
+    else
+        answer_json(&visitor, &reply, request, out);
+    reply_done(&reply);
+}
+
+static void answer_upload(void *context, const struct http_request *request,
+                          struct http_answer *out)
+{
+    language_use(http_header(request, "Accept-Language"));
+    upload_lock();
+    answer_visitor(context, request, out);
+    upload_unlock();
+    out->headers = page_headers;
+}
 
 void web_answer(void *context, const struct http_request *request, struct http_answer *out)
 {
@@ -308,27 +341,32 @@ void web_answer(void *context, const struct http_request *request, struct http_a
     const char *name = api_name(request);
     const char *token = http_argument(request, "token");
     struct visitor visitor;
-    struct reply reply;
 
     language_use(http_header(request, "Accept-Language"));
-    if (name == NULL && strcmp(request->path, SPREADSHEET) != 0) {
+    if (api_owns(request)) {
+        api_answer(&web->api, request, out);
+    } else if (name == NULL && strcmp(request->path, SPREADSHEET) != 0) {
         if (token != NULL && strcmp(request->path, "/") == 0)
             answer_token(web, request, token, out);
         else
             answer_file(web, request, out);
     } else if (name != NULL && strcmp(name, "sign-in") == 0) {
         answer_sign_in(web, request, out);
-    } else if (is_known(web, request, &visitor, out) && reply_begin(&reply, &web->options)) {
-        if (visitor.name[0] != '\0')
-            session_act_for(reply.session, visitor.name);
-        if (name == NULL)
-            answer_spreadsheet(&reply, out);
-        else if (strcmp(name, "import") == 0)
-            upload_answer(&reply, request, visitor.read_only, out);
-        else
-            answer_json(&visitor, &reply, request, out);
-        reply_done(&reply);
+    } else if (name != NULL && strcmp(name, "import") == 0) {
+        if (is_known(web, request, &visitor, out) && !http_defer(request, answer_upload, web))
+            http_say(out, 503, "the server is busy, so try again later");
+    } else {
+        answer_visitor(web, request, out);
     }
     if (out->headers == NULL)
         out->headers = page_headers;
+}
+
+void web_refuse(const struct http_request *request, unsigned code, const char *text,
+                struct http_answer *out)
+{
+    if (api_owns(request))
+        (void)problem_say(out, code, NULL, "%s", text);
+    else
+        http_say(out, code, text);
 }

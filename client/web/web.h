@@ -9,18 +9,20 @@
 
 #include "client/base/options.h"
 #include "client/http/http.h"
+#include "client/web/api/api.h"
 #include "client/web/files.h"
 #include "client/web/guard.h"
 
 struct web {
     struct options options; /* for the sessions with the daemon */
     struct guard guard;
+    struct api api;
     struct web_files files;
     char address[GUARD_ADDRESS_SIZE]; /* the proxy's address, or else the server's own */
     bool read_only;
 };
 
-/* web_admit() and web_answer() are the callbacks for http_settings, with a struct web as their
+/* These functions are the callbacks for http_settings, with a struct web as their
  * context.  They serve these routes:
  *
  *   GET /                 the web UI, and its files by name
@@ -31,9 +33,12 @@ struct web {
  *   POST /api/import      a line of JSON, {file, apply, map: [line], dates, encoding,
  *                         rejects}, followed by the bytes of a member list
  *   POST /api/NAME        a request from endpoints.h
+ *   /api/v1/...           the API for other programs, which has its own rules (api/api.h)
  *
  * A failure returns {error, remedy} in the browser's first supported language. */
 bool web_admit(void *context, const struct http_request *request, struct http_answer *out);
 void web_answer(void *context, const struct http_request *request, struct http_answer *out);
+void web_refuse(const struct http_request *request, unsigned code, const char *text,
+                struct http_answer *out);
 
 #endif

@@ -4,11 +4,13 @@
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
-    dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
+    api_generated dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
     web_actions web_days web_download web_federation web_frame web_import web_member web_problems
     web_proxy web_settings web_signin web_table)
 
 # Only the listed cases of these files run by default.  The others form e2e_NAME_test_slow.
+set(quick_api_changes test_a_copy_stays_equal test_long_polling)
+set(quick_api_recipes test_curl_from_cron)
 set(quick_clock test_a_chapter_that_starts_ahead_loses_nothing test_hq_a_month_ahead_opens_nothing)
 set(quick_days test_a_day_with_dues test_a_roll)
 set(quick_demo test_short_form test_a_daemon_is_killed)

@@ -73,7 +73,7 @@ class PageServer:
 
 
 @contextlib.contextmanager
-def page_of(node, *options, port=None):
+def page_of(node, *options, port=None, exit_code=0):
     # It may open few files, and so the sanitizers' search for leaks at its end would fail.
     working = os.path.join(node.federation.dir, "working")
     os.makedirs(working, exist_ok=True)
@@ -87,6 +87,6 @@ def page_of(node, *options, port=None):
         yield PageServer(process, port)
     finally:
         process.terminate()
-        check(process.wait(30 * SLOW) == 0, "it ends on SIGTERM")
+        check(process.wait(30 * SLOW) == exit_code, "it ends on SIGTERM")
         process.stdout.close()
         check(os.listdir(working) == [], "it leaves files: %s" % os.listdir(working))

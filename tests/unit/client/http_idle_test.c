@@ -9,6 +9,7 @@
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -122,9 +123,47 @@ static void keeps_waiting_clients(void **state)
     http_close(&http);
 }
 
+static void answer_late(void *context, const struct http_request *request,
+                        struct http_answer *out)
+{
+    (void)context;
+    (void)request;
+    usleep(100 * 1000); /* until the server waits */
+    http_say(out, 200, "done");
+}
+
+static void defer(void *context, const struct http_request *request, struct http_answer *out)
+{
+    (void)out;
+    assert_true(http_defer(request, answer_late, context));
+}
+
+/* Unless the thread wakes the server, the alarm ends this test. */
+static void wakes_for_a_deferred_answer(void **state)
+{
+    struct http_settings settings = { .host = "127.0.0.1",
+                                      .port = (uint16_t)(30000 + getpid() % 2000),
+                                      .handler = defer };
+    struct http *http = NULL;
+    char start[sizeof "HTTP/1.1 200"] = "";
+    int client;
+
+    (void)state;
+    while (http_open(&settings, &http) == ADDRESS_IN_USE)
+        settings.port++;
+    client = connect_to(http, settings.port);
+    send_text(client, "GET /" END "\r\n");
+    while (poll(&(struct pollfd){ .fd = client, .events = POLLIN }, 1, 10) == 0)
+        http_serve(http, 3600 * 1000);
+    assert_int_equal(recv(client, start, sizeof start - 1, MSG_WAITALL), sizeof start - 1);
+    assert_string_equal(start, "HTTP/1.1 200");
+    http_close(&http);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = { cmocka_unit_test(keeps_waiting_clients) };
+    const struct CMUnitTest tests[] = { cmocka_unit_test(keeps_waiting_clients),
+                                        cmocka_unit_test(wakes_for_a_deferred_answer) };
 
     alarm(120); /* in case the silent connection is never closed */
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* warnings.c - Look for mistyped field names and for likely duplicates. */
+#include "client/session/warnings.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "client/output/json.h"
+#include "client/output/report.h"
+#include "proto/record.h"
+#include "proto/words.h"
+
+void warnings_report_unknown(const struct options *options, const json_t *fields,
+                             const char *consequence)
+{
+    size_t count;
+    const struct field_rule *rules = field_rules(&count);
+    const char *name;
+    json_t *value;
+
+    json_object_foreach((json_t *)fields, name, value)
+    {
+        struct suggestion suggestion = words_suggest(name);
+
+        if (strcmp(name, "id") == 0 || strcmp(name, "mail") == 0 ||
+            field_rule_of(slice_of_text(name)) != NULL)
+            continue;
+        for (size_t i = 0; i < count; i++)
+            words_offer(&suggestion, rules[i].name);
+        report_warning(options, "\"%s\" is not a standard field, so %s%s%s%s", name,
+                       consequence, suggestion.best == NULL ? "" : "; did you mean ",
+                       suggestion.best == NULL ? "" : suggestion.best,
+                       suggestion.best == NULL ? "" : "?");
+    }
+}
+
+void warnings_report_fields(const struct options *options, const json_t *fields)
+{
+    const char *mail = json_text(fields, "mail");
+
+    warnings_report_unknown(options, fields, "it stays in this chapter");
+    if (mail[0] != '\0' && strcasecmp(mail, "no") != 0 && strcasecmp(mail, "yes") != 0)
+        report_warning(options, "the field \"mail\" is only for unsubscribing (mail=no). Put "
+                                "an e-mail address in the field \"email\".");
+}
+
+json_t *warnings_add(json_t *result, const char *code, const char *field, json_t *text)
+{
+    json_t *warning = json_pack("{s:s, s:s?, s:o}", "code", code, "field", field, "text", text);
+
+    if (json_object_get(result, "warnings") == NULL)
+        (void)json_object_set_new(result, "warnings", json_array());
+    return json_array_append_new(json_object_get(result, "warnings"), warning) == 0 ? warning
+                                                                                    : NULL;
+}
+
+void warnings_add_duplicates(struct session *session, json_t *result)
+{
+    const char *id = json_text(result, "id");
+    json_auto_t *reply = session_look_up(session, "members.similar", "id", id);
+    const json_t *similar;
+    size_t at;
+
+    json_array_foreach(json_object_get(reply, "similar"), at, similar)
+    {
+        const json_t *member = json_object_get(similar, "member");
+        const char *field = json_text(similar, "field");
+        json_t *text = json_sprintf(
+            "this may be a duplicate of %s (%s, %s), who has the same %s. If it is the same "
+            "person, remove the new entry: %s members remove %s",
+            json_text(member, "name"), json_text(member, "id"), json_text(member, "status"),
+            strcmp(field, "email") == 0         ? "e-mail address"
+            : strcmp(field, "external_id") == 0 ? "external id"
+                                                : field,
+            session_options(session)->program, id);
+
+        (void)json_object_set(warnings_add(result, "likely-duplicate", field, text), "member",
+                              json_object_get(member, "id"));
+    }
+}

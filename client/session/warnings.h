@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* warnings.h - Warn about a write that is allowed but may be a mistake.
+ *
+ * The commands and the HTTP API call this module when they write a single member. */
+#ifndef CHAPTERCTL_WARNINGS_H
+#define CHAPTERCTL_WARNINGS_H
+
+#include "client/session/session.h"
+
+/* Warn about field names that are not standard, because they may be typos.  consequence says
+ * what happens to such a field, and must read well after "so". */
+void warnings_report_unknown(const struct options *options, const json_t *fields,
+                             const char *consequence);
+/* Warn about such names among a member's new fields, and about an address in "mail". */
+void warnings_report_fields(const struct options *options, const json_t *fields);
+/* Add a warning to the result of a write, and return the warning.  Take ownership of text. */
+json_t *warnings_add(json_t *result, const char *code, const char *field, json_t *text);
+/* Add a warning to the result for each likely duplicate of its member. */
+void warnings_add_duplicates(struct session *session, json_t *result);
+
+#endif

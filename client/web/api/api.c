@@ -1,0 +1,205 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* api.c - Find an API request's route, and check its token and the limits. */
+#include "client/web/api/api.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "client/base/language.h"
+#include "client/base/time.h"
+#include "client/output/json.h"
+#include "client/web/api/parameters.h"
+#include "client/web/api/routes.h"
+#include "client/web/upload.h"
+
+#define RATE_BURST 600 /* requests that a token may make without a pause */
+#define RATE_PER_SECOND 10
+
+static const struct route {
+    const char *method;
+    const char *path;
+    route_handler *handle;
+    enum scope scope;
+    enum route_kind kind;
+    const char *parameters;
+} routes[] = {
+#define ROUTE_ROW(method, path, handler, scope, kind, parameters)                              \
+    { method, API_ROOT path, handler, SCOPE_##scope, ROUTE_##kind, parameters },
+    ROUTE_TABLE(ROUTE_ROW)
+#undef ROUTE_ROW
+};
+
+void api_init(struct api *api, const struct options *options, const struct guard *guard,
+              bool read_only)
+{
+    *api = (struct api){ *options, guard, read_only, json_object() };
+    api->options.program = "chapterctl"; /* keeps the socket's path out of messages */
+}
+
+void api_done(struct api *api)
+{
+    json_decref(api->refilled_ms);
+}
+
+bool api_owns(const struct http_request *request)
+{
+    return strcmp(request->path, API_ROOT) == 0 ||
+           strncmp(request->path, API_ROOT "/", strlen(API_ROOT "/")) == 0;
+}
+
+/* Return NULL after answering with an error. */
+static const struct route *find_route(const struct http_request *request,
+                                      struct http_answer *out)
+{
+    const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;
+    char allowed[64] = "";
+
+    for (size_t i = 0; i < sizeof routes / sizeof routes[0]; i++) {
+        const size_t used = strlen(allowed);
+
+        if (!parameters_match(routes[i].path, request->path))
+            continue;
+        if (strcmp(routes[i].method, method) == 0)
+            return &routes[i];
+        (void)snprintf(allowed + used, sizeof allowed - used, "%s%s", used == 0 ? "" : ", ",
+                       routes[i].method);
+    }
+    if (allowed[0] == '\0') {
+        (void)problem_say(out, 404, "no-route",
+                          "the API has no such path. See " API_ROOT "/openapi.json");
+    } else {
+        http_add_header(out, "Allow", "%s", allowed);
+        (void)problem_say(out, 405, "no-route", "this path allows only %s", allowed);
+    }
+    return NULL;
+}
+
+/* --- checks.  Each returns false after answering with an error. --------------------------- */
+
+static bool check_host(const struct api *api, const struct api_call *call)
+{
+    return guard_knows_host(api->guard, http_header(call->request, "Host")) ||
+           problem_say(
+               call->out, 403, "unknown-host",
+               "the server does not accept this host name. Its operator must give the public "
+               "address with chapterctl web --origin");
+}
+
+static bool check_token(const struct api *api, const struct route *route, struct api_call *call)
+{
+    if (route->scope == SCOPE_NONE)
+        return true;
+    if (!api_call_authenticate(call))
+        return false;
+    if (call->scope < route->scope) {
+        http_add_header(call->out, "WWW-Authenticate",
+                        "Bearer error=\"insufficient_scope\", scope=\"%s\"",
+                        scope_name(route->scope));
+        return problem_say(call->out, 403, "wrong-scope",
+                           "this request needs the scope %s, but the token has the scope %s",
+                           scope_name(route->scope), scope_name(call->scope));
+    }
+    return route->scope != SCOPE_WRITE || !api->read_only ||
+           problem_say(call->out, 403, "read-only", "the server was started with --read-only");
+}
+
+static bool check_body(const struct route *route, const struct api_call *call)
+{
+    const size_t size_max = route->kind == ROUTE_UPLOAD ? UPLOAD_SIZE_MAX : HTTP_SMALL_BODY;
+    const char *type = http_header(call->request, "Content-Type");
+    const char *encoding = http_header(call->request, "Content-Encoding");
+
+    if (call->request->body_size > size_max)
+        return problem_say(call->out, 413, "too-large",
+                           "the body of this request may have at most %zu bytes", size_max);
+    if (type != NULL && strncasecmp(type, "multipart/", strlen("multipart/")) == 0)
+        return problem_say(call->out, 415, "unsupported-body",
+                           "send the data itself as the body, not a form. With curl, use "
+                           "--data-binary @FILE instead of -F");
+    return encoding == NULL || strcasecmp(encoding, "identity") == 0 ||
+           problem_say(call->out, 415, "unsupported-body",
+                       "send the body without Content-Encoding");
+}
+
+/* Count the request against its token's allowance. */
+static bool check_rate(struct api *api, const struct api_call *call)
+{
+    const int64_t cost_ms = 1000 / RATE_PER_SECOND;
+    const int64_t now_ms = time_monotonic_ms();
+    const int64_t before_ms = json_count(api->refilled_ms, call->token_name);
+    const int64_t refilled_ms = (before_ms > now_ms ? before_ms : now_ms) + cost_ms;
+
+    if (call->scope == SCOPE_NONE)
+        return true;
+    if (refilled_ms - now_ms > RATE_BURST * cost_ms)
+        return problem_say(
+            call->out, 429, "too-many-requests",
+            "a token may make %d requests at once, and then %d per second. To change "
+            "many members, use POST " API_ROOT "/imports",
+            RATE_BURST, RATE_PER_SECOND);
+    return json_object_set_new(api->refilled_ms, call->token_name, json_integer(refilled_ms)) ==
+           0;
+}
+
+/* Begin a call, and make every check except that of the rate. */
+static bool begin(const struct api *api, const struct route *route,
+                  const struct http_request *request, struct api_call *call,
+                  struct http_answer *out)
+{
+    return route != NULL && api_call_init(call, &api->options, request, out) &&
+           check_host(api, call) && check_token(api, route, call) && check_body(route, call) &&
+           parameters_read(call, route->path, request->path, route->parameters);
+}
+
+/* --- the steps of a request --------------------------------------------------------------- */
+
+/* A large body is refused before it is read.  A small one is read first, because a client that
+ * is cut off while it sends may never see the error. */
+static bool is_checked_early(const struct http_request *request)
+{
+    return request->body_size > HTTP_SMALL_BODY;
+}
+
+bool api_admit(struct api *api, const struct http_request *request, struct http_answer *out)
+{
+    CLEANUP(api_call_done) struct api_call call = { 0 };
+
+    return !is_checked_early(request) ||
+           (begin(api, find_route(request, out), request, &call, out) &&
+            check_rate(api, &call));
+}
+
+/* This thread needs its own session.  An upload's token may also be revoked while it waits. */
+static void answer_deferred(void *context, const struct http_request *request,
+                            struct http_answer *out)
+{
+    CLEANUP(api_call_done) struct api_call call = { 0 };
+    const struct route *route = find_route(request, out);
+
+    ASSERT(route != NULL);
+    if (route->kind == ROUTE_UPLOAD) {
+        language_use(http_header(request, "Accept-Language"));
+        upload_lock();
+    }
+    if (begin(context, route, request, &call, out))
+        route->handle(&call);
+    if (route->kind == ROUTE_UPLOAD)
+        upload_unlock();
+}
+
+void api_answer(struct api *api, const struct http_request *request, struct http_answer *out)
+{
+    CLEANUP(api_call_done) struct api_call call = { 0 };
+    const struct route *route = find_route(request, out);
+
+    if (!begin(api, route, request, &call, out) ||
+        (!is_checked_early(request) && !check_rate(api, &call)))
+        return;
+    if (route->kind == ROUTE_QUICK)
+        route->handle(&call);
+    else if (!http_defer(request, answer_deferred, api))
+        (void)problem_say(out, 429, "too-many-at-once",
+                          "the server is already working on %d lists and imports",
+                          HTTP_DEFERRED_MAX);
+}
