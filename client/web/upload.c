@@ -19,16 +19,30 @@
 
 #define IMPORT_SECONDS 60 /* the daemon may be busy with other clients */
 
-static pthread_mutex_t importer = PTHREAD_MUTEX_INITIALIZER;
+/* Imports take turns in order of arrival, so that an older list cannot overwrite a newer
+ * one. */
+static struct {
+    pthread_mutex_t mutex;
+    pthread_cond_t advanced;
+    unsigned arrived;
+    unsigned finished;
+} queue = { PTHREAD_MUTEX_INITIALIZER, PTHREAD_COND_INITIALIZER, 0, 0 };
 
 void upload_lock(void)
 {
-    (void)pthread_mutex_lock(&importer);
+    (void)pthread_mutex_lock(&queue.mutex);
+    const unsigned place = queue.arrived++;
+    while (queue.finished != place)
+        (void)pthread_cond_wait(&queue.advanced, &queue.mutex);
+    (void)pthread_mutex_unlock(&queue.mutex);
 }
 
 void upload_unlock(void)
 {
-    (void)pthread_mutex_unlock(&importer);
+    (void)pthread_mutex_lock(&queue.mutex);
+    queue.finished++;
+    (void)pthread_cond_broadcast(&queue.advanced);
+    (void)pthread_mutex_unlock(&queue.mutex);
 }
 
 /* Parse the JSON on the body's first line.  The file follows that line. */

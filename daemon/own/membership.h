@@ -46,6 +46,7 @@ enum membership_warning {
     WARNING_STATUS_KEPT,  /* the member is paid up, but stays pending, suspended or left */
     WARNING_OVERDUE,      /* the member is active, but the expiry date has passed */
     WARNING_CUT_OFF,      /* an unsubscription cannot reach HQ during a suspension */
+    WARNING_MAIL_KEPT,    /* another program's record did not end an unsubscription */
     WARNING_COUNT
 };
 

@@ -133,6 +133,7 @@ def test_names_that_reach_hq_late():
         copy = Copy(f.hq, api)
         copy.catch_up()
         check("name" not in copy.puts["fr", member]["member"], copy.puts)
+        equal(api.get("/changes").get("incomplete"), True)
         api.expect(503, "POST", "/membership-checks", {"email": "ana@example.org"})
         equal(copy.catch_up(), [])
         fr.start()

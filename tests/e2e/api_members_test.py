@@ -73,6 +73,23 @@ def test_external_ids():
             equal(sorted(x.code for x in answers), [200] + [412] * 7)
 
 
+def test_a_nightly_put_undoes_nothing():
+    with Federation() as f, api_of(f.hq) as api:
+        row = {**ANA, "status": "active", "expires": "2020-01-01"}
+        path = "/members/" + api.expect(201, "PUT", BY + "1", row)["id"]
+        member = api.expect(200, "PATCH", path, {"mail": "no", "status": "lapsed"})["member"]
+        for fields in ({**row, "mail": "yes"}, {"mail": "", "status": ""}):
+            saved = api.expect(200, "PUT", BY + "1", fields)
+            equal(saved["member"], member)
+            equal([x["code"] for x in saved["warnings"]], ["still-unsubscribed"])
+        api.expect(404, "PUT", BY + "1/", row)
+        renewed = api.expect(200, "PUT", BY + "1", {**row, "expires": "2099-01-01", "mail": "no"})
+        equal((renewed["member"]["status"], renewed.get("warnings")), ("active", None))
+        equal(api.expect(200, "PATCH", path, {"mail": None})["member"].get("mail"), None)
+        many = {"field %d" % n: "x" for n in range(3000)}
+        api.expect(422, "PUT", BY + "1", many)
+
+
 def test_guards_and_visibility():
     with Federation() as f:
         fr, lu = f.join("fr"), f.join("lu")
@@ -205,4 +222,4 @@ def test_same_json_as_the_cli():
 
 if __name__ == "__main__":
     main(test_one_member, test_external_ids, test_guards_and_visibility, test_membership_checks,
-         test_imports, test_pages, test_same_json_as_the_cli)
+         test_imports, test_a_nightly_put_undoes_nothing, test_pages, test_same_json_as_the_cli)

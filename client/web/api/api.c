@@ -135,7 +135,7 @@ static bool check_rate(struct api *api, const struct api_call *call)
     if (refilled_ms - now_ms > RATE_BURST * cost_ms)
         return problem_say(
             call->out, 429, "too-many-requests",
-            "a token may make %d requests at once, and then %d per second. To change "
+            "a token may make %d requests in a row, and then %d per second. To change "
             "many members, use POST " API_ROOT "/imports",
             RATE_BURST, RATE_PER_SECOND);
     return json_object_set_new(api->refilled_ms, call->token_name, json_integer(refilled_ms)) ==

@@ -40,7 +40,7 @@ static void drop_if_empty(json_t *args, const char *key)
 /* The daemon's pages may be empty, which a client could mistake for the end.  Fill the page. */
 void api_list_members(struct api_call *call)
 {
-    json_auto_t *page = json_object();
+    json_auto_t *all = json_object();
     json_int_t left;
 
     if (!read_limit(call))
@@ -48,16 +48,16 @@ void api_list_members(struct api_call *call)
     drop_if_empty(call->args, "cursor");
     left = json_count(call->args, "limit");
     do {
-        json_auto_t *part = api_call_ask(call, "members.list");
+        json_auto_t *page = api_call_ask(call, "members.list");
 
-        if (part == NULL)
+        if (page == NULL)
             return;
-        left -= (json_int_t)json_array_size(json_object_get(part, "members"));
-        if (!api_call_append(call, page, part) ||
+        left -= (json_int_t)json_array_size(json_object_get(page, "members"));
+        if (!api_call_append(call, all, page) ||
             json_object_set_new(call->args, "limit", json_integer(left)) != 0)
             return;
-    } while (left > 0 && json_is_string(json_object_get(page, "cursor")));
-    reply_json(call->out, 200, json_incref(page));
+    } while (left > 0 && json_is_string(json_object_get(all, "cursor")));
+    reply_json(call->out, 200, json_incref(all));
 }
 
 /* --- changes ------------------------------------------------------------------------------ */

@@ -137,8 +137,9 @@ void api_remove_member(struct api_call *call)
 {
     json_auto_t *result = NULL;
 
-    if (read_conditions(call) && json_object_set_new(call->args, "remove", json_true()) == 0 &&
-        (result = api_call_ask(call, "members.save")) != NULL)
+    if (read_conditions(call) && json_object_set_new(call->args, "remove", json_true()) == 0)
+        result = api_call_ask(call, "members.save");
+    if (result != NULL)
         *call->out =
             (struct http_answer){ .code = 204, .type = "text/plain", .body = strdup("") };
 }

@@ -34,9 +34,10 @@ bool parameters_match(const char *pattern, const char *path)
     if (strchr(pattern, '{') == NULL)
         return strcmp(pattern, path) == 0;
     value = value_in_path(pattern, path);
-    /* Only a membership number, such as 2026/17, can contain a slash. */
-    return value.size != 0 && (strstr(pattern, "{external_id}") != NULL ||
-                               memchr(value.data, '/', value.size) == NULL);
+    /* Only a membership number, such as 2026/17, can contain a slash, but not at its end. */
+    return value.size != 0 && value.data[value.size - 1] != '/' &&
+           (strstr(pattern, "{external_id}") != NULL ||
+            memchr(value.data, '/', value.size) == NULL);
 }
 
 static bool refuse(struct api_call *call, const char *name, const char *reason)

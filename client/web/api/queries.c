@@ -12,13 +12,13 @@ void api_describe(struct api_call *call)
     static const unsigned char document[] = {
 #include "client/web/api/openapi_bytes.h"
     };
+    const size_t size = sizeof document;
 
-    *call->out = (struct http_answer){ .code = 200,
-                                       .type = "application/json",
-                                       .size = sizeof document,
-                                       .body = malloc(sizeof document) };
+    *call->out = (struct http_answer){
+        .code = 200, .type = "application/json", .size = size, .body = malloc(size)
+    };
     if (call->out->body != NULL)
-        memcpy(call->out->body, document, sizeof document);
+        memcpy(call->out->body, document, size);
 }
 
 void api_counts(struct api_call *call)

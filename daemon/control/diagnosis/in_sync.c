@@ -137,3 +137,23 @@ bool in_sync_is_incomplete(const struct node *node, uint32_t only)
             return true;
     return false;
 }
+
+uint64_t in_sync_fields_up_to(const struct node *node, uint32_t index)
+{
+    const struct feed_mark *hq = feeds_mark(node, index, TIER_HQ);
+
+    if (!node->self->is_hq)
+        return UINT64_MAX;
+    return hq->epoch == feeds_mark(node, index, TIER_FEDERATION)->epoch ? hq->seq : 0;
+}
+
+bool in_sync_lacks_members(const struct node *node, uint32_t index)
+{
+    const struct node_feed *feed = node->feeds->list[index];
+
+    if (feed->replica.own)
+        return feed->replica.feed.recovering;
+    return lacks_changes(node, feed) ||
+           (!feed->replica.revoked &&
+            in_sync_fields_up_to(node, index) < feeds_mark(node, index, TIER_FEDERATION)->seq);
+}

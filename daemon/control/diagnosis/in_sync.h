@@ -42,5 +42,10 @@ bool in_sync_is_unasked(const struct node *node, const struct node_feed *feed);
 /* Return whether counts and lists are known to lack changes of the feed with that index, or of
  * any feed if it is NO_PEER.  That includes the time before HQ's roster has arrived. */
 bool in_sync_is_incomplete(const struct node *node, uint32_t only);
+/* Return the sequence number up to which the feed's rows have every field that this node gets.
+ * At HQ, names and addresses can arrive after the rest. */
+uint64_t in_sync_fields_up_to(const struct node *node, uint32_t index);
+/* Return whether members of one feed, or some of their fields, are known to be missing. */
+bool in_sync_lacks_members(const struct node *node, uint32_t index);
 
 #endif

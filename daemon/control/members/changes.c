@@ -193,20 +193,9 @@ static enum status list_rows(struct page *page, uint32_t index)
     return status == NOT_FOUND ? OK : status;
 }
 
-/* Return the sequence number up to which the feed's rows have every field that this node
- * gets. */
-static uint64_t complete_up_to(const struct node *node, uint32_t index)
-{
-    const struct feed_mark *hq = feeds_mark(node, index, TIER_HQ);
-
-    if (!node->self->is_hq)
-        return UINT64_MAX;
-    return hq->epoch == feeds_mark(node, index, TIER_FEDERATION)->epoch ? hq->seq : 0;
-}
-
 static enum status list_feed(struct page *page, uint32_t index)
 {
-    const uint64_t complete = complete_up_to(page->node, index);
+    const uint64_t complete = in_sync_fields_up_to(page->node, index);
     const bool own = index == page->node->feeds->own;
     struct position *position = &page->positions[index];
     uint64_t last_history = 0;
@@ -317,6 +306,14 @@ static void write_after(const struct page *page, const uint32_t *order, size_t c
 
 /* --- the request -------------------------------------------------------------------------- */
 
+static bool is_incomplete(const struct page *page)
+{
+    for (uint32_t i = 0; i < page->node->feeds->replica.feed_count; i++)
+        if ((page->only == NO_PEER || page->only == i) && in_sync_lacks_members(page->node, i))
+            return true;
+    return in_sync_is_incomplete(page->node, page->only);
+}
+
 static void page_done(struct page *page)
 {
     listing_done(&page->changes);
@@ -354,7 +351,7 @@ enum status control_members_changes(struct request *request, struct mp_writer *w
     const size_t map = mp_map_begin(writer);
     write_after(&page, order, count, writer);
     listing_write(writer, "changes", &page.changes);
-    if (in_sync_is_incomplete(page.node, page.only))
+    if (is_incomplete(&page))
         mp_write_key_bool(writer, "incomplete", true);
     mp_write_key_bool(writer, "more", page.more);
     mp_map_end(writer, map);

@@ -43,16 +43,6 @@ static enum status find_active(struct request *request, uint32_t feed)
     return status;
 }
 
-/* Check whether the feed is known to lack changes.  At HQ, addresses can arrive after the
- * rest. */
-static bool is_incomplete(const struct node *node, uint32_t feed)
-{
-    if (feed == node->feeds->own)
-        return node->feeds->list[feed]->replica.feed.recovering;
-    return in_sync_is_incomplete(node, feed) ||
-           feeds_mark(node, feed, TIER_HQ)->seq < feeds_mark(node, feed, TIER_FEDERATION)->seq;
-}
-
 enum status control_members_check(struct request *request, struct mp_writer *writer)
 {
     const struct node *node = request->node;
@@ -75,7 +65,7 @@ enum status control_members_check(struct request *request, struct mp_writer *wri
          feed++) {
         if (only == NO_PEER ? counted_as(node, feed) != COUNTED_IN_TOTAL : feed != only)
             continue;
-        complete = complete && !is_incomplete(node, feed);
+        complete = complete && !in_sync_lacks_members(node, feed);
         status = find_active(request, feed);
     }
     if (status != OK && status != NOT_FOUND)

@@ -29,6 +29,9 @@ static const struct {
                           "address "
                           "until HQ resumes or revokes this chapter. Ask HQ to stop writing to "
                           "it." },
+    [WARNING_MAIL_KEPT] = { "still-unsubscribed", "mail",
+                            "the member stays unsubscribed. If they have asked for mail again, "
+                            "edit the member by id." },
 };
 
 /* `count` is 0 for the warning of a single write. */

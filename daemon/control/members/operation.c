@@ -14,12 +14,17 @@
 #include <string.h>
 #include <strings.h>
 
+bool operation_refuses_mail(struct slice mail)
+{
+    return mail.size == 2 && strncasecmp((const char *)mail.data, "no", 2) == 0;
+}
+
 static bool unsubscribes(const struct write_op *op)
 {
     struct slice mail;
 
-    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) && mail.size == 2 &&
-           strncasecmp((const char *)mail.data, "no", 2) == 0;
+    return !op->remove && mp_map_get_text(op->fields, "mail", &mail) &&
+           operation_refuses_mail(mail);
 }
 
 bool operation_only_unsubscribes(const struct write_op *op)

@@ -28,6 +28,8 @@ enum status operation_apply(struct request *request, struct adoption *adoption,
                             struct op_outcome *out) MUST_CHECK;
 /* Set the outcome of a malformed change. */
 void operation_reject(const char *error, struct op_outcome *out);
+/* Check whether this value of the field "mail" is an unsubscription. */
+bool operation_refuses_mail(struct slice mail);
 /* Check whether a change sets a member's field "mail" to "no", and does nothing else. */
 bool operation_only_unsubscribes(const struct write_op *op);
 

@@ -29,12 +29,18 @@ struct save {
     struct slice external_id;
     struct traits traits; /* of the new fields */
     char transferred_to[CODE_SIZE];
+    bool unsubscribed;
+    unsigned warnings;
 };
 
 /* --- finding the member ------------------------------------------------------------------- */
 
 static void choose(struct save *save, const struct found_member *member)
 {
+    struct slice mail;
+
+    save->unsubscribed =
+        record_view_text(&member->view, "mail", &mail) && operation_refuses_mail(mail);
     save->op.has_id = true;
     memcpy(save->op.id, member->change.id, ID_SIZE);
     record_view_version(&member->view, save->version);
@@ -116,7 +122,8 @@ static enum status note_transfer(void *context, uint64_t number, uint64_t time_s
         if (!traits_key(trait, history_text(entry.before, traits_field(trait)),
                         &traits.keys[trait]))
             return NO_MEMORY;
-    if (traits.keys[TRAIT_EXTERNAL_ID] != save->traits.keys[TRAIT_EXTERNAL_ID] &&
+    if (!lookup_same_external_id(history_text(entry.before, "external_id"),
+                                 save->external_id) &&
         !is_same_person(save, &traits))
         return OK;
     status = transfers_destination(save->request->node, entry.id, save->transferred_to);
@@ -207,6 +214,39 @@ static enum status check_version(const struct save *save)
                           "the member does not have the expected version");
 }
 
+/* A write by external id repeats another program's record, like a row of a list.  That program
+ * may not know that the member has unsubscribed or lapsed.  So, as in an import, the write ends
+ * no unsubscription, and a blank status means nothing.  `kept` receives the remaining
+ * fields. */
+static enum status treat_as_row(struct save *save, struct mp_writer *kept)
+{
+    struct slice last = SLICE_NONE;
+    struct mp_reader reader;
+
+    mp_reader_init_validated(&reader, save->op.fields);
+    mp_writer_init_heap(kept, CONTROL_SIZE_MAX);
+    const size_t map = mp_map_begin(kept);
+    for (size_t left = mp_read_map(&reader, SIZE_MAX); left > 0; left--) {
+        const struct slice name = mp_read_key(&reader, &last);
+        const bool blank = mp_peek(&reader) == MP_NIL;
+        const struct slice value = mp_read_raw(&reader, CONTROL_SIZE_MAX);
+        struct slice mail;
+
+        if (save->unsubscribed && slice_is_text(name, "mail")) {
+            if (!mp_map_get_text(save->op.fields, "mail", &mail) ||
+                !operation_refuses_mail(mail))
+                save->warnings |= 1u << WARNING_MAIL_KEPT;
+        } else if (!blank || !slice_is_text(name, "status")) {
+            mp_write_str(kept, name);
+            mp_write_raw(kept, value);
+        }
+    }
+    mp_map_end(kept, map);
+    save->op.fields = mp_writer_bytes(kept);
+    save->op.listed = true;
+    return kept->status;
+}
+
 static enum status write_saved(const struct save *save, const struct op_outcome *outcome,
                                struct mp_writer *writer)
 {
@@ -237,6 +277,7 @@ static enum status write_saved(const struct save *save, const struct op_outcome 
 enum status control_members_save(struct request *request, struct mp_writer *writer)
 {
     CLEANUP(adoption_done) struct adoption adoption = { 0 };
+    CLEANUP(mp_writer_done) struct mp_writer kept = { 0 };
     const bool confirmed = ARGUMENT(request, confirm)->flag;
     struct save save = { .request = request,
                          .op = { .type = RECORD_MEMBER,
@@ -256,6 +297,8 @@ enum status control_members_save(struct request *request, struct mp_writer *writ
                                                : SIGNING_ANYTHING);
     if (status != OK || (status = find(&save)) != OK || (status = check_version(&save)) != OK)
         return status;
+    if (ARGUMENT(request, by)->given && (status = treat_as_row(&save, &kept)) != OK)
+        return status;
     request_name_writer(request, who, sizeof who);
     request->ops = 1;
     request->removals_refused =
@@ -269,5 +312,6 @@ enum status control_members_save(struct request *request, struct mp_writer *writ
     }
     if (save.op.remove && confirmed)
         removals_confirmed(request->node);
+    outcome.result.warnings |= save.warnings;
     return write_saved(&save, &outcome, writer);
 }
