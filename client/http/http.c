@@ -16,6 +16,7 @@
 #include <zlib.h>
 
 #include "client/http/idle.h"
+#include "client/http/linger.h"
 
 #define PACKED_SIZE_MIN 512                /* a smaller body fits in one packet anyway */
 #define PACKED_WELL_SIZE_MAX (1024 * 1024) /* a larger body is compressed quickly instead */
@@ -35,6 +36,7 @@ struct http {
     bool is_closing;
     int finished[2]; /* a pipe, into which each thread writes the address of its exchange */
     struct idle idle;
+    struct linger_set linger;
 };
 
 /* The state of a request, from its first line to its response. */
@@ -420,6 +422,16 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
     return MHD_YES;
 }
 
+static void discard_body(struct http *http, const struct http_request *request)
+{
+    size_t size;
+
+    if (!read_size(request, &size) || size != 0)
+        linger_add(&http->linger, MHD_get_connection_info(request->connection,
+                                                          MHD_CONNECTION_INFO_CONNECTION_FD)
+                                      ->connect_fd);
+}
+
 static enum MHD_Result finish(struct http *http, struct http_request *request,
                               struct http_exchange *exchange)
 {
@@ -453,8 +465,13 @@ static enum MHD_Result on_request(void *context, struct MHD_Connection *connecti
     };
     struct http_exchange *exchange = *state;
 
-    if (exchange == NULL)
-        return begin(context, &request, state);
+    if (exchange == NULL) {
+        const enum MHD_Result result = begin(context, &request, state);
+
+        if (*state == NULL && result == MHD_YES)
+            discard_body(context, &request);
+        return result;
+    }
     if (*upload_size == 0)
         return finish(context, &request, exchange);
     note_activity(connection, false);
@@ -490,6 +507,7 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
 
 static void http_free(struct http *http)
 {
+    linger_done(&http->linger);
     (void)close(http->finished[0]);
     (void)close(http->finished[1]);
     free(http);
@@ -539,6 +557,7 @@ static void wait_for_work(struct http *http, int milliseconds)
     FD_ZERO(&writing);
     FD_ZERO(&failing);
     FD_SET(http->finished[0], &reading);
+    linger_watch(&http->linger, &reading, &last);
     (void)MHD_get_fdset(http->daemon, &reading, &writing, &failing, &last);
     if (MHD_get_daemon_info(http->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)
             ->num_connections >= IDLE_CONNECTIONS_MAX)
@@ -555,6 +574,7 @@ void http_serve(struct http *http, int milliseconds)
     wait_for_work(http, milliseconds);
     resume_finished(http);
     (void)MHD_run(http->daemon);
+    linger_discard(&http->linger);
     idle_close_expired(&http->idle, http->settings.idle_ms);
 }
 

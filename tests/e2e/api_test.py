@@ -132,6 +132,8 @@ def test_limits():
         api.expect(413, "POST", "/imports", None, {"Content-Length": str(64 * MIB + 1)})
         api.expect(413, "POST", "/members", None, {"Content-Length": str(MIB // 4 + 1)})
         Api(api.page, None).expect(401, "POST", "/imports", None, {"Content-Length": str(MIB)})
+        # A client that reads only after it has sent everything gets the refusal too.
+        api.expect(413, "POST", "/members", b" " * (20 * MIB))
         api.expect(201, "POST", "/members", b'{"name": "Ana"}'.ljust(MIB // 4))
         site = Api(api.page, new_token(f.hq, "site", "check"))
         for served in range(5000):

@@ -128,6 +128,16 @@ def upload(client):
     check(code == 200, answer)
 
 
+def refuse_upload(folder, port):
+    """The server refuses before it has the body.  The proxy must pass that answer on."""
+    for _ in range(5):
+        done = subprocess.run(
+            ["curl", "-sS", "--http1.1", "--cacert", folder + "/members.pem", "--connect-to",
+             "::127.0.0.1:%d" % port, "--data-binary", "@-", "https://%s/api/v1/imports" % NAME],
+            input=b"x" * 1000000, capture_output=True, timeout=60 * SLOW)
+        check(b'"no-token"' in done.stdout, done.stdout + done.stderr)
+
+
 def try_proxy(name, configure):
     program = shutil.which(name, path=os.environ["PATH"] + ":/usr/sbin")
     if program is None or shutil.which("openssl") is None:
@@ -146,6 +156,7 @@ def try_proxy(name, configure):
                         client = ProxyClient(folder, port, host, address)
                         secrets += use_link(client)
                     if host == NAME:
+                        refuse_upload(folder, port)
                         upload(client)
                         check(f.hq.ask("counts")["memberships"] == 4000, "all rows have arrived")
             # The server is down.  A browser shows the proxy's error page, and asks for its icon.

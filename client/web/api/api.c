@@ -154,8 +154,8 @@ static bool begin(const struct api *api, const struct route *route,
 
 /* --- the steps of a request --------------------------------------------------------------- */
 
-/* A large body is refused before it is read.  A small one is read first, because a client that
- * is cut off while it sends may never see the error. */
+/* A large body is refused before it is read.  A small one is read first, which saves looking up
+ * the token twice. */
 static bool is_checked_early(const struct http_request *request)
 {
     return request->body_size > HTTP_SMALL_BODY;
