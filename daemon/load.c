@@ -10,6 +10,7 @@
 #include "daemon/records/calendar.h"
 #include "daemon/records/day_start.h"
 #include "daemon/records/expiry.h"
+#include "daemon/records/list_source.h"
 #include "daemon/records/persons.h"
 #include "daemon/records/removals.h"
 #include "daemon/records/retained.h"
@@ -138,6 +139,7 @@ enum status load_node(struct node *node)
         (status = calendar_load(node, &txn)) != OK || (status = today_load(node, &txn)) != OK ||
         (status = expiry_load(node, &txn)) != OK ||
         (status = day_start_load(node, &txn)) != OK ||
+        (status = list_source_load(node, &txn)) != OK ||
         (status = removals_load(node, &txn)) != OK)
         return status;
     offers_forget(node);

@@ -48,6 +48,7 @@
 #include "daemon/sync/hello.h"
 #include "daemon/sync/hints.h"
 #include "daemon/sync/link_log.h"
+#include "daemon/sync/list_reports.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/pull.h"
 #include "daemon/sync/push.h"
@@ -281,7 +282,7 @@ static void set_limits(struct node_config *config)
     X(rotation) X(lapse) X(days) X(enrolment) X(grants) X(recovery) X(offers) X(transfers)     \
     X(follow_up) X(new_backup) X(push) X(last_backup) X(quiet) X(summary) X(headway)          \
     X(compaction) X(daily) X(server) X(search_index) X(today) X(expiry) X(watch) \
-    X(dissolution)
+    X(dissolution) X(list_source) X(list_reports)
 /* clang-format on */
 
 #define MEMBER(name) struct name name;

@@ -187,6 +187,14 @@
     X("review.answer", control_review_answer, TAKES(answer) | TAKES(id),                       \
       TAKES(answer) | TAKES(id), WRITES)                                                       \
     X("review.list", control_review_list, TAKES(cursor), 0, READS)                             \
+    X("source.begin", control_source_begin, TAKES(confirm) | TAKES(notes), TAKES(notes),       \
+      WRITES)                                                                                  \
+    X("source.end", control_source_end, TAKES(notes) | TAKES(outcome),                         \
+      TAKES(notes) | TAKES(outcome), ACTS)                                                     \
+    X("source.remove", control_source_remove, 0, 0, ACTS)                                      \
+    X("source.set", control_source_set, TAKES(every_s) | TAKES(location) | TAKES(options),     \
+      TAKES(every_s) | TAKES(location) | TAKES(options), ACTS)                                 \
+    X("source.show", control_source_show, 0, 0, READS)                                         \
     X("surplus.adopt", control_surplus_adopt, TAKES(id), 0, WRITES)                            \
     X("surplus.discard", control_surplus_discard, TAKES(id), 0, WRITES)                        \
     X("surplus.list", control_surplus_list, 0, 0, READS)                                       \

@@ -64,6 +64,7 @@ enum argument_form {
     X(deep, FORM_BOOL)                                                                         \
     X(email, FORM_TEXT)                                                                        \
     X(ends, FORM_TEXT)                                                                         \
+    X(every_s, FORM_UINT)                                                                      \
     X(expires_before, FORM_DATE)                                                               \
     X(expires_from, FORM_DATE)                                                                 \
     X(expires_to, FORM_DATE)                                                                   \
@@ -81,14 +82,18 @@ enum argument_form {
     X(like, FORM_MAP)                                                                          \
     X(limit, FORM_UINT)                                                                        \
     X(lines, FORM_LIST)                                                                        \
+    X(location, FORM_TEXT)                                                                     \
     X(map, FORM_LIST)                                                                          \
     X(member, FORM_ID)                                                                         \
     X(message, FORM_LIST)                                                                      \
     X(name, FORM_TEXT)                                                                         \
     X(newest, FORM_BOOL)                                                                       \
+    X(notes, FORM_MAP)                                                                         \
     X(offset, FORM_UINT)                                                                       \
     X(ops, FORM_LIST)                                                                          \
+    X(options, FORM_MAP)                                                                       \
     X(order, FORM_LIST)                                                                        \
+    X(outcome, FORM_TEXT)                                                                      \
     X(paid, FORM_DATE)                                                                         \
     X(position, FORM_TEXT)                                                                     \
     X(private, FORM_BOOL)                                                                      \

@@ -4,6 +4,7 @@
 #include "daemon/io/clock.h"
 #include "daemon/sync/beats.h"
 #include "daemon/sync/headway.h"
+#include "daemon/sync/list_reports.h"
 #include "daemon/sync/patience.h"
 #include "daemon/sync/peer_limits.h"
 #include "daemon/sync/quiet.h"
@@ -142,7 +143,9 @@ static void send_summary(struct node *node, struct link *link, struct wire_summa
     struct mp_writer *writer;
     size_t count = 0;
 
-    summary.flags = flags_for(node, link);
+    summary.flags = link->summary.sent_flags = flags_for(node, link);
+    if (links_is_to_hq(node, link))
+        summary.flags |= list_reports_flags(node);
     if (quiet_is_round_link(node, link))
         summary.stamp_ms = (uint64_t)(node->self->is_hq ? peer_stamp(link) : own_stamp(node));
     if (summary.stamp_ms > WIRE_STAMP_MAX)
@@ -163,7 +166,6 @@ static void send_summary(struct node *node, struct link *link, struct wire_summa
     wire_write_summary_end(writer, &summary);
     turn_send(node, link->handle, mp_writer_bytes(writer));
     link->summary.due = link->summary.with_beat = link->summary.share_beats = false;
-    link->summary.sent_flags = (unsigned)summary.flags;
     link->summary.sent_ms = turn_now(node);
 }
 
@@ -373,8 +375,10 @@ void summary_on_message(struct node *node, struct link *link, struct slice messa
         link->summary.due = link->summary.share_beats = true;
     for (struct wire_list list = summary.entries; wire_next_entry(&list, &entry);)
         vector_take_entry(node, link, &entry, false);
-    if (node->self->is_hq)
+    if (node->self->is_hq) {
         note_stamp(link, (int64_t)summary.stamp_ms);
+        list_reports_take(node, link->peer, summary.flags);
+    }
     if (links_is_to_hq(node, link) || (BUG(SUMMARY_FROM_ANYONE) && summary.group_count != 0))
         take_round(node, link, summary);
     else if (summary.beat.size != 0)

@@ -81,6 +81,8 @@ struct node {
     struct today *today;
     struct expiry *expiry;
     struct day_start *day_start;
+    struct list_source *list_source;
+    struct list_reports *list_reports;
     struct beats *beats;
     struct vector *vector;
     struct quiet *quiet;

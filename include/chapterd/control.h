@@ -139,6 +139,11 @@
     X("review.add", "queue imported rows that may match an existing member")                   \
     X("review.answer", "decide whether a queued row is an existing member or a new one")       \
     X("review.list", "list the imported rows that are waiting for a decision")                 \
+    X("source.begin", "record that a scheduled import is under way")                           \
+    X("source.end", "record the outcome of a scheduled import")                                \
+    X("source.remove", "end the scheduled imports")                                            \
+    X("source.set", "set the link or file that is imported on a schedule")                     \
+    X("source.show", "show the source of the scheduled imports and its last run")              \
     X("surplus.adopt", "re-apply changes that a recovery left out")                            \
     X("surplus.discard", "discard changes that a recovery left out")                           \
     X("surplus.list", "list changes that a recovery left out and that need a decision")        \

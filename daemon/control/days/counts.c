@@ -7,6 +7,7 @@
 #include "daemon/control/commands.h"
 #include "daemon/control/days/past.h"
 #include "daemon/control/diagnosis/in_sync.h"
+#include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
 #include "daemon/core/census.h"
@@ -569,6 +570,8 @@ static void write_counts(struct mp_writer *writer, struct node *node,
     write_rows(writer, "revoked_rows", &counts->revoked);
     write_rows(writer, "rows", &counts->rows);
     mp_write_key_text(writer, "source", counts->source);
+    if (strcmp(counts->source, "now") == 0)
+        sources_write_stale(node, writer);
     tiers_preset_write_chapters(node, NO_PEER, false, writer);
     mp_map_end(writer, map);
 }

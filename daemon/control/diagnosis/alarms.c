@@ -10,6 +10,7 @@
 #include "daemon/control/diagnosis/losses.h"
 #include "daemon/control/diagnosis/notices.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
 #include "daemon/erasure/cut_off.h"
@@ -667,6 +668,7 @@ enum status alarms_write(struct request *request, struct mp_writer *writer)
     alarms.count += notices_write_alarms(request->node, &alarms.list);
     about_store(node, &alarms);
     alarms.count += backups_write_alarms(request->node, &alarms.list);
+    alarms.count += sources_write_alarms(request->node, &alarms.list);
     about_compaction(node, &alarms);
     about_databases(request->node, &alarms);
     about_delivery(node, &alarms);

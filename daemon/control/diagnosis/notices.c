@@ -4,6 +4,7 @@
 #include "daemon/control/diagnosis/alarm_code.h"
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/losses.h"
+#include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/federation/dissolve_report.h"
 #include "daemon/control/listing.h"
@@ -204,6 +205,7 @@ enum status notices_write(struct node *node, struct mp_writer *writer)
     dissolve_report_add_notices(node, &notices);
     losses_add_notices(node, &notices);
     backups_add_notices(node, &notices);
+    sources_add_notices(node, &notices);
     about_retention(node, &notices);
     about_log(&notices);
     status = about_terms(node, &notices);

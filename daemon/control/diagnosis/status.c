@@ -7,6 +7,7 @@
 #include "daemon/control/diagnosis/backups.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/notices.h"
+#include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/request.h"
 #include "daemon/control/values.h"
@@ -205,6 +206,7 @@ static void write_feed(struct mp_writer *writer, struct node *node, uint32_t ind
     under_way_write(writer, node, &fetch);
     mp_write_key_uint(writer, "refused", feed->refused);
     mp_write_key_uint(writer, "seq", mine[TIER_FEDERATION].seq);
+    sources_write(node, index, writer);
     mp_write_key_text(writer, "state", freshness_state_name(in_sync_state(node, feed)));
     mp_map_end(writer, map);
 }

@@ -8,6 +8,7 @@
 #include "daemon/control/values.h"
 #include "daemon/members/reviews.h"
 #include "daemon/records/removals.h"
+#include "daemon/sync/list_reports.h"
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 
@@ -92,6 +93,11 @@ static enum status open_undo(struct request *request, struct undo *undo)
     status = imports_begin(node, undo->who, slice_of_text(file), number, &undo->by);
     if (status != OK)
         return status;
+    if (strcmp(undo->undone.who, SOURCE_AUTHOR) == 0) {
+        if ((status = list_source_note_undo(node)) != OK)
+            return status;
+        list_reports_send(node);
+    }
     undo->undone.undone_by = undo->by.number;
     if ((status = imports_put(node, &undo->undone)) != OK || undo->undone.undoes == 0)
         return status;

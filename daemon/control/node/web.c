@@ -13,6 +13,7 @@
 #include "daemon/turn/state.h"
 #include "daemon/turn/turn.h"
 #include "proto/scope.h"
+#include "proto/source_stop.h"
 
 #include <sodium.h>
 #include <stdio.h>
@@ -133,6 +134,10 @@ static enum status add_credential(struct request *request, const struct kind *ki
     if (ARGUMENT(request, secret)->text.size < SECRET_SIZE_MIN)
         return request_error(request, USAGE, "chapterctl help web",
                              "\"secret\" must have at least %d bytes", SECRET_SIZE_MIN);
+    if (slice_is_text(ARGUMENT(request, name)->text, SOURCE_AUTHOR))
+        return request_refuse(request, REFUSAL("name-reserved", .field = "name"), USAGE,
+                              "choose another name",
+                              "that name is reserved for scheduled imports");
     if ((status = find_named(request, &credential)) == OK)
         return request_refuse(request, REFUSAL("link-exists", .field = "name"), EXISTS,
                               kind->revoke_command, "%s already has a %s", name_of(&credential),

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* source_stop.h - Name and explain the reasons why a scheduled import stops.
+ *
+ * `chapterctl source run` reports a reason to the daemon, which raises an alarm.  Both use these
+ * texts.  The texts are fixed, so that an alarm can reveal neither the link nor a member. */
+#ifndef CHAPTERD_PROTO_SOURCE_STOP_H
+#define CHAPTERD_PROTO_SOURCE_STOP_H
+
+#include "proto/mp.h"
+
+/* The author of a scheduled import, and the name of its file. */
+#define SOURCE_AUTHOR "source"
+
+/* X(constant, name, text, remedy).  The names are stored. */
+#define SOURCE_STOPS(X)                                                                        \
+    X(STOP_NONE, "ok", "", "")                                                                 \
+    X(STOP_UNREADABLE, "unreadable", "the list could not be fetched",                          \
+      "chapterctl source run   (after you have checked the link or the file)")                 \
+    X(STOP_NOT_A_LIST, "not-a-list",                                                           \
+      "the source returned a login page or something else that is not a list",                 \
+      "chapterctl source set URL   (with a link that downloads the file itself)")              \
+    X(STOP_EMPTY, "empty", "the list has no usable row",                                       \
+      "chapterctl source run   (after you have restored the list)")                            \
+    X(STOP_HEADER, "header", "the list's columns have changed",                                \
+      "chapterctl source run --dry-run   (if all is right: source run --accept header)")       \
+    X(STOP_QUESTION, "question", "a question about the list needs an answer",                  \
+      "chapterctl source run   (shows the question)")                                          \
+    X(STOP_MISSING, "missing", "more than 10% of the active members are not in the list",      \
+      "chapterctl source run --dry-run   (if all is right: source run --accept missing)")      \
+    X(STOP_REJECTS, "rejects", "rejected rows may belong to members who would lapse",          \
+      "chapterctl source run --dry-run   (fix the rows, or: source run --accept rejects)")     \
+    X(STOP_UNDONE, "undone", "an import from the source was undone",                           \
+      "chapterctl source run --accept undone   (after you have corrected the list)")           \
+    X(STOP_RESTORED, "restored",                                                               \
+      "this node was restored, and new rows may be people who were erased",                    \
+      "chapterctl source run --dry-run   (if all is right: source run --accept restored)")     \
+    X(STOP_FAILED, "failed", "the list could not be imported",                                 \
+      "chapterctl source run   (shows the reason)")                                            \
+    X(STOP_UNFINISHED, "unfinished",                                                           \
+      "the last run did not finish, and may have made only some of its changes",               \
+      "chapterctl source run   (makes the remaining changes)")
+
+#define STOP_CONSTANT(constant, name, text, remedy) constant,
+enum source_stop { SOURCE_STOPS(STOP_CONSTANT) STOP_COUNT };
+#undef STOP_CONSTANT
+
+struct source_stop_words {
+    const char *name;
+    const char *text;
+    const char *remedy;
+};
+
+const struct source_stop_words *source_stop_words(enum source_stop stop);
+/* Find a reason by its name.  Return false if there is none. */
+bool source_stop_find(struct slice name, enum source_stop *out_stop);
+
+#endif
