@@ -85,6 +85,7 @@ pkg_check_modules(XLSXWRITER REQUIRED IMPORTED_TARGET xlsxwriter>=1.1.4) # expor
 pkg_check_modules(ZIP REQUIRED IMPORTED_TARGET libzip>=1.7)
 pkg_check_modules(ZLIB REQUIRED IMPORTED_TARGET zlib) # client/http
 pkg_check_modules(MICROHTTPD REQUIRED IMPORTED_TARGET libmicrohttpd>=0.9.75) # client/http
+pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.85) # client/source/fetch
 pkg_check_modules(IDN2 REQUIRED IMPORTED_TARGET libidn2>=2.3) # client/base/mailbox.c
 pkg_check_modules(EXPAT REQUIRED IMPORTED_TARGET expat>=2.4.1) # limits entity expansion
 

@@ -2,7 +2,7 @@
 # Builds chapterctl, the operator's program.  It has no database or keys and uses no daemon code.
 # The layers are a library, so that tests can link their parts.
 file(GLOB sources CONFIGURE_DEPENDS */*.c */*/*.c)
-list(FILTER sources EXCLUDE REGEX "/client/(library|pg)/")
+list(FILTER sources EXCLUDE REGEX "/client/(library|pg|source/fetch)/")
 add_library(client STATIC ${sources})
 target_link_libraries(client PUBLIC proto chapterd::client
     PkgConfig::JANSSON PkgConfig::SMARTCOLS PkgConfig::XLSXWRITER PkgConfig::ZIP PkgConfig::EXPAT
@@ -18,6 +18,18 @@ install(FILES monitoring/alerts.yml monitoring/dashboard.json
     DESTINATION ${CMAKE_INSTALL_DATADIR}/chapterd)
 
 add_subdirectory(pg)
+
+# Scheduled imports.  Only chapterd-fetch links libcurl.  chapterctl finds it relative to itself.
+file(GLOB sources CONFIGURE_DEPENDS source/fetch/*.c)
+add_executable(chapterd-fetch ${sources} base/temporary.c output/json.c)
+target_link_libraries(chapterd-fetch PRIVATE proto PkgConfig::CURL PkgConfig::JANSSON PkgConfig::ZLIB)
+set_target_properties(chapterd-fetch PROPERTIES
+    RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/libexec/chapterd)
+add_dependencies(chapterctl chapterd-fetch)
+install(TARGETS chapterd-fetch DESTINATION libexec/chapterd)
+configure_file(chapterd-source.service.in chapterd-source.service @ONLY)
+install(FILES ${CMAKE_CURRENT_BINARY_DIR}/chapterd-source.service chapterd-source.timer
+    DESTINATION lib/systemd/system)
 
 # The files of the web UI are served and installed unchanged.
 file(MAKE_DIRECTORY ${PROJECT_BINARY_DIR}/share/chapterd)

@@ -387,6 +387,51 @@
          "\n"                                                                                  \
          "Example:\n"                                                                          \
          "  chapterctl import undo 3\n"))                                                      \
+    X(FILES, command_source_set, "source", "set",                                              \
+      "URL|FILE [--every TIME] [--credentials FILE] [--absent keep|lapse] "                    \
+      "[--mode update|fill|skip] [--answer LINE] [--timeout TIME]",                            \
+      "import a link or a file on a schedule", 0,                                              \
+      "Sets the source, which is the list that a timer imports again and again. It\n"          \
+      "replaces the earlier source and all its options. To keep a secret link out of\n"        \
+      "the shell's history, give - and type the link on standard input.\n"                     \
+      "\n"                                                                                     \
+      "  --every TIME        read the list this often, from 5m to 30d (default: 1h)\n"         \
+      "  --credentials FILE  log in with the line USER:PASSWORD from this file, or with\n"     \
+      "                      HTTP headers such as Authorization: Bearer TOKEN\n"               \
+      "  --absent keep|lapse\n"                                                                \
+      "                      keep members who are not in the list (default), or mark\n"        \
+      "                      them as lapsed\n"                                                 \
+      "  --mode MODE         update existing members (default), only fill their empty\n"       \
+      "                      fields, or skip them\n"                                           \
+      "  --answer LINE       give this answer in every run; can be repeated\n"                 \
+      "  --timeout TIME      allow this long for a download, up to 1h (default: 5m)\n"         \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl source set https://cloud.example.org/members.csv --every 1h\n")            \
+    X(FILES, command_source_show, "source", "show", "", "show the source and its last run",    \
+      COMMAND_READS,                                                                           \
+      "Shows the settings of the scheduled import, when the list was last read, and why\n"     \
+      "the import has stopped, if it has. The output includes the whole link.\n")              \
+    X(FILES, command_source_run, "source", "run",                                              \
+      "[--dry-run] [--accept header|missing|question|rejects|restored|undone] [--answer "      \
+      "LINE] "                                                                                 \
+      "[--again] [--due]",                                                                     \
+      "import the source now", 0,                                                              \
+      "Fetches the list, and imports it if it has changed. The import stops and raises\n"      \
+      "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"       \
+      "rows were rejected.\n"                                                                  \
+      "\n"                                                                                     \
+      "  --dry-run       show what would change, and change nothing\n"                         \
+      "  --accept CAUSE  go on despite this reason to stop; can be repeated\n"                 \
+      "  --answer LINE   answer a question, as for import; can be repeated\n"                  \
+      "  --again         import an unchanged list too, replacing edits made here\n"            \
+      "  --due           for timers: run only if the interval has passed, and print no\n"      \
+      "                  personal data\n"                                                      \
+      "\n"                                                                                     \
+      "Example:\n"                                                                             \
+      "  chapterctl source run --accept header\n")                                             \
+    X(FILES, command_source_remove, "source", "remove", "", "end the scheduled imports", 0,    \
+      "Removes the source and its alarms. The members stay as they are.\n")                    \
     X(WEB, command_web, "web", "", "[--listen HOST:PORT] [--origin URL] [--read-only]",        \
       "start the web UI, to manage members in a browser", 0,                                   \
       "Prints an address to open in your browser, and runs until you press Ctrl-C.\n"          \

@@ -71,13 +71,15 @@ static void print_with_options(const json_t *questions)
     fputc('\n', stderr);
 }
 
-static const char *remedy_for(const json_t *question)
+static const char *remedy_for(const json_t *question, const char *given)
 {
     const char *answer =
         json_text(json_array_get(json_object_get(question, "choices"), 0), "answer");
 
     if (answer[0] == '\0')
         return _("fix the file, then run the command again");
+    if (given != NULL)
+        return given;
     if (map_line_is(answer, "dates"))
         return _("run the command again with an --answer option for each question. You can "
                  "also give the order with --dates");
@@ -88,13 +90,15 @@ static const char *remedy_for(const json_t *question)
              "answers in a file and add --map FILE");
 }
 
-static enum exit_code report_open(const struct options *options, json_t *questions)
+static enum exit_code report_open(const struct options *options, json_t *questions,
+                                  const char *remedy)
 {
     const json_t *first = questions_first(questions);
 
     if (options->form == OUTPUT_JSON) {
-        json_auto_t *error = json_pack("{s:s, s:s, s:O}", "error", json_text(first, "text"),
-                                       "remedy", remedy_for(first), "questions", questions);
+        json_auto_t *error =
+            json_pack("{s:s, s:s, s:O}", "error", json_text(first, "text"), "remedy",
+                      remedy_for(first, remedy), "questions", questions);
 
         print_json(stderr, error);
         return EXIT_FAILED;
@@ -102,11 +106,11 @@ static enum exit_code report_open(const struct options *options, json_t *questio
     if (json_array_size(questions) == 1 &&
         json_array_size(json_object_get(first, "choices")) == 0) {
         print_question(first);
-        report_error(options, remedy_for(first), "nothing was changed");
+        report_error(options, remedy_for(first, remedy), "nothing was changed");
         return EXIT_FAILED;
     }
     print_with_options(questions);
-    report_error(options, remedy_for(first),
+    report_error(options, remedy_for(first, remedy),
                  ngettext("%zu question needs an answer. Nothing was changed",
                           "%zu questions need an answer. Nothing was changed",
                           json_array_size(questions)),
@@ -352,7 +356,7 @@ static bool converse(const struct options *options, struct dialog *dialog, json_
     const size_t before = json_array_size(dialog->typed);
 
     if (!settings->prompts || !can_prompt(options, dialog, questions)) {
-        (void)report_open(options, questions);
+        (void)report_open(options, questions, settings->remedy);
         return false;
     }
     if (!prompt_all(dialog, questions)) {
@@ -373,7 +377,8 @@ enum exit_code import_ask_run(struct session *session, const struct import_setti
     struct import_settings run = *settings;
     enum exit_code exit_code;
 
-    run.prompts = run.asks_all = has_terminal(options);
+    run.prompts = has_terminal(options);
+    run.asks_all |= run.prompts;
     run.typed = dialog.typed;
     interrupt_catch();
     while ((exit_code = import_run(session, &run, &outcome)) == EXIT_FAILED &&

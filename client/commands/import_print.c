@@ -292,7 +292,7 @@ static void print_preview(const struct import_print *print, struct import *impor
     preview_print_totals(preview, print->verbose);
 }
 
-static void print_sums(const struct import *import)
+static void print_sums(const struct import_print *print, const struct import *import)
 {
     const struct import_counts *counts = &import->counts;
 
@@ -319,7 +319,7 @@ static void print_sums(const struct import *import)
     if (import->number != 0)
         print_line("this is import %" PRIu64 ". To undo it, run: %s import undo %" PRIu64,
                    import->number, import->options->program, import->number);
-    if (!import->apply)
+    if (!import->apply && !print->of_source)
         print_line(
             "this was a dry run, so nothing was changed. To import the file, add --apply");
 }
@@ -363,7 +363,7 @@ static void print_result(void *context, struct import *import)
         print_hidden_rows(print);
         if (for_people(print))
             print_preview(print, import);
-        print_sums(import);
+        print_sums(print, import);
         return;
     }
     if ((object = totals_describe(import)) == NULL) {

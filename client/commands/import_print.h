@@ -15,7 +15,8 @@
 /* Initialize options and verbose, and zero the rest. */
 struct import_print {
     const struct options *options;
-    bool verbose; /* show all rows and notices */
+    bool verbose;   /* show all rows and notices */
+    bool of_source; /* the command has no --apply to suggest */
     uint64_t shown[PLAN_REJECT + 1];
     uint64_t refusals_shown;
     uint64_t noticed; /* the offset of the next notice */

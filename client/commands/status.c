@@ -44,6 +44,9 @@ static const struct table_column feed_columns[] = {
       COLUMN_RIGHT, 6 },
     { "HEARD", "head_time", "time since the chapter last announced its newest change",
       COLUMN_RIGHT, 3 },
+    { "SOURCE", "source",
+      "state of the chapter's scheduled import, and the time since its list was last read",
+      COLUMN_IF_USED, 1 },
     { "HOLD", "hold_reason", "why this node is not accepting changes from the chapter", 0, 1 },
     { "EPOCH", "epoch", "a number that increases each time the feed restarts after a restore",
       COLUMN_RIGHT | COLUMN_VERBOSE, 13 },
@@ -131,12 +134,35 @@ static void cell_members(struct table *table, const json_t *feed)
     table_cell(table, "members", text);
 }
 
+static bool has_stale_list(const json_t *feed)
+{
+    const json_t *source = json_object_get(feed, "source");
+
+    return source != NULL && strcmp(json_text(source, "state"), "fresh") != 0;
+}
+
+static void cell_source(struct table *table, const json_t *feed)
+{
+    const json_t *source = json_object_get(feed, "source");
+    char age[SPAN_TEXT_SIZE] = "never read";
+    char text[80];
+
+    if (source == NULL)
+        return;
+    if (json_is_integer(json_object_get(source, "age_seconds")))
+        time_format_span(json_count(source, "age_seconds"), age);
+    (void)snprintf(text, sizeof text, "%s, %s", json_text(source, "state"), age);
+    table_cell(table, "source", text);
+    table_color(table, "source", has_stale_list(feed) ? CELL_WARNING : CELL_GOOD);
+}
+
 static void add_feed(struct table *table, const json_t *feed)
 {
     char age[SPAN_TEXT_SIZE];
 
     table_row_of(table, feed);
     cell_members(table, feed);
+    cell_source(table, feed);
     table_color(table, "state", color_of(json_text(feed, "state")));
     cell_hash(table, "digest", json_text(feed, "digest"));
     if (json_count(feed, "behind_changes") == 0)
@@ -229,7 +255,8 @@ static bool is_calm(const struct listing *listing, const json_t *row)
 {
     return (rank_of(listing, row) == listing->state_count ||
             strcmp(json_text(row, "state"), "dissolved") == 0) &&
-           json_count(row, "behind_changes") == 0 && json_text(row, "hold_reason")[0] == '\0';
+           json_count(row, "behind_changes") == 0 && json_text(row, "hold_reason")[0] == '\0' &&
+           !has_stale_list(row);
 }
 
 /* Print a summary such as "86 feeds: 1 forked, 85 current (-v lists 83 more without
@@ -264,7 +291,7 @@ static enum exit_code print_listing(const struct options *options,
                                     bool brief)
 {
     CLEANUP(table_free)
-    struct table *table = table_new(options, listing->columns, listing->column_count);
+    struct table *table = table_new_for(options, listing->columns, listing->column_count, rows);
     size_t unlisted = 0;
     enum exit_code code;
 
@@ -444,8 +471,11 @@ static enum exit_code print_status(const struct options *options, const json_t *
     const bool brief = is_brief(options, feeds, peers);
     enum exit_code code;
 
-    if (options->form == OUTPUT_CSV)
+    if (options->form == OUTPUT_CSV) {
+        for (size_t i = 0; i < json_array_size(feeds); i++) /* scripts rely on the columns */
+            (void)json_object_del(json_array_get(feeds, i), "source");
         return table_print_objects(options, feed_columns, COUNT_OF(feed_columns), feeds);
+    }
     name_dissolved(feeds);
     print_node(options, json_object_get(status, "node"));
     print_alarms(options, json_object_get(status, "alarms"), brief);

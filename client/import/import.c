@@ -49,7 +49,8 @@ static enum exit_code read_and_interpret(struct import *import)
     if ((exit_code = open_list(import)) != EXIT_OK ||
         (exit_code = rows_decide(import)) != EXIT_OK)
         return exit_code;
-    return load_members(import, import->lapse || import->settings->compare);
+    return load_members(import, import->lapse || import->settings->compare ||
+                                    import->view.absent != NULL);
 }
 
 static enum exit_code match_and_plan(struct import *import)

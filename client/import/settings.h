@@ -30,6 +30,7 @@ struct import_settings {
     bool prompts;  /* hold the notices back while a question can cause a restart */
     bool asks_all; /* stop even for questions that only cost some rows */
     struct import_view view;
+    const char *remedy; /* for open questions; NULL: name the options of `import` */
 };
 
 /* Read the options mode, absent, dates, apply, force, encoding and answer from args, which must

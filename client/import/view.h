@@ -51,6 +51,8 @@ struct import_view {
     void (*differs)(void *context, struct import *import, const struct difference *difference);
     /* Called on success, when import->counts is final. */
     void (*finished)(void *context, struct import *import);
+    /* Called for each active member that no row matches. */
+    void (*absent)(void *context, struct import *import, const struct import_member *member);
 };
 
 #endif

@@ -89,6 +89,11 @@ const struct options *session_options(const struct session *session)
     return &session->options;
 }
 
+const char *session_socket(const struct session *session)
+{
+    return chapterd_socket(session->client);
+}
+
 void session_while_waiting(struct session *session, void (*tick)(void *context), void *context)
 {
     session->tick = tick;

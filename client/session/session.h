@@ -20,6 +20,7 @@ struct session;
 enum status session_open(const struct options *options, struct session **out) MUST_CHECK;
 void session_close(struct session **session);
 const struct options *session_options(const struct session *session);
+const char *session_socket(const struct session *session);
 
 /* Send one request and wait for its reply.  args and *out_result are JSON objects, and the
  * caller owns both.  On failure, report the error and its remedy on stderr (as JSON under

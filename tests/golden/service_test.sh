@@ -77,6 +77,8 @@ fi
 web=$(dirname "$metrics")/chapterd-web.service
 same "the web UI's StandardOutput" "$(sed -n 's/^StandardOutput=//p' "$web")" null
 same "the web UI's User" "$(sed -n 's/^User=//p' "$web")" "$(value User)"
+import=$(dirname "$metrics")/chapterd-source.service
+same "the scheduled import's User" "$(sed -n 's/^User=//p' "$import")" "$(value User)"
 same "ReadWritePaths" "$(value ReadWritePaths)" -/var/backups/chapterd
 
 if ! command -v systemd-analyze >/dev/null; then
@@ -92,8 +94,10 @@ trap 'rm -rf "$copy"' EXIT
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterd," "$unit" >"$copy/chapterd.service"
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$metrics" >"$copy/chapterd-metrics.service"
 sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$web" >"$copy/chapterd-web.service"
+sed "s,^ExecStart=[^ ]*,ExecStart=$bin/chapterctl," "$import" >"$copy/chapterd-source.service"
+cp "$here/../../client/chapterd-source.timer" "$copy"
 found=$(systemd-analyze verify --man=no "$copy/chapterd.service" "$copy/chapterd-metrics.service" \
-    "$copy/chapterd-web.service" 2>&1 |
+    "$copy/chapterd-web.service" "$copy/chapterd-source.service" "$copy/chapterd-source.timer" 2>&1 |
     grep -F chapterd)
 if [ -n "$found" ]; then
     echo "$found"

@@ -502,6 +502,8 @@ static enum status check_absent(struct import *import)
         if (!member.active || member.outdated || member.mentioned || member.line != 0)
             continue;
         import->counts.absent++;
+        if (import->view.absent != NULL)
+            import->view.absent(import->view.context, import, &member);
         if (import->lapse && (status = requests_add_lapse(&import->requests, member.id)) != OK)
             return status;
     }

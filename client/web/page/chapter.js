@@ -25,6 +25,7 @@ function drawFacts(chapter) {
         chapter.chapter !== "hq" && markState(chapter),
         markGroup(chapter),
         isInTouch && fill(_("Last contact: {when}"), { when: chapter.heard }),
+        chapter.listRead && fill(_("List last read: {when}"), { when: chapter.listRead }),
         entry.country && country(entry.country),
         region && el("a", { href: addressOf("chapters", { region }) }, fill(_("Region: {name}"), { name: region })),
         fill(_("Code: {code}"), { code: chapter.chapter }),

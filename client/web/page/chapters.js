@@ -21,8 +21,16 @@ const states = {
     revoked: ["off", _("Revoked"), -2],
     dissolved: ["off", _("Dissolved"), -3],
 };
+/* A chapter that is in sync is up to date only if the list of its scheduled import is too. */
+const sourceStates = {
+    waiting: ["warn", _("List not read yet"), 1],
+    incomplete: ["warn", _("List incomplete"), 1],
+    overdue: ["warn", _("Import overdue"), 2],
+    stopped: ["warn", _("Import stopped"), 2],
+};
+const sourceStateOf = ({ state, source }) => state === "current" ? sourceStates[source?.state] : undefined;
 const stateOf = (chapter) => chapter.dissolved ? states.dissolved
-    : states[chapter.hold_reason] ?? states[chapter.state] ?? ["warn", chapter.state, 2];
+    : states[chapter.hold_reason] ?? sourceStateOf(chapter) ?? states[chapter.state] ?? ["warn", chapter.state, 2];
 const attention = (chapter) => stateOf(chapter)[2] + ((chapter.health?.state ?? "good") !== "good");
 
 export const markState = (chapter) => mark(...stateOf(chapter));
@@ -64,6 +72,7 @@ export async function askChapters() {
             apart: apart.has(feed.chapter) ? memberships : 0,
             health: healths.get(feed.chapter),
             heard: feed.head_time === null ? _("unknown") : ago(feed.head_time, counts.as_of),
+            listRead: feed.source?.last_read && ago(feed.source.last_read, counts.as_of),
         };
     });
 
@@ -73,7 +82,10 @@ export async function askChapters() {
     return { status, counts, regions, nodes, chapters: nodes.filter((node) => node.chapter !== "hq") };
 }
 
-export function inStep({ chapters_current: current, chapters_total: total, incomplete }) {
+export function inStep({ chapters_current: current, chapters_total: total, incomplete, stale_lists: stale }) {
+    if (stale && current === total) {
+        return verdict(false, _("Some scheduled imports are not up to date."));
+    }
     if (incomplete && current === total) {
         return verdict(false, _("Some changes have not arrived yet."));
     }
@@ -120,6 +132,8 @@ export function drawChapters(page, nodes, most = Infinity) {
         [_("Health"), ({ health }) => health && markHealth(health)],
         [_("Last contact"), (row) => isInTouch(row) && row.heard, "detail screen-only",
          (row) => isInTouch(row) ? row.head_time?.slice(0, 10) : null],
+        nodes.some((node) => node.listRead) &&
+        [_("List last read"), (row) => row.listRead, "detail screen-only", (row) => row.source?.last_read?.slice(0, 10) ?? null],
         [_("Members"), (row) => !row.left_out && members(row, "counted"), "figure"],
         nodes.some((node) => node.apart > 0) &&
         [_("Not in the total"), (row) => row.apart > 0 && members(row, "apart"), "figure"],

@@ -23,6 +23,9 @@ function authorOf({ who, automatic }) {
     if (automatic) {
         return _("automatically");
     }
+    if (who === "source") {
+        return _("by the scheduled import");
+    }
     return who.startsWith("uid ") ? _("by an administrator") : fill(_("by {name}"), { name: who });
 }
 

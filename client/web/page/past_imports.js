@@ -12,9 +12,9 @@ import { table } from "./table.js";
 
 const LEFT_SHOWN = 100;
 
-const fileOf = (past) => past.file || _("Unnamed file");
+const fileOf = (past) => past.who === "source" ? _("Scheduled import") : past.file || _("Unnamed file");
 /* Without a personal link, the daemon knows only an account's number, as "uid 1000". */
-const authorOf = ({ who }) => who && !who.startsWith("uid ") ? who : null;
+const authorOf = ({ who }) => who && who !== "source" && !who.startsWith("uid ") ? who : null;
 const drawCount = (count, text) => count > 0 && el("li", {}, fill(text, { count: number(count) }));
 
 const describeUndo = ({ added, changed }, file) => ({

@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* link.c - Download with libcurl, one request at a time.
+ *
+ * This file follows redirects itself, because libcurl would send a header with an API key to any
+ * host.  It also decompresses, because libcurl accepts a gzip stream that ends early. */
+#include "client/source/fetch/link.h"
+
+#include <sodium.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+#include <zlib.h>
+
+#include "chapterd/version.h"
+#include "client/output/json.h"
+#include "client/source/fetch/credentials.h"
+
+#define REDIRECTS_MAX 5
+#define CONNECT_S 30L
+#define VERSION_S 86400 /* a server's "not modified" is believed for this long */
+#define VALIDATOR_SIZE_MAX 256
+#define ORIGIN_SIZE 512
+#define LINK_HASH_SIZE (2 * crypto_generichash_BYTES_MIN + 1)
+
+#define SET(curl, option, value) check_option(curl_easy_setopt(curl, option, value))
+
+struct transfer {
+    CURL *curl;
+    char link_hash[LINK_HASH_SIZE]; /* of the current request */
+    bool conditional;
+    size_t size;
+    uint8_t *body;
+};
+
+static void check_option(CURLcode code)
+{
+    if (code != CURLE_OK)
+        job_fail("libcurl refuses a setting: %s", curl_easy_strerror(code));
+}
+
+/* --- requests ----------------------------------------------------------------------------- */
+
+/* Write "scheme://host:port".  Return false unless the link is HTTP or HTTPS, without a login. */
+static bool find_origin(const char *link, char out_origin[ORIGIN_SIZE])
+{
+    CURLU *url = curl_url();
+    char *scheme = NULL;
+    char *host = NULL;
+    char *port = NULL;
+    const bool valid =
+        curl_url_set(url, CURLUPART_URL, link, CURLU_DISALLOW_USER) == CURLUE_OK &&
+        curl_url_get(url, CURLUPART_SCHEME, &scheme, 0) == CURLUE_OK &&
+        curl_url_get(url, CURLUPART_HOST, &host, 0) == CURLUE_OK &&
+        curl_url_get(url, CURLUPART_PORT, &port, CURLU_DEFAULT_PORT) == CURLUE_OK &&
+        (strcmp(scheme, "http") == 0 || strcmp(scheme, "https") == 0) &&
+        snprintf(out_origin, ORIGIN_SIZE, "%s://%s:%s", scheme, host, port) < ORIGIN_SIZE;
+
+    curl_free(scheme);
+    curl_free(host);
+    curl_free(port);
+    curl_url_cleanup(url);
+    return valid;
+}
+
+static bool is_encrypted(const char *origin)
+{
+    return strncmp(origin, "https:", 6) == 0;
+}
+
+static size_t receive(char *data, size_t one, size_t size, void *context)
+{
+    struct transfer *transfer = context;
+
+    (void)one;
+    if (size > JOB_SIZE_MAX - transfer->size)
+        job_fail_too_large();
+    memcpy(transfer->body + transfer->size, data, size);
+    transfer->size += size;
+    return size;
+}
+
+/* Use the daemon's proxy and ignore the environment, which differs between a shell and a timer. */
+static void use_proxy(CURL *curl, const json_t *settings)
+{
+    static const char socks[] = "socks5://";
+    const char *proxy = json_text(settings, "proxy");
+
+    if (strncasecmp(proxy, socks, strlen(socks)) == 0) {
+        proxy += strlen(socks);
+        SET(curl, CURLOPT_PROXYTYPE, (long)CURLPROXY_SOCKS5_HOSTNAME);
+    }
+    SET(curl, CURLOPT_PROXY, proxy);
+    SET(curl, CURLOPT_NOPROXY, json_text(settings, "no_proxy"));
+    if (proxy[0] != '\0' && json_text(settings, "proxy_credentials")[0] != '\0')
+        credentials_use_for_proxy(curl, json_text(settings, "proxy_credentials"));
+}
+
+static void prepare(struct transfer *transfer, const struct job *job)
+{
+    const char *authorities = getenv("SSL_CERT_FILE");
+    CURL *curl = transfer->curl = curl_easy_init();
+
+    transfer->body = malloc(JOB_SIZE_MAX); /* only the pages that are used take memory */
+    if (curl == NULL || transfer->body == NULL)
+        job_fail("out of memory");
+    SET(curl, CURLOPT_PROTOCOLS_STR, "http,https");
+    SET(curl, CURLOPT_USERAGENT, "chapterd/" CHAPTERD_VERSION);
+    SET(curl, CURLOPT_CONNECTTIMEOUT, CONNECT_S);
+    SET(curl, CURLOPT_ACCEPT_ENCODING, "gzip");
+    SET(curl, CURLOPT_HTTP_CONTENT_DECODING, 0L);
+    SET(curl, CURLOPT_COOKIEFILE, ""); /* some share links set a cookie and then redirect */
+    SET(curl, CURLOPT_WRITEFUNCTION, receive);
+    SET(curl, CURLOPT_WRITEDATA, transfer);
+    if (authorities != NULL)
+        SET(curl, CURLOPT_CAINFO, authorities);
+    use_proxy(curl, json_object_get(job->request, "settings"));
+}
+
+static void add_header(struct curl_slist **headers, const char *line)
+{
+    if ((*headers = curl_slist_append(*headers, line)) == NULL)
+        job_fail("out of memory");
+}
+
+/* The condition goes only to the address that gave the list.  A login page that a redirect leads to
+ * could otherwise answer "not modified". */
+static bool may_use(const json_t *version, const char *link_hash)
+{
+    const json_int_t age_s = time(NULL) - json_count(version, "time");
+
+    return strcmp(json_text(version, "link"), link_hash) == 0 && age_s >= 0 &&
+           age_s < VERSION_S;
+}
+
+/* Make one request, and return the HTTP status. */
+static long get(struct transfer *transfer, const char *link, struct credentials credentials,
+                const json_t *version)
+{
+    uint8_t hash[crypto_generichash_BYTES_MIN];
+    struct curl_slist *headers = NULL;
+    long status = 0;
+    CURLcode code;
+
+    (void)crypto_generichash(hash, sizeof hash, (const uint8_t *)link, strlen(link), NULL, 0);
+    (void)sodium_bin2hex(transfer->link_hash, LINK_HASH_SIZE, hash, sizeof hash);
+    transfer->size = 0;
+    transfer->conditional = may_use(version, transfer->link_hash);
+    if (transfer->conditional)
+        add_header(&headers, json_text(version, "condition"));
+    add_header(&headers, "Cache-Control: max-age=0");
+    for (const struct curl_slist *line = credentials.headers; line != NULL; line = line->next)
+        add_header(&headers, line->data);
+    SET(transfer->curl, CURLOPT_URL, link);
+    SET(transfer->curl, CURLOPT_USERPWD, credentials.login);
+    SET(transfer->curl, CURLOPT_HTTPHEADER, headers);
+    code = curl_easy_perform(transfer->curl);
+    curl_slist_free_all(headers);
+    (void)curl_easy_getinfo(transfer->curl, CURLINFO_HTTP_CONNECTCODE, &status);
+    if (code != CURLE_OK && status >= 300)
+        job_fail("the proxy answered with HTTP status %ld", status);
+    if (code == CURLE_PARTIAL_FILE)
+        job_fail("the download was cut short");
+    if (code != CURLE_OK)
+        job_fail("the download failed: %s", curl_easy_strerror(code));
+    (void)curl_easy_getinfo(transfer->curl, CURLINFO_RESPONSE_CODE, &status);
+    return status;
+}
+
+/* --- responses ---------------------------------------------------------------------------- */
+
+/* Return a header of the last response, or "".  It is valid until the next call. */
+static const char *header_of(const struct transfer *transfer, const char *name)
+{
+    struct curl_header *header;
+
+    return curl_easy_header(transfer->curl, name, 0, CURLH_HEADER, -1, &header) == CURLHE_OK
+               ? header->value
+               : "";
+}
+
+static void write_gzip(const struct transfer *transfer)
+{
+    z_stream stream = { .next_in = transfer->body, .avail_in = (uInt)transfer->size };
+    int code = inflateInit2(&stream, MAX_WBITS + 16);
+    uint8_t block[64 * 1024];
+
+    while (code == Z_OK) {
+        stream.next_out = block;
+        stream.avail_out = sizeof block;
+        code = inflate(&stream, Z_NO_FLUSH);
+        job_write(block, sizeof block - stream.avail_out);
+        if (code == Z_STREAM_END && stream.avail_in != 0)
+            code = inflateReset(&stream);
+    }
+    (void)inflateEnd(&stream);
+    if (code != Z_STREAM_END)
+        job_fail("the compressed download was cut short or is damaged");
+}
+
+/* An old server may end a response only by closing the connection, just as a failure does.  A
+ * workbook shows by itself whether it is whole, but a text must at least end with a line. */
+static bool seems_whole(const struct transfer *transfer)
+{
+    const size_t size = transfer->size;
+    long protocol = 0;
+
+    (void)curl_easy_getinfo(transfer->curl, CURLINFO_HTTP_VERSION, &protocol);
+    return protocol > CURL_HTTP_VERSION_1_1 ||
+           header_of(transfer, "Content-Length")[0] != '\0' ||
+           strcasecmp(header_of(transfer, "Transfer-Encoding"), "chunked") == 0 || size < 4 ||
+           memcmp(transfer->body, "PK\3\4", 4) == 0 || transfer->body[size - 1] == '\n' ||
+           memcmp(transfer->body + size - 2, "\n\0", 2) == 0;
+}
+
+static void write_list(const struct transfer *transfer)
+{
+    const char *encoding = header_of(transfer, "Content-Encoding");
+
+    if (strcasecmp(encoding, "gzip") == 0)
+        write_gzip(transfer);
+    else if (seems_whole(transfer))
+        job_write(transfer->body, transfer->size);
+    else
+        job_fail("the download may have been cut short: it states no length and ends in the "
+                 "middle of a line");
+}
+
+/* Servers derive both validators from the file's time in seconds.  They prove nothing about a
+ * list that was saved in the second of its download. */
+static void note_version(const struct transfer *transfer, json_t *result)
+{
+    const time_t saved = curl_getdate(header_of(transfer, "Last-Modified"), NULL);
+    const time_t sent = curl_getdate(header_of(transfer, "Date"), NULL);
+    const bool tagged = header_of(transfer, "ETag")[0] != '\0';
+    const char *validator = header_of(transfer, tagged ? "ETag" : "Last-Modified");
+
+    if (saved > 0)
+        (void)json_object_set_new(result, "saved", json_integer(saved));
+    if ((saved > 0 ? saved >= sent : !tagged) || strlen(validator) > VALIDATOR_SIZE_MAX ||
+        strchr(validator, '\r') != NULL)
+        return;
+    (void)json_object_set_new(
+        result, "version",
+        json_pack("{s:s+, s:s, s:I}", "condition",
+                  tagged ? "If-None-Match: " : "If-Modified-Since: ", validator, "link",
+                  transfer->link_hash, "time", (json_int_t)time(NULL)));
+}
+
+static void take_response(const struct transfer *transfer, long status, json_t *result)
+{
+    if (status == 304 && transfer->conditional) {
+        (void)json_object_set_new(result, "unchanged", json_true());
+        return;
+    }
+    if (status == 401 || status == 403)
+        job_fail("the server refuses access (HTTP status %ld)", status);
+    if (status == 404 || status == 410)
+        job_fail("the server does not know this link (HTTP status %ld)", status);
+    if (status != 200)
+        job_fail("the server answered with HTTP status %ld", status);
+    write_list(transfer);
+    note_version(transfer, result);
+}
+
+void link_fetch(struct job *job, const char *link)
+{
+    static struct transfer transfer;
+    const struct credentials credentials =
+        credentials_read(json_text(job->options, "credentials"));
+    const struct credentials none = { NULL, NULL };
+    char origin[ORIGIN_SIZE];
+    char first[ORIGIN_SIZE];
+
+    if (!find_origin(link, first))
+        job_fail("the link must begin with https:// or http://, and contain no spaces, user "
+                 "name or password");
+    prepare(&transfer, job);
+    if (job->check)
+        return;
+    memcpy(origin, first, sizeof origin);
+    for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+        const bool was_encrypted = is_encrypted(origin);
+        const long status =
+            get(&transfer, link, strcasecmp(origin, first) == 0 ? credentials : none,
+                json_object_get(job->request, "version"));
+        char *next = NULL;
+
+        (void)curl_easy_getinfo(transfer.curl, CURLINFO_REDIRECT_URL, &next);
+        if (next == NULL || status == 304) {
+            take_response(&transfer, status, job->result);
+            return;
+        }
+        if (!find_origin(next, origin))
+            job_fail("the server redirects to an address that is not a plain HTTP link");
+        if (was_encrypted && !is_encrypted(origin))
+            job_fail("the server redirects from HTTPS to unencrypted HTTP");
+        link = next;
+    }
+    job_fail("the server redirects more than %d times", REDIRECTS_MAX);
+}

@@ -1,0 +1,120 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* pass.c - Implement the importer's view (import/view.h) for a source. */
+#include "client/source/pass.h"
+
+#include <sodium.h>
+
+#include "client/csv/reader.h"
+#include "client/import/questions/remember.h"
+
+static void list(struct pass *pass, const char *key, json_t *entry)
+{
+    json_t *entries = json_object_get(pass->details, key);
+
+    if (json_array_size(entries) < PASS_LISTED_MAX)
+        (void)json_array_append(entries, entry);
+    json_decref(entry);
+}
+
+static void note_header(void *context, struct import *import)
+{
+    struct pass *pass = context;
+
+    pass->empty = import->preview != NULL && import->counts.rows == 0;
+    if (import->sheet.kind[0] != '\0')
+        memcpy(pass->header, import->sheet.kind, sizeof pass->header);
+    else if (import->reader != NULL)
+        remember_kind(csv_reader_header(import->reader), pass->header);
+}
+
+static void note_reject(void *context, struct import *import, const struct csv_row *row,
+                        const char *reason)
+{
+    (void)import;
+    list(
+        context, "rejects",
+        json_pack("{s:I, s:o?}", "line", (json_int_t)row->line, "reason", json_string(reason)));
+}
+
+static void hash_text(crypto_generichash_state *state, struct slice text)
+{
+    (void)crypto_generichash_update(state, text.data, text.size);
+    (void)crypto_generichash_update(state, (const uint8_t *)"", 1);
+}
+
+static void note_row(void *context, struct import *import, const struct csv_row *row,
+                     const struct import_member *member)
+{
+    struct pass *pass = context;
+    crypto_generichash_state state;
+    uint8_t hash[PASS_HASH_SIZE];
+
+    (void)member;
+    (void)crypto_generichash_init(&state, NULL, 0, sizeof hash);
+    for (size_t i = 0; i < row->count; i++) {
+        if (columns_cell(row, i).size == 0)
+            continue;
+        hash_text(&state, slice_of_text(
+                              i < import->columns.count ? import->columns.column[i].name : ""));
+        hash_text(&state, columns_cell(row, i));
+    }
+    (void)crypto_generichash_final(&state, hash, sizeof hash);
+    sodium_add(pass->content, hash, sizeof hash);
+    pass->active = import->members.active_count;
+    if (import->plan.action == PLAN_REJECT)
+        note_reject(pass, import, row, import->plan.reason);
+}
+
+static void note_absent(void *context, struct import *import,
+                        const struct import_member *member)
+{
+    const struct slice name = existing_text(member, "name");
+    char id[UUID_TEXT_SIZE];
+
+    (void)import;
+    uuid_format(member->id, id);
+    list(context, "missing_members",
+         json_pack("{s:s, s:o?}", "id", id, "name",
+                   json_stringn((const char *)name.data, name.size)));
+}
+
+static void note_result(void *context, struct import *import)
+{
+    struct pass *pass = context;
+    struct notice notice;
+    uint64_t offset = 0;
+
+    note_header(pass, import);
+    pass->finished = true;
+    pass->counts = import->counts;
+    pass->number = import->number;
+    pass->unknown_rejects = import->unknown_rejects > 0;
+    pass->erased_unknown = import->erased_unknown;
+    while (notices_next(&import->notices, &offset, &notice) == OK)
+        list(pass, "notices",
+             json_pack("{s:I, s:s, s:s}", "line", (json_int_t)notice.line, "code", notice.code,
+                       "text", notice.text));
+}
+
+void pass_run(struct pass *pass, struct session *session, struct import_settings settings)
+{
+    struct import_outcome outcome;
+
+    pass_done(pass);
+    pass->details = json_pack("{s:[], s:[], s:[]}", "rejects", "missing_members", "notices");
+    settings.view = (struct import_view){ .context = pass,
+                                          .asked = note_header,
+                                          .planned = note_row,
+                                          .refused = note_reject,
+                                          .absent = note_absent,
+                                          .finished = note_result };
+    (void)import_run(session, &settings, &outcome);
+    pass->asks = json_array_size(outcome.questions) > 0;
+    json_decref(outcome.questions);
+}
+
+void pass_done(struct pass *pass)
+{
+    json_decref(pass->details);
+    memset(pass, 0, sizeof *pass);
+}

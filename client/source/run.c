@@ -1,0 +1,284 @@
+/* SPDX-License-Identifier: MPL-2.0 */
+/* run.c - Decide whether a list may be imported without a person looking at it.
+ *
+ * The daemon keeps these notes from one run to the next.  They hold no personal data.
+ *
+ *   version           for a conditional request; only if the last run succeeded
+ *   content           identifies the list that was imported completely, and its options
+ *   header            identifies that list's columns
+ *   rows, rejected, missing    that list's figures
+ *   missing_accepted  how many members may be missing without an alarm
+ *   import_id, warnings        the newest import, and the number of its warnings
+ *   detail            why the last download failed
+ *
+ * A run deletes `version` and `content` before it does what makes them untrue.  The next run
+ * therefore completes one that was killed. */
+#include "client/source/run.h"
+
+#include <sodium.h>
+#include <unistd.h>
+
+#include "client/import/read/kind.h"
+#include "client/output/json.h"
+#include "client/source/download.h"
+
+#define CONTENT_SIZE (2 * PASS_HASH_SIZE + 32)
+#define DETAIL_SIZE_MAX 1024
+
+static uint64_t noted(const struct source_run *run, const char *key)
+{
+    return (uint64_t)json_count(run->notes, key);
+}
+
+static void note_count(struct source_run *run, const char *key, uint64_t count)
+{
+    (void)json_object_set_new(run->notes, key, json_integer((json_int_t)count));
+}
+
+static bool is_undone(const json_t *source)
+{
+    return json_is_true(json_object_get(source, "undone"));
+}
+
+/* --- judging ------------------------------------------------------------------------------ */
+
+static enum source_stop judge_file(int fd)
+{
+    uint8_t bytes[KIND_BEGIN_SIZE];
+    const ssize_t size = pread(fd, bytes, sizeof bytes, 0);
+
+    if (size <= 0)
+        return size == 0 ? STOP_EMPTY : STOP_FAILED;
+    return kind_of_file(slice_of(bytes, (size_t)size)).format == FORMAT_OTHER ? STOP_NOT_A_LIST
+                                                                              : STOP_NONE;
+}
+
+static const char *content_of(const struct source_run *run, char out[CONTENT_SIZE])
+{
+    const json_t *options = json_object_get(run->source, "options");
+    char hash[2 * PASS_HASH_SIZE + 1];
+
+    (void)sodium_bin2hex(hash, sizeof hash, run->pass.content, PASS_HASH_SIZE);
+    (void)snprintf(out, CONTENT_SIZE, "%s %s %s", hash, json_text(options, "mode"),
+                   json_text(options, "absent"));
+    return out;
+}
+
+/* Fewer rejected rows mean that a row can now be imported, as after HQ has raised a limit. */
+static bool is_unchanged(const struct source_run *run)
+{
+    char content[CONTENT_SIZE];
+
+    return !run->again && run->answers == NULL && !is_undone(run->source) &&
+           run->pass.finished &&
+           strcmp(json_text(run->notes, "content"), content_of(run, content)) == 0 &&
+           run->pass.counts.rejected >= noted(run, "rejected");
+}
+
+static bool has_changes(const struct import_counts *counts)
+{
+    return counts->added + counts->changed + counts->lapsed > 0;
+}
+
+/* Accepting that members are missing does not mean that they may lapse later. */
+static bool lacks_many(const struct source_run *run, bool lapse)
+{
+    const uint64_t accepted = lapse ? 0 : noted(run, "missing_accepted");
+    const uint64_t absent = run->pass.counts.absent;
+
+    return absent > accepted &&
+           (absent - accepted) * 100 > (run->pass.active - accepted) * LAPSE_PERCENT_MAX;
+}
+
+static enum source_stop judge(const struct source_run *run, bool lapse)
+{
+    const char *header = json_text(run->notes, "header");
+    const struct pass *pass = &run->pass;
+
+    if (pass->empty)
+        return STOP_EMPTY;
+    if (header[0] != '\0' && pass->header[0] != '\0' && strcmp(header, pass->header) != 0 &&
+        !run->accepts[STOP_HEADER])
+        return STOP_HEADER;
+    if (!pass->finished)
+        return pass->asks ? STOP_QUESTION : STOP_FAILED;
+    if (is_unchanged(run))
+        return STOP_NONE;
+    if (pass->asks && !run->accepts[STOP_QUESTION])
+        return STOP_QUESTION;
+    if (pass->counts.rows == pass->counts.rejected)
+        return STOP_EMPTY;
+    if (lacks_many(run, lapse) && !run->accepts[STOP_MISSING])
+        return STOP_MISSING;
+    if (lapse && pass->counts.absent > 0 && pass->unknown_rejects &&
+        !run->accepts[STOP_REJECTS])
+        return STOP_REJECTS;
+    if (pass->erased_unknown && pass->counts.added > 0 && !run->accepts[STOP_RESTORED])
+        return STOP_RESTORED;
+    if (is_undone(run->source) && has_changes(&pass->counts) && !run->accepts[STOP_UNDONE])
+        return STOP_UNDONE;
+    return STOP_NONE;
+}
+
+/* --- importing ---------------------------------------------------------------------------- */
+
+/* Store the notes.  Before writing, also stop for an import that was undone during this run. */
+static enum source_stop begin(struct source_run *run, bool writes)
+{
+    json_auto_t *args = json_pack("{s:O, s:b}", "notes", run->notes, "confirm",
+                                  writes && is_undone(run->source));
+    json_auto_t *result = NULL;
+
+    if (session_request(run->session, "source.begin", args, &result) != EXIT_OK)
+        return STOP_FAILED;
+    return writes && is_undone(json_object_get(result, "source")) ? STOP_UNDONE : STOP_NONE;
+}
+
+static enum source_stop apply(struct source_run *run, struct session *session,
+                              struct import_settings settings)
+{
+    enum source_stop stop;
+
+    (void)json_object_del(run->notes, "content");
+    (void)json_object_set_new(run->notes, "header", json_string(run->pass.header));
+    if ((stop = begin(run, true)) != STOP_NONE)
+        return stop;
+    settings.apply = true;
+    pass_run(&run->pass, session, settings);
+    if (!run->pass.finished)
+        return STOP_UNFINISHED;
+    if (run->pass.number != 0) {
+        note_count(run, "import_id", run->pass.number);
+        note_count(run, "warnings", run->pass.counts.warnings);
+    }
+    return STOP_NONE;
+}
+
+static void note_success(struct source_run *run)
+{
+    const struct import_counts *counts = &run->pass.counts;
+    const uint64_t missing = counts->absent - (run->unchanged ? 0 : counts->lapsed);
+    char content[CONTENT_SIZE];
+
+    (void)json_object_set_new(run->notes, "content", json_string(content_of(run, content)));
+    (void)json_object_set_new(run->notes, "header", json_string(run->pass.header));
+    note_count(run, "rows", counts->rows);
+    note_count(run, "rejected", counts->rejected);
+    note_count(run, "missing", missing);
+    if (run->accepts[STOP_MISSING] || missing < noted(run, "missing_accepted"))
+        note_count(run, "missing_accepted", missing);
+}
+
+static enum source_stop check_and_apply(struct source_run *run, struct session *session,
+                                        struct import_settings settings)
+{
+    enum source_stop stop;
+
+    pass_run(&run->pass, session, settings);
+    stop = judge(run, settings.lapse);
+    run->explained = stop == STOP_FAILED && !run->unattended;
+    /* A dry run cannot show what new columns would do until their questions are answered. */
+    if (run->ask != NULL &&
+        (stop == STOP_QUESTION || (stop == STOP_HEADER && run->dry && run->pass.asks))) {
+        if (!run->ask(session, settings)) {
+            run->explained = true;
+            return stop;
+        }
+        pass_run(&run->pass, session, settings);
+        stop = judge(run, settings.lapse);
+    }
+    run->unchanged = stop == STOP_NONE && is_unchanged(run);
+    if (run->dry && run->preview != NULL && run->pass.finished)
+        run->preview(session, settings);
+    if (run->dry || stop != STOP_NONE)
+        return stop;
+    if (run->unchanged || (stop = apply(run, session, settings)) == STOP_NONE)
+        note_success(run);
+    return stop;
+}
+
+/* judge() replaces the importer's --force.  Rejected rows are fixed in the list, so no file needs to keep them. */
+static enum source_stop import_list(struct source_run *run, int fd)
+{
+    const json_t *stored = json_object_get(run->source, "options");
+    struct options options = *session_options(run->session);
+    CLEANUP(session_close) struct session *session = NULL;
+    json_auto_t *answers = json_array();
+    struct import_settings settings = { .path = SOURCE_AUTHOR, .fd = fd };
+    enum source_stop stop = judge_file(fd);
+
+    if (stop != STOP_NONE || (!run->dry && (stop = begin(run, false)) != STOP_NONE))
+        return stop;
+    options.silent |= run->unattended;
+    options.quiet |= run->unattended;
+    (void)json_array_extend(answers, json_object_get(stored, "answer"));
+    (void)json_array_extend(answers, run->answers);
+    if (!import_settings_read(&options, stored, &settings) ||
+        session_open(&options, &session) != OK ||
+        (settings.rejects = fopen("/dev/null", "we")) == NULL)
+        return STOP_FAILED;
+    settings.apply = false;
+    settings.force = true;
+    settings.answers = answers;
+    session_act_for(session, SOURCE_AUTHOR);
+    stop = check_and_apply(run, session, settings);
+    (void)fclose(settings.rejects);
+    return stop;
+}
+
+/* --- the run ------------------------------------------------------------------------------ */
+
+/* Check whether "not modified" would settle this run.  Rejected rows and missing members can also
+ * be resolved on this node, so such a list is always read. */
+static bool may_skip_download(const struct source_run *run)
+{
+    return strcmp(json_text(run->source, "cause"), "") == 0 &&
+           json_text(run->source, "last_run")[0] != '\0' && !run->dry && !run->again &&
+           run->answers == NULL && noted(run, "rejected") == 0 &&
+           noted(run, "missing") <= (run->unattended ? noted(run, "missing_accepted") : 0);
+}
+
+static enum source_stop fetch_and_import(struct source_run *run)
+{
+    CLEANUP(download_done) struct download download = { .fd = -1 };
+    json_t *version = may_skip_download(run) ? json_object_get(run->notes, "version") : NULL;
+    const char *error =
+        download_list(&download, run->session, run->place, run->source, version);
+    enum source_stop stop;
+
+    (void)json_object_del(run->notes, "detail");
+    run->unchanged = json_is_true(json_object_get(download.result, "unchanged"));
+    if (run->unchanged)
+        return STOP_NONE;
+    (void)json_object_del(run->notes, "version");
+    if (error != NULL) {
+        (void)json_object_set_new(run->notes, "detail",
+                                  json_sprintf("%.*s", DETAIL_SIZE_MAX, error));
+        return STOP_UNREADABLE;
+    }
+    if ((stop = import_list(run, download.fd)) == STOP_NONE)
+        (void)json_object_set(run->notes, "version",
+                              json_object_get(download.result, "version"));
+    return stop;
+}
+
+enum exit_code source_run(struct source_run *run)
+{
+    json_auto_t *result = NULL;
+    json_auto_t *args = NULL;
+
+    run->notes = json_deep_copy(json_object_get(run->source, "notes"));
+    run->stop = fetch_and_import(run);
+    if (run->dry)
+        return EXIT_OK;
+    args = json_pack("{s:O, s:s}", "notes", run->notes, "outcome",
+                     source_stop_words(run->stop)->name);
+    session_finish_when_interrupted(run->session);
+    return session_request(run->session, "source.end", args, &result);
+}
+
+void source_run_done(struct source_run *run)
+{
+    pass_done(&run->pass);
+    json_decref(run->notes);
+}
