@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* source_stop.h - Name and explain the reasons why a scheduled import stops.
  *
- * `chapterctl source run` reports a reason to the daemon, which raises an alarm.  Both use these
- * texts.  The texts are fixed, so that an alarm can reveal neither the link nor a member. */
+ * `chapterctl source run` reports a reason to the daemon, which raises an alarm.  Both use
+ * these texts.  The texts are fixed, so that an alarm can reveal neither the link nor a
+ * member. */
 #ifndef CHAPTERD_PROTO_SOURCE_STOP_H
 #define CHAPTERD_PROTO_SOURCE_STOP_H
 

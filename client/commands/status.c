@@ -144,14 +144,16 @@ static bool has_stale_list(const json_t *feed)
 static void cell_source(struct table *table, const json_t *feed)
 {
     const json_t *source = json_object_get(feed, "source");
-    char age[SPAN_TEXT_SIZE] = "never read";
+    char age[SPAN_TEXT_SIZE];
     char text[80];
 
     if (source == NULL)
         return;
+    time_format_span(json_count(source, "age_seconds"), age);
     if (json_is_integer(json_object_get(source, "age_seconds")))
-        time_format_span(json_count(source, "age_seconds"), age);
-    (void)snprintf(text, sizeof text, "%s, %s", json_text(source, "state"), age);
+        (void)snprintf(text, sizeof text, "%s, read %s ago", json_text(source, "state"), age);
+    else
+        (void)snprintf(text, sizeof text, "%s, never read", json_text(source, "state"));
     table_cell(table, "source", text);
     table_color(table, "source", has_stale_list(feed) ? CELL_WARNING : CELL_GOOD);
 }

@@ -10,8 +10,8 @@ struct download {
     json_t *result; /* see fetch/job.h */
 };
 
-/* Fetch the list of {location, options}.  With a version, the server may answer that the list is
- * unchanged.  Return NULL on success, or else a text that has no secrets. */
+/* Fetch the list of {location, options}.  With a version, the server may answer that the list
+ * is unchanged.  Return NULL on success, or else a text that has no secrets. */
 const char *download_list(struct download *download, const struct session *session,
                           const struct place *place, const json_t *source, json_t *version);
 /* Like download_list(), but only check the link's format and the access to the files. */

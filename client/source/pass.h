@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* pass.h - Run the importer once over a source's list, and collect what it finds.
  *
- * run.c judges a list by a pass that changes nothing, and only then applies it in a second one. */
+ * run.c judges a list by a pass that changes nothing, and only then applies it in a second
+ * one. */
 #ifndef CHAPTERCTL_SOURCE_PASS_H
 #define CHAPTERCTL_SOURCE_PASS_H
 
@@ -24,7 +25,8 @@ struct pass {
     bool erased_unknown;
     struct import_counts counts;
     uint64_t number; /* of the import; 0 if there is none */
-    /* {rejects: [{line, reason}], missing_members: [{id, name}], notices: [{line, code, text}]} */
+    /* {rejects: [{line, reason}], missing_members: [{id, name}], notices: [{line, code,
+     * text}]} */
     json_t *details;
 };
 

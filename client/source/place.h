@@ -17,7 +17,8 @@ struct place {
     char path[PATH_MAX];
 };
 
-/* Open and lock the directory.  Return LOCKED if another command has it.  Report other failures. */
+/* Open and lock the directory.  Return LOCKED if another command has it.  Report other
+ * failures. */
 enum status place_open(const struct session *session, struct place *place) MUST_CHECK;
 void place_close(struct place *place);
 /* Check whether the node is a system service whose timer unit cannot see this absolute path. */

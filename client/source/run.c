@@ -197,7 +197,8 @@ static enum source_stop check_and_apply(struct source_run *run, struct session *
     return stop;
 }
 
-/* judge() replaces the importer's --force.  Rejected rows are fixed in the list, so no file needs to keep them. */
+/* judge() replaces the importer's --force.  Rejected rows are fixed in the list, so no file
+ * needs to keep them. */
 static enum source_stop import_list(struct source_run *run, int fd)
 {
     const json_t *stored = json_object_get(run->source, "options");
@@ -228,8 +229,8 @@ static enum source_stop import_list(struct source_run *run, int fd)
 
 /* --- the run ------------------------------------------------------------------------------ */
 
-/* Check whether "not modified" would settle this run.  Rejected rows and missing members can also
- * be resolved on this node, so such a list is always read. */
+/* Check whether "not modified" would settle this run.  Rejected rows and missing members can
+ * also be resolved on this node, so such a list is always read. */
 static bool may_skip_download(const struct source_run *run)
 {
     return strcmp(json_text(run->source, "cause"), "") == 0 &&

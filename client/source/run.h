@@ -19,7 +19,8 @@ struct source_run {
     bool dry;
     bool again;
     bool unattended; /* the output goes to a log, so the importer must not quote the list */
-    /* Show the questions of this import, and return true if they were answered.  May be NULL. */
+    /* Show the questions of this import, and return true if they were answered.  May be
+     * NULL. */
     bool (*ask)(struct session *session, struct import_settings settings);
     /* Show the changes of a dry run.  May be NULL. */
     void (*preview)(struct session *session, struct import_settings settings);

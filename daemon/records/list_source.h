@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* list_source.h - Keep the settings of the scheduled import, and judge whether its list is fresh.
+/* list_source.h - Keep the settings of the scheduled import, and judge whether its list is
+ * fresh.
  *
  * The daemon fetches nothing.  `chapterctl source run` does, and reports each run through the
- * "source.*" commands.  Only a struct list_report may be shown to anyone but the operator, because
- * the location can be a secret link. */
+ * "source.*" commands.  Only a struct list_report may be shown to anyone but the operator,
+ * because the location can be a secret link. */
 #ifndef CHAPTERD_RECORDS_LIST_SOURCE_H
 #define CHAPTERD_RECORDS_LIST_SOURCE_H
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* list_reports.c - Encode and decode the report.  It states an age, because clocks may differ. */
+/* list_reports.c - Encode and decode the report.  It states an age, because clocks may
+ * differ. */
 #include "daemon/sync/list_reports.h"
 #include "daemon/records/today.h"
 #include "daemon/trust/roster.h"

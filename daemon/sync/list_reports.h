@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* list_reports.h - Tell HQ when this chapter's source was last read (R27.1).
  *
- * The report is part of the flags of every summary to HQ.  It therefore takes no sequence number
- * and no message of its own, and a lost report is replaced in the next round.  Like heartbeats,
- * the reports are kept only in memory. */
+ * The report is part of the flags of every summary to HQ.  It therefore takes no sequence
+ * number and no message of its own, and a lost report is replaced in the next round.  Like
+ * heartbeats, the reports are kept only in memory. */
 #ifndef CHAPTERD_SYNC_LIST_REPORTS_H
 #define CHAPTERD_SYNC_LIST_REPORTS_H
 

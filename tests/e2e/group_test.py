@@ -57,7 +57,8 @@ def test_the_group_looks():
                 check(ask(socket, member, *words).returncode == 0, words)
             for words in (["members", "add", "name=Ann"], ["invite", "fr"], ["keys", "rotate"],
                           ["members", "list"], ["backup", os.path.join(home, "copy")],
-                          ["members", "list", "--removed"],
+                          ["members", "list", "--removed"], ["source", "show"], ["source", "run"],
+                          ["source", "set", os.path.join(home, "list")], ["source", "remove"],
                           ["members", "history", "01890a5d-ac96-774b-bcce-b302099a8057"],
                           ["tiers", "set", "email=chapter"], ["compact"]):
                 done = ask(socket, member, *words)

@@ -7,7 +7,8 @@ import os
 import re
 
 from browser import browser_of, run
-from federation import Federation, check, wait_until
+from federation import HEARD, Federation, check, wait_until
+from list_server import ListServer, alarms, runs, stops
 from page_server import page_of
 
 ROOT = os.path.join(os.path.dirname(os.path.abspath(__file__)), "../..")
@@ -235,5 +236,32 @@ def test_problems_in_french():
             sees_one_banner(browser, "Lecture seule", "Le siège a suspendu ce chapitre")
 
 
+def test_a_stopped_source():
+    with Federation() as f, ListServer() as server:
+        fr = f.join("fr")
+        fr.ctl("source", "set", server.link)
+        runs(fr, added=20)
+        server.serve(b"")
+        stops(fr, "empty")
+        with browser_of(fr) as browser:
+            for language, text in (("fr", "L'import programmé s'est arrêté"),
+                                   ("es", "La importación programada se ha detenido"),
+                                   ("en", "The scheduled import has stopped")):
+                browser.speak(language)
+                browser.sees("#banner", text)
+            browser.open("import")
+            browser.sees("table", "Scheduled import")
+            browser.fits("source-stopped")
+        wait_until(lambda: alarms(f.hq), HEARD, "HQ knows")
+        f.all_current([f.hq])
+        with browser_of(f.hq) as browser:
+            browser.speak("en")
+            browser.sees(".state", "Some scheduled imports are not up to date.")
+            browser.sees("table", "Import stopped")
+            browser.sees("table", "List last read")
+            browser.fits("source-at-hq")
+
+
 if __name__ == "__main__":
-    run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french)
+    run(test_every_code_has_a_text, test_refusals_have_causes, test_problems_in_french,
+        test_a_stopped_source)

@@ -2,12 +2,14 @@
 /* credentials.c - Tell a login from HTTP headers by the space after the first colon. */
 #include "client/source/fetch/credentials.h"
 
+#include <sodium.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "client/source/fetch/job.h"
 
 #define TEXT_SIZE 16384
+#define BASIC "Authorization: Basic "
 #define LINE_ENDS "\r\n"
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
@@ -30,40 +32,48 @@ static char *read_text(const char *path, char out[TEXT_SIZE])
     return strncmp(out, BYTE_ORDER_MARK, 3) == 0 ? out + 3 : out;
 }
 
-struct credentials credentials_read(const char *path)
+/* A login becomes a header too, because libcurl would copy it into the links of redirects. */
+struct curl_slist *credentials_read(const char *path)
 {
-    static char text[TEXT_SIZE];
-    struct credentials credentials = { NULL, NULL };
+    char basic[2 * TEXT_SIZE] = BASIC;
+    char *const login = basic + strlen(BASIC);
+    struct curl_slist *headers = NULL;
+    char text[TEXT_SIZE];
     char *rest;
 
     if (path[0] == '\0')
-        return credentials;
+        return NULL;
     for (char *line = strtok_r(read_text(path, text), LINE_ENDS, &rest); line != NULL;
          line = strtok_r(NULL, LINE_ENDS, &rest)) {
         const char *colon = strchr(line, ':');
 
-        if (colon == NULL || (colon[1] != ' ' && credentials.login != NULL))
+        if (colon == NULL || (colon[1] != ' ' && login[0] != '\0'))
             fail_format(path);
         if (colon[1] != ' ')
-            credentials.login = line;
-        else if ((credentials.headers = curl_slist_append(credentials.headers, line)) == NULL)
+            (void)sodium_bin2base64(login, sizeof basic - strlen(BASIC), (const uint8_t *)line,
+                                    strlen(line), sodium_base64_VARIANT_ORIGINAL);
+        if ((headers = curl_slist_append(headers, colon[1] == ' ' ? line : basic)) == NULL)
             job_fail("out of memory");
     }
-    if (credentials.login == NULL && credentials.headers == NULL)
+    if (headers == NULL)
         fail_format(path);
-    return credentials;
+    return headers;
 }
 
-/* CURLOPT_PROXYUSERPWD would take a "%" in the password for an escape. */
+/* libcurl URL-decodes this login. */
 void credentials_use_for_proxy(CURL *curl, const char *path)
 {
+    char escaped[3 * TEXT_SIZE];
     char text[TEXT_SIZE];
-    char *password = read_text(path, text);
-    const char *user;
+    char *end = escaped;
 
-    password[strcspn(password, LINE_ENDS)] = '\0';
-    user = strsep(&password, ":");
-    if (password == NULL || curl_easy_setopt(curl, CURLOPT_PROXYUSERNAME, user) != CURLE_OK ||
-        curl_easy_setopt(curl, CURLOPT_PROXYPASSWORD, password) != CURLE_OK)
+    for (const char *at = read_text(path, text); strchr(LINE_ENDS, *at) == NULL; at++) {
+        *end++ = *at;
+        if (*at == '%')
+            end = stpcpy(end, "25");
+    }
+    *end = '\0';
+    if (strchr(escaped, ':') == NULL ||
+        curl_easy_setopt(curl, CURLOPT_PROXYUSERPWD, escaped) != CURLE_OK)
         job_fail("%s must have one line USER:PASSWORD", path);
 }

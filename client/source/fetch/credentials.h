@@ -5,13 +5,9 @@
 
 #include <curl/curl.h>
 
-struct credentials {
-    char *login;                /* USER:PASSWORD, or NULL */
-    struct curl_slist *headers; /* lines such as "Authorization: Bearer TOKEN" */
-};
-
-/* Read a server's credentials, or fail the job.  An empty path means that there are none. */
-struct credentials credentials_read(const char *path);
+/* Read a server's credentials as HTTP headers, or fail the job.  Return NULL if path is
+ * empty. */
+struct curl_slist *credentials_read(const char *path);
 /* Read the line USER:PASSWORD from the daemon's file for the proxy, and use it. */
 void credentials_use_for_proxy(CURL *curl, const char *path);
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* job.h - Define the one job that chapterd-fetch does before it exits.
  *
- * chapterd-fetch is a program of its own, so that no other command pays for loading libcurl, and
- * so that root never opens a file or a link that the daemon's user has chosen.  source/download.c
- * starts it.  Secrets pass through standard input, where other users cannot see them:
+ * chapterd-fetch is a program of its own, so that no other command pays for loading libcurl,
+ * and so that root never opens a file or a link that the daemon's user has chosen.
+ * source/download.c starts it.  Secrets pass through standard input, where other users cannot
+ * see them:
  *
  *   standard input   {location, directory, uid, gid, check, options, settings, version}
  *   standard output  {error}, or {unchanged, saved, version}

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: MPL-2.0 */
 /* link.c - Download with libcurl, one request at a time.
  *
- * This file follows redirects itself, because libcurl would send a header with an API key to any
- * host.  It also decompresses, because libcurl accepts a gzip stream that ends early. */
+ * This file follows redirects itself, because libcurl would send a header with an API key to
+ * any host.  It also decompresses, because libcurl accepts a gzip stream that ends early. */
 #include "client/source/fetch/link.h"
 
 #include <sodium.h>
@@ -41,7 +41,8 @@ static void check_option(CURLcode code)
 
 /* --- requests ----------------------------------------------------------------------------- */
 
-/* Write "scheme://host:port".  Return false unless the link is HTTP or HTTPS, without a login. */
+/* Write "scheme://host:port".  Return false unless the link is HTTP or HTTPS, without a
+ * login. */
 static bool find_origin(const char *link, char out_origin[ORIGIN_SIZE])
 {
     CURLU *url = curl_url();
@@ -80,7 +81,8 @@ static size_t receive(char *data, size_t one, size_t size, void *context)
     return size;
 }
 
-/* Use the daemon's proxy and ignore the environment, which differs between a shell and a timer. */
+/* Use the daemon's proxy and ignore the environment, which differs between a shell and a
+ * timer. */
 static void use_proxy(CURL *curl, const json_t *settings)
 {
     static const char socks[] = "socks5://";
@@ -123,8 +125,8 @@ static void add_header(struct curl_slist **headers, const char *line)
         job_fail("out of memory");
 }
 
-/* The condition goes only to the address that gave the list.  A login page that a redirect leads to
- * could otherwise answer "not modified". */
+/* The condition goes only to the address that gave the list.  A login page that a redirect
+ * leads to could otherwise answer "not modified". */
 static bool may_use(const json_t *version, const char *link_hash)
 {
     const json_int_t age_s = time(NULL) - json_count(version, "time");
@@ -134,8 +136,8 @@ static bool may_use(const json_t *version, const char *link_hash)
 }
 
 /* Make one request, and return the HTTP status. */
-static long get(struct transfer *transfer, const char *link, struct credentials credentials,
-                const json_t *version)
+static long get(struct transfer *transfer, const char *link,
+                const struct curl_slist *credentials, const json_t *version)
 {
     uint8_t hash[crypto_generichash_BYTES_MIN];
     struct curl_slist *headers = NULL;
@@ -149,10 +151,9 @@ static long get(struct transfer *transfer, const char *link, struct credentials 
     if (transfer->conditional)
         add_header(&headers, json_text(version, "condition"));
     add_header(&headers, "Cache-Control: max-age=0");
-    for (const struct curl_slist *line = credentials.headers; line != NULL; line = line->next)
+    for (const struct curl_slist *line = credentials; line != NULL; line = line->next)
         add_header(&headers, line->data);
     SET(transfer->curl, CURLOPT_URL, link);
-    SET(transfer->curl, CURLOPT_USERPWD, credentials.login);
     SET(transfer->curl, CURLOPT_HTTPHEADER, headers);
     code = curl_easy_perform(transfer->curl);
     curl_slist_free_all(headers);
@@ -266,9 +267,8 @@ static void take_response(const struct transfer *transfer, long status, json_t *
 void link_fetch(struct job *job, const char *link)
 {
     static struct transfer transfer;
-    const struct credentials credentials =
+    const struct curl_slist *credentials =
         credentials_read(json_text(job->options, "credentials"));
-    const struct credentials none = { NULL, NULL };
     char origin[ORIGIN_SIZE];
     char first[ORIGIN_SIZE];
 
@@ -282,7 +282,7 @@ void link_fetch(struct job *job, const char *link)
     for (int redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
         const bool was_encrypted = is_encrypted(origin);
         const long status =
-            get(&transfer, link, strcasecmp(origin, first) == 0 ? credentials : none,
+            get(&transfer, link, strcasecmp(origin, first) == 0 ? credentials : NULL,
                 json_object_get(job->request, "version"));
         char *next = NULL;
 

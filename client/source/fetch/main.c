@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* main.c - Run chapterd-fetch, which copies a source's list as the daemon's user.  See job.h. */
+/* main.c - Run chapterd-fetch, which copies a source's list as the daemon's user.  See
+ * job.h. */
 #include <errno.h>
 #include <grp.h>
 #include <pwd.h>
