@@ -249,7 +249,7 @@ def test_a_stopped_source():
                                    ("en", "The scheduled import has stopped")):
                 browser.speak(language)
                 browser.sees("#banner", text)
-            browser.open("import")
+            browser.open("lists")
             browser.sees("table", "Scheduled import")
             browser.fits("source-stopped")
         wait_until(lambda: alarms(f.hq), HEARD, "HQ knows")

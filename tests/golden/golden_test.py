@@ -14,7 +14,9 @@ sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
 import days  # noqa: E402
 from federation import BIN, Federation, Node, check, main, wait_until  # noqa: E402
+from list_server import ListServer  # noqa: E402
 from seats_commands import AT_HQ, SEATS, ZOE  # noqa: E402
+from source_commands import SOURCE_LIST, SOURCES  # noqa: E402
 from sheets import read_cells  # noqa: E402
 
 UPDATE = os.environ.get("CHAPTERD_UPDATE_GOLDEN")
@@ -536,6 +538,14 @@ def test_seats():
         check(not any(bad), "\n" + "\n".join(b for b in bad if b))
 
 
+def test_sources():
+    with Federation("Golden Society") as f, ListServer() as server:
+        server.serve(SOURCE_LIST)
+        bad = [run(f, name, where, [server.link if w == "LINK" else w for w in words], expected)
+               for name, where, words, expected in SOURCES]
+        check(not any(bad), "\n" + "\n".join(b for b in bad if b))
+
+
 def test_days():
     bad = [b for b in days.play(run) if b]
     check(not bad, "\n" + "\n".join(bad))
@@ -562,7 +572,7 @@ def test_help_of_each_command():
 def test_each_command_is_here():
     """A new command brings its own: text, JSON and an error."""
     def runs(command, json, good):
-        for _, _, words, expected, *_ in COMMANDS + SEATS + days.COMMANDS:
+        for _, _, words, expected, *_ in COMMANDS + SEATS + SOURCES + days.COMMANDS:
             plain = [w for w in words if w not in ("--json", "--csv", "-v", "-q")]
             if (" ".join(plain) + " ").startswith(command + " ") and \
                     ("--json" in words) == json and (expected in (0, 4)) == good:
@@ -583,7 +593,7 @@ def test_each_command_is_here():
     check(not missing, "no golden file of " + ", ".join(missing))
     files = {n[:-len(".golden")] for n in os.listdir(os.path.join(HERE, "expected"))}
     known = {row[0] for row in COMMANDS} | {"help-" + c.replace(" ", "-") for c in commands()}
-    known |= {row[0] for row in SEATS + days.COMMANDS}
+    known |= {row[0] for row in SEATS + SOURCES + days.COMMANDS}
     check(files == known, "files that nothing prints: %s" % sorted(files - known))
 
 
@@ -619,4 +629,4 @@ def test_what_is_replaced():
 
 if __name__ == "__main__":
     main(test_what_is_replaced, test_golden, test_seats, test_days, test_help_of_each_command,
-         test_each_command_is_here)
+         test_sources, test_each_command_is_here)
