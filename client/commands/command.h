@@ -413,9 +413,8 @@
       "Shows the settings of the scheduled import, when the list was last read, and why\n"     \
       "the import has stopped, if it has. The output includes the whole link.\n")              \
     X(FILES, command_source_run, "source", "run",                                              \
-      "[--dry-run] [--accept header|missing|question|rejects|restored|undone] [--answer "      \
-      "LINE] "                                                                                 \
-      "[--again] [--due]",                                                                     \
+      "[--dry-run] [--accept header|missing|question|rejects|restored|undone] "                \
+      "[--answer LINE] [--again] [--due]",                                                     \
       "import the source now", 0,                                                              \
       "Fetches the list, and imports it if it has changed. The import stops and raises\n"      \
       "an alarm if the list looks wrong. The exit status is then 1, or 4 if only some\n"       \

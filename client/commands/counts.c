@@ -122,10 +122,12 @@ static void print_totals(const json_t *counts)
                    ? json_plural(counts, "chapters_current", "signed its figures",
                                  "signed their figures")
                    : json_plural(counts, "chapters_current", "is current", "are current"));
-    for (size_t i = 0; i < json_array_size(json_object_get(counts, "stale_lists")); i++)
+    const json_t *stale = json_object_get(counts, "stale_lists");
+
+    for (size_t i = 0; json_is_string(json_array_get(stale, i)); i++)
         print_line(
             "The scheduled import of %s is not up to date. To see why: chapterctl status",
-            json_string_value(json_array_get(json_object_get(counts, "stale_lists"), i)));
+            json_string_value(json_array_get(stale, i)));
 }
 
 static enum exit_code print_rows(const struct options *options, const json_t *rows)

@@ -184,6 +184,7 @@ static enum source_stop check_and_apply(struct source_run *run, struct session *
             run->explained = true;
             return stop;
         }
+        run->accepts[STOP_QUESTION] = true; /* the user has seen any that remain */
         pass_run(&run->pass, session, settings);
         stop = judge(run, settings.lapse);
     }

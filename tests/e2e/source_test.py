@@ -3,6 +3,7 @@
 
 import json
 import os
+import pty
 import shutil
 import subprocess
 
@@ -22,9 +23,10 @@ def begin(node, server, *options):
     return node
 
 
-def start_run(node):
+def start_run(node, terminal=None):
     return subprocess.Popen([os.path.join(BIN, "chapterctl"), "-s", node.socket, "source", "run"],
-                            stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL)
+                            stdin=terminal or subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+                            stderr=terminal)
 
 
 def member(node, number):
@@ -97,6 +99,12 @@ def test_questions():
         node.ctl("source", "set", server.link, "--answer", "pending = blap")
         runs(node, "--due", added=1)
         check(member(node, 5)["status"] == "pending", "the source's own answer")
+        serve(b"active", b"active", b"left", b"zorp", b"zorp", b"blap", b"quux")
+        keyboard, terminal = pty.openpty()
+        for choice, status in (len(questions[0]["choices"]) + 1, 4), (1, 0):  # leave out, then add
+            node.ask("source.end", notes={}, outcome="ok")
+            os.write(keyboard, b"%d\n" % choice)
+            check(start_run(node, terminal).wait(HEARD) == status, "the choice %d" % choice)
 
         server.serve(b"name,country\nAnna Weber,France\nLuc Mbemba,Congo\n")
         accepted = "--accept", "header", "--accept", "missing"

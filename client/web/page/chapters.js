@@ -83,16 +83,16 @@ export async function askChapters() {
 }
 
 export function inStep({ chapters_current: current, chapters_total: total, incomplete, stale_lists: stale }) {
-    if (stale && current === total) {
-        return verdict(false, _("Some scheduled imports are not up to date."));
+    const some = fill(_("{current} of {total} chapters are up to date."),
+                      { current: number(current), total: number(total) });
+
+    if (stale) {
+        return verdict(false, [current < total && [some, " "], _("Some scheduled imports are not up to date.")]);
     }
     if (incomplete && current === total) {
         return verdict(false, _("Some changes have not arrived yet."));
     }
-    return total > 0 && verdict(current === total, current === total
-        ? _("All chapters are up to date.")
-        : fill(_("{current} of {total} chapters are up to date."),
-               { current: number(current), total: number(total) }));
+    return total > 0 && verdict(current === total, current === total ? _("All chapters are up to date.") : some);
 }
 
 /* Draw a number of active members.  At HQ, which knows their names, it links to their list. */
