@@ -7,6 +7,7 @@ import pty
 import shutil
 import subprocess
 
+from api import Api, new_token
 from control import Refused
 from dated import Dated
 from federation import BIN, CLEARED, HEARD, Federation, Slowed, check, main, wait_until
@@ -31,6 +32,12 @@ def start_run(node, terminal=None):
 
 def member(node, number):
     return node.json("members", "list", "--search", "zoe%d@example.org" % number)[0]
+
+
+def erase(node, number):
+    """Wait for the end of the erasure, which takes a sequence number of its own."""
+    node.ctl("members", "erase", member(node, number)["id"], "--wait", str(CLEARED),
+             timeout=2 * CLEARED)
 
 
 def test_an_unchanged_list_writes_nothing():
@@ -116,7 +123,7 @@ def test_questions():
 def test_rejected_rows_and_missing_members():
     with Federation() as f, ListServer() as server:
         node = begin(f.hq, server)
-        node.ask("members.erase", id=member(node, 0)["id"])
+        erase(node, 0)
         server.serve(list_of(people(19) + ["M77,Inès Moreau,ines.example.org,Lille\n"]))
         node.ctl("source", "set", server.link)
         code, out, error = node.ctl("source", "run", "--due", check=False)
@@ -244,14 +251,19 @@ def test_only_the_operator_knows_the_link():
         stops(fr, "unreadable")
         with page_of(fr) as page:
             page.enter()
+            api = Api(page, new_token(fr, "crm", "write"))
+            for path in "/status", "/counts", "/changes", "/members":
+                check(SECRET not in str(api.get(path)), "the API has the link in " + path)
             for command, arguments in requests.items():
                 check(page.ask(command, **arguments)[0] in (400, 404), "the web UI: " + command)
+                api.expect(404, "POST", "/" + command, arguments)
                 try:
                     fr.control.ask(command, HEARD, who="Anna", **arguments)
                     check(False, "a named user may use " + command)
                 except Refused as refused:
                     check("only the operator" in str(refused), refused)
-        check(fr.ctl("web", "invite", "source", check=False)[0] == 2, "a user poses as the source")
+        for words in ["invite", "source"], ["token", "add", "source", "--scope", "write"]:
+            check("reserved" in fr.ctl("web", *words, check=False)[2], "a user poses as the source")
         check(shown(fr)["location"] == server.link, "the source has changed")
         for words in (["status"], ["check"], ["metrics"], ["import", "list"], ["log"],
                       ["config", "show"], ["members", "history", member(fr, 1)["id"]]):
@@ -273,8 +285,7 @@ def test_the_source_is_in_the_backup():
         fr.ctl("backup", backup)
         server.serve(list_of(people(25)))
         runs(fr, added=5)
-        fr.ctl("members", "erase", member(fr, 24)["id"], "--wait", str(CLEARED),
-               timeout=2 * CLEARED)
+        erase(fr, 24)
         f.agree()
         f.hq_has_all()
         fr.stop()
