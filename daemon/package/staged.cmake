@@ -45,10 +45,13 @@ endif()
 set(root ${CPACK_TEMPORARY_INSTALL_DIRECTORY}/Unspecified)
 set(units ${root}/usr/lib/systemd/system)
 configure_file(${here}/../chapterd.service.in ${units}/chapterd.service @ONLY)
-configure_file(${CPACK_CHAPTERD_SOURCES}/client/chapterd-metrics.service.in
-    ${units}/chapterd-metrics.service @ONLY)
-configure_file(${CPACK_CHAPTERD_SOURCES}/client/chapterd-web.service.in
-    ${units}/chapterd-web.service @ONLY)
+file(GLOB client_units ${CPACK_CHAPTERD_SOURCES}/client/*.service.in)
+foreach(unit IN LISTS client_units)
+    cmake_path(GET unit STEM LAST_ONLY name)
+    configure_file(${unit} ${units}/${name} @ONLY)
+endforeach()
+include(${here}/host/units.cmake)
+chapterd_host_units(${units})
 set(CMAKE_INSTALL_FULL_DATADIR /usr/share)
 configure_file(${CPACK_CHAPTERD_SOURCES}/client/desktop/chapterd.desktop.in
     ${root}/usr/share/applications/chapterd.desktop @ONLY)

@@ -98,6 +98,15 @@ static bool usage_error(const char *command, int *out_exit)
     return false;
 }
 
+int command_misused(const char *command, const char *error)
+{
+    int code;
+
+    command_error("%s %s", command, error);
+    (void)usage_error(command, &code);
+    return code;
+}
+
 static const struct command_option *find_option(const struct command_line *line,
                                                 const char *name, size_t size)
 {

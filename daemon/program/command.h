@@ -13,7 +13,7 @@
 enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
 
 /* X(name, function suffix, arguments, help).  Each function gets the command's name in
- * argv[0]. */
+ * argv[0].  A name can have two words. */
 #define COMMAND_TABLE(X)                                                                       \
     X("init", init, "--hq --dir DIR [--name NAME] [--listen HOST:PORT] [--advertise HOST]",    \
       "create a federation and its headquarters (HQ); print the fingerprint and recovery key") \
@@ -29,6 +29,17 @@ enum command_exit { COMMAND_OK = 0, COMMAND_FAILED = 1, COMMAND_USAGE = 2 };
       "run the daemon in the foreground")                                                      \
     X("check-config", check_config, "[FILE] [--dir DIR]",                                      \
       "check a configuration file and print the resulting settings")                           \
+    X("host setup", host_setup, "DOMAIN[:PORT]",                                               \
+      "prepare this machine to host chapters at https://NAME.DOMAIN")                          \
+    X("host add", host_add,                                                                    \
+      "TOKEN|-|--backup FILE [--name NAME] [--secretary PERSON] [--preset minimal|default]",   \
+      "run a chapter's node on this machine, and print its secretary's link")                  \
+    X("host list", host_list, "[--json]",                                                      \
+      "list the hosted chapters with their state, last backup and address")                    \
+    X("host ctl", host_ctl, "NAME COMMAND...",                                                 \
+      "run a chapterctl command for a hosted chapter")                                         \
+    X("host remove", host_remove, "NAME [--discard-keys]",                                     \
+      "stop hosting a chapter, and leave a final backup with which it can move")               \
     X("version", version, "",                                                                  \
       "print the versions of the program, the protocol and the database format")
 
@@ -52,6 +63,9 @@ struct command_line {
 /* Parse the command line.  Returns false and sets the exit code if the command must not run,
  * which happens after a usage error or --help has been printed. */
 bool command_parse(const struct command_line *line, int argc, char **argv, int *out_exit);
+
+/* Print an error and the command's usage.  Returns COMMAND_USAGE. */
+int command_misused(const char *command, const char *error);
 
 /* --- messages ----------------------------------------------------------------------------- */
 

@@ -3,6 +3,8 @@
  *
  * The keys and the token are saved before anything is sent.  The membership is stored last, in
  * one transaction.  So the same command can be run again after a failure at any point. */
+#include "daemon/program/join.h"
+
 #include "daemon/io/clock.h"
 #include "daemon/io/directory.h"
 #include "daemon/io/identity.h"
@@ -31,6 +33,7 @@
 struct join {
     const char *dir;
     bool service;                /* system service: suggested commands omit --dir */
+    bool hosted;                 /* the command is `host add`; implies `service` */
     const char *argument;        /* the token or "-", if given */
     const char *preset;          /* the value of --preset, if given */
     char quoted[QUOTED_SIZE];    /* `dir`, quoted for a shell */
@@ -61,6 +64,10 @@ static bool read_stdin(char out_text[TOKEN_SIZE_MAX])
 
 static bool no_token(const struct join *join)
 {
+    if (join->hosted) {
+        (void)command_misused("host add", "needs an invitation token");
+        return false;
+    }
     command_error("join needs an invitation token");
     command_remedy(
         "pass the token that HQ created with chapterctl invite: chapterd join TOKEN%s",
@@ -118,15 +125,20 @@ static void format_time(uint64_t seconds, char out_text[32])
 
 static void remedy_repeat(const struct join *join)
 {
-    command_remedy("then run chapterd join%s%s again (the keys and the token are saved in %s)",
-                   join->place, join->where, join->dir);
+    if (join->hosted)
+        command_remedy("then run the same command again (the keys are saved in %s)", join->dir);
+    else
+        command_remedy(
+            "then run chapterd join%s%s again (the keys and the token are saved in %s)",
+            join->place, join->where, join->dir);
 }
 
 static void remedy_new_token(const struct join *join)
 {
     command_remedy("ask HQ to create a new token with chapterctl invite %s, then run chapterd "
-                   "join TOKEN%s%s",
-                   join->token.code, join->place, join->where);
+                   "%s TOKEN%s%s",
+                   join->token.code, join->hosted ? "host add" : "join", join->place,
+                   join->where);
 }
 
 /* Explain a connection problem with the texts of trouble.h.  `joining` selects remedies that
@@ -161,7 +173,8 @@ static void explain_unreachable(const struct join *join, const struct enrol_repo
     command_remedy("%s", remedy);
     if (strstr(remedy, "chapterd join") != remedy)
         command_remedy("then run the same command again");
-    join_proxy_advise(&join->proxy, report->trouble);
+    if (!join->hosted)
+        join_proxy_advise(&join->proxy, report->trouble);
 }
 
 /* Explain HQ's answer that it is full (R16.6). */
@@ -329,9 +342,13 @@ static bool pending_agrees(const struct join *join)
     if (!agrees) {
         command_error("%s holds the keys of a different unfinished join, as %s", join->dir,
                       pending.code);
-        command_remedy("choose another directory with chapterd join TOKEN --dir DIR, or "
-                       "abandon the earlier join: rm -r %s",
-                       join->quoted);
+        if (join->hosted)
+            command_remedy("choose another name with --name NAME, or abandon the earlier join "
+                           "with chapterd host remove");
+        else
+            command_remedy("choose another directory with chapterd join TOKEN --dir DIR, or "
+                           "abandon the earlier join: rm -r %s",
+                           join->quoted);
     }
     sodium_memzero(&pending, sizeof pending);
     sodium_memzero(text, sizeof text);
@@ -551,6 +568,8 @@ int command_join(int argc, char **argv)
     if ((join.dir = command_directory(dir, buffer)) == NULL || !command_socket_fits(join.dir) ||
         !addresses_choose(listen, advertise, &join.membership) || !read_preset(&join))
         return COMMAND_USAGE;
+    if (service_refuses_root(join.dir))
+        return COMMAND_FAILED;
     command_harden(false);
     (void)words_quote(join.quoted, sizeof join.quoted, join.dir);
     remember_where(&join, listen, advertise);
@@ -563,4 +582,27 @@ int command_join(int argc, char **argv)
     sodium_memzero(join.text, sizeof join.text);
     sodium_memzero(&join.token, sizeof join.token);
     return code;
+}
+
+/* --- hosted chapters ---------------------------------------------------------------------- */
+
+static struct join hosted_join;
+
+const struct token *join_hosted_read(const char *argument, const char *preset)
+{
+    struct join *join = &hosted_join;
+
+    join->service = join->hosted = true;
+    join->lock = join->proxy.system_fd = -1;
+    join->argument = argument;
+    join->preset = preset;
+    return read_preset(join) && get_token(join) ? &join->token : NULL;
+}
+
+int join_hosted(const char *dir)
+{
+    struct join *join = &hosted_join;
+
+    join->dir = join->proxy.dir = dir;
+    return join_proxy_choose(&join->proxy, &join->token) ? run(join) : COMMAND_FAILED;
 }

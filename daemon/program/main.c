@@ -38,13 +38,19 @@ int command_version(int argc, char **argv)
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }
 
+static void print_commands(FILE *stream, const char *prefix)
+{
+    fprintf(stream, "usage: chapterd %sCOMMAND [ARGUMENTS]\n\n", prefix);
+    for (size_t i = 0; i < COMMAND_COUNT; i++)
+        if (strncmp(commands[i].name, prefix, strlen(prefix)) == 0)
+            fprintf(stream, "  chapterd %s%s%s\n      %s\n", commands[i].name,
+                    commands[i].arguments[0] != '\0' ? " " : "", commands[i].arguments,
+                    commands[i].help);
+}
+
 static void print_usage(FILE *stream)
 {
-    fprintf(stream, "usage: chapterd COMMAND [ARGUMENTS]\n\n");
-    for (size_t i = 0; i < COMMAND_COUNT; i++)
-        fprintf(stream, "  chapterd %s%s%s\n      %s\n", commands[i].name,
-                commands[i].arguments[0] != '\0' ? " " : "", commands[i].arguments,
-                commands[i].help);
+    print_commands(stream, "");
     fprintf(stream, "\nDIR holds the node's keys and database. The default is "
                     "/var/lib/chapterd for root, and\n"
                     "$XDG_STATE_HOME/chapterd or ~/.local/state/chapterd for other users.\n"
@@ -69,11 +75,41 @@ static int unknown_command(const char *name)
     return COMMAND_USAGE;
 }
 
+static bool is_help(const char *word)
+{
+    return strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0 || strcmp(word, "help") == 0;
+}
+
+static int run_command(int argc, char **argv)
+{
+    for (size_t i = 0; i < COMMAND_COUNT; i++)
+        if (strcmp(argv[0], commands[i].name) == 0)
+            return commands[i].run(argc, argv);
+    return unknown_command(argv[0]);
+}
+
+static int dispatch_host(int argc, char **argv)
+{
+    static char name[64];
+
+    if (argc == 0) {
+        print_commands(stderr, "host ");
+        return COMMAND_USAGE;
+    }
+    if (is_help(argv[0])) {
+        print_commands(stdout, "host ");
+        return command_flush() ? COMMAND_OK : COMMAND_FAILED;
+    }
+    (void)snprintf(name, sizeof name, "host %s", argv[0]);
+    argv[0] = name;
+    return run_command(argc, argv);
+}
+
 static int dispatch(int argc, char **argv)
 {
     const char *name = argc > 1 ? argv[1] : "";
 
-    if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || strcmp(name, "help") == 0) {
+    if (is_help(name)) {
         print_usage(stdout);
         return command_flush() ? COMMAND_OK : COMMAND_FAILED;
     }
@@ -83,10 +119,9 @@ static int dispatch(int argc, char **argv)
     }
     if (strcmp(name, "--version") == 0)
         return command_version(1, argv);
-    for (size_t i = 0; i < COMMAND_COUNT; i++)
-        if (strcmp(name, commands[i].name) == 0)
-            return commands[i].run(argc - 1, argv + 1);
-    return unknown_command(name);
+    if (strcmp(name, "host") == 0)
+        return dispatch_host(argc - 2, argv + 2);
+    return run_command(argc - 1, argv + 1);
 }
 
 int main(int argc, char **argv)

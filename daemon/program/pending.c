@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <unistd.h>
 
-#define PENDING_NAME "keys/token"
 #define MINIMAL_NAME "keys/preset-minimal" /* exists if the join has that preset */
 
 enum status pending_load(const char *dir, char out_text[TOKEN_SIZE_MAX])

@@ -9,6 +9,8 @@
 
 #include "proto/token.h"
 
+#define PENDING_NAME "keys/token" /* in DIR */
+
 /* Read the saved token.  Returns NOT_FOUND if no join is in progress. */
 enum status pending_load(const char *dir, char out_text[TOKEN_SIZE_MAX]) MUST_CHECK;
 enum status pending_store(const char *dir, const char *text) MUST_CHECK;

@@ -2,7 +2,8 @@
 /* restore.c - Implement `chapterd restore`, which recreates a node's directory from a backup.
  *
  * core/epoch.h decides what the restored node does next. */
-#include "daemon/io/backup.h"
+#include "daemon/program/restore.h"
+
 #include "daemon/io/directory.h"
 #include "daemon/io/file.h"
 #include "daemon/own/last_backup.h"
@@ -17,13 +18,6 @@
 #include <unistd.h>
 
 #define QUOTED_SIZE (2 * COMMAND_PATH_SIZE)
-
-struct restore {
-    const char *dir;
-    const char *file;
-    uint64_t created;
-    int fd; /* opened in advance, because the service's user may not be able to */
-};
 
 static int explain_file(const char *file, enum status status)
 {
@@ -92,7 +86,21 @@ static void say(const char *dir, const struct backup_header *header)
     command_print("%s", "");
 }
 
-static int fill_directory(void *context)
+int restore_open(struct restore *restore)
+{
+    enum status status = backup_check(restore->file, &restore->header);
+
+    if (status == OK)
+        status = backup_open(restore->file, &restore->fd);
+    return status == OK ? COMMAND_OK : explain_file(restore->file, status);
+}
+
+void restore_close(const struct restore *restore)
+{
+    file_close(&restore->fd);
+}
+
+int restore_fill_directory(void *context)
 {
     const struct restore *restore = context;
     CLEANUP(directory_unlock) int lock = -1;
@@ -101,7 +109,7 @@ static int fill_directory(void *context)
 
     if (status == OK || status == NOT_FOUND)
         status = backup_restore(restore->fd, restore->dir);
-    if (status == OK && last_backup_note_restore(restore->dir, restore->created) != OK)
+    if (status == OK && last_backup_note_restore(restore->dir, restore->header.created) != OK)
         command_print("The date of this backup could not be recorded, so chapterctl status "
                       "will name an earlier one.");
     if (is_of_file(status))
@@ -115,12 +123,9 @@ int command_restore(int argc, char **argv)
     const char *file = NULL;
     const struct command_option options[] = { { "--dir", &dir, NULL } };
     const struct command_line line = { options, sizeof options / sizeof options[0], &file };
-    CLEANUP(file_close) int fd = -1;
-    struct backup_header header;
-    struct restore restore;
+    CLEANUP(restore_close) struct restore restore = { .fd = -1 };
     char buffer[COMMAND_PATH_SIZE];
     bool service;
-    enum status status;
     int code;
 
     if (!command_parse(&line, argc, argv, &code))
@@ -132,15 +137,19 @@ int command_restore(int argc, char **argv)
     }
     if ((dir = command_directory(dir, buffer)) == NULL)
         return COMMAND_USAGE;
+    if (service_refuses_root(dir))
+        return COMMAND_FAILED;
     command_harden(false);
-    if ((status = backup_check(file, &header)) != OK || (status = backup_open(file, &fd)) != OK)
-        return explain_file(file, status);
-    restore = (struct restore){ dir, file, header.created, fd };
+    restore.dir = dir;
+    restore.file = file;
+    if ((code = restore_open(&restore)) != COMMAND_OK)
+        return code;
     service = service_owns(dir);
-    code = service ? service_work(dir, fill_directory, &restore) : fill_directory(&restore);
+    code = service ? service_work(dir, restore_fill_directory, &restore)
+                   : restore_fill_directory(&restore);
     if (code != COMMAND_OK)
         return code;
-    say(dir, &header);
+    say(dir, &restore.header);
     service_print_start(service, dir);
     return command_flush() ? COMMAND_OK : COMMAND_FAILED;
 }

@@ -342,6 +342,8 @@ int command_run(int argc, char **argv)
         file = command_system_settings(the_run.dir);
     if (the_run.dir == NULL || !choose_file(&the_run, file))
         return COMMAND_USAGE;
+    if (service_refuses_root(the_run.dir))
+        return COMMAND_FAILED;
     if (the_run.source.format != NULL)
         log_set_form(the_run.source.format[0] == 'j' ? LOG_AS_JSON : LOG_AS_TEXT);
     if (!the_run.source.file_given && access(the_run.dir, F_OK) == 0 &&

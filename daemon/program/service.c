@@ -8,6 +8,8 @@
 #include "daemon/io/clock.h"
 #include "daemon/io/file.h"
 #include "daemon/program/command.h"
+#include "daemon/program/host/chapter.h"
+#include "daemon/program/subprocess.h"
 #include "daemon/turn/config.h"
 #include "proto/words.h"
 
@@ -17,7 +19,6 @@
 #include <linux/capability.h>
 #include <pwd.h>
 #include <signal.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -26,7 +27,6 @@
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/un.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #define SERVICE_USER "chapterd"
@@ -35,94 +35,10 @@
 #define ANSWER_PAUSE_MS 100
 #define CATCH_UP_SECONDS "300"
 
-/* --- other programs ----------------------------------------------------------------------- */
-
-/* Wait for the child to end.  Returns its exit code, or -1. */
-static int exit_of(pid_t child)
-{
-    int status = 0;
-
-    while (waitpid(child, &status, 0) < 0)
-        if (errno != EINTR)
-            return -1;
-    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
-}
-
-/* Start a program with the usual signal dispositions and umask.  Returns 0 or an errno
- * value. */
-static int start_program(const char *const *arguments, posix_spawn_file_actions_t *actions,
-                         pid_t *out_child)
-{
-    posix_spawnattr_t attributes;
-    const mode_t mask = umask(022);
-    sigset_t ours;
-    int error;
-
-    (void)sigemptyset(&ours);
-    (void)sigaddset(&ours, SIGPIPE);
-    (void)sigaddset(&ours, SIGXFSZ);
-    if ((error = posix_spawnattr_init(&attributes)) == 0) {
-        (void)posix_spawnattr_setsigdefault(&attributes, &ours);
-        (void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGDEF);
-        error = posix_spawnp(out_child, arguments[0], actions, &attributes,
-                             (char *const *)arguments, environ);
-        (void)posix_spawnattr_destroy(&attributes);
-    }
-    (void)umask(mask);
-    return error;
-}
-
-static int run_program(const char *const *arguments)
-{
-    pid_t child;
-    const int error = start_program(arguments, NULL, &child);
-
-    if (error == 0)
-        return exit_of(child);
-    command_error("cannot start %s: %s", arguments[0], strerror(error));
-    return -1;
-}
-
-/* Run a program and capture the start of its output.  Its stderr is discarded. */
-static bool ask_program(const char *const *arguments, char *out, size_t out_size)
-{
-    posix_spawn_file_actions_t actions;
-    pid_t child;
-    int ends[2];
-    ssize_t size = -1;
-
-    out[0] = '\0';
-    if (pipe2(ends, O_CLOEXEC) != 0)
-        return false;
-    if (posix_spawn_file_actions_init(&actions) == 0) {
-        if (posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO) == 0 &&
-            posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY,
-                                             0) == 0 &&
-            start_program(arguments, &actions, &child) == 0) {
-            (void)close(ends[1]);
-            ends[1] = -1;
-            do
-                size = read(ends[0], out, out_size - 1);
-            while (size < 0 && errno == EINTR);
-            out[size > 0 ? size : 0] = '\0';
-            (void)exit_of(child);
-        }
-        (void)posix_spawn_file_actions_destroy(&actions);
-    }
-    (void)close(ends[0]);
-    if (ends[1] >= 0)
-        (void)close(ends[1]);
-    return size > 0;
-}
-
 bool service_is_meant(const char *dir_given)
 {
-    static const char *const question[] = { "systemctl", "show",       "--property=LoadState",
-                                            "--value",   SERVICE_UNIT, NULL };
-    char state[16];
-
-    return dir_given == NULL && geteuid() == 0 && ask_program(question, state, sizeof state) &&
-           strcmp(state, "loaded\n") == 0;
+    return dir_given == NULL && geteuid() == 0 &&
+           subprocess_unit_is(SERVICE_UNIT, "LoadState", "loaded");
 }
 
 /* --- as its user -------------------------------------------------------------------------- */
@@ -191,12 +107,12 @@ static int become(const struct passwd *user)
     return COMMAND_FAILED;
 }
 
-static const struct passwd *find_user(void)
+static const struct passwd *find_user(const char *name)
 {
-    const struct passwd *user = getpwnam(SERVICE_USER);
+    const struct passwd *user = getpwnam(name);
 
     if (user == NULL) {
-        command_error("the service's user, %s, does not exist", SERVICE_USER);
+        command_error("the service's user, %s, does not exist", name);
         command_remedy("create the user with systemd-sysusers, then run the command again");
     }
     return user;
@@ -215,7 +131,25 @@ static bool is_system_directory(const char *dir)
 
 const char *service_backup_dir(const char *dir)
 {
+    static struct hosted hosted;
+
+    if (hosted_of_directory(dir, &hosted))
+        return hosted.backups;
     return is_system_directory(dir) ? "/var/backups/chapterd" : NULL;
+}
+
+bool service_refuses_root(const char *dir)
+{
+    char path[PATH_MAX];
+    struct hosted hosted;
+
+    if (geteuid() != 0 ||
+        !hosted_of_directory(realpath(dir, path) != NULL ? path : dir, &hosted))
+        return false;
+    command_error("%s is the directory of a hosted chapter, so nothing was changed", dir);
+    command_remedy("to start the chapter: systemctl start %s", hosted.unit);
+    command_remedy("to join or to restore a backup, use chapterd host add");
+    return true;
 }
 
 bool service_owns(const char *dir)
@@ -232,14 +166,27 @@ bool service_owns(const char *dir)
 
 int service_become(void)
 {
-    const struct passwd *user = find_user();
+    const struct passwd *user = find_user(SERVICE_USER);
 
     return user != NULL ? become(user) : COMMAND_FAILED;
 }
 
 int service_work(const char *dir, int (*work)(void *context), void *context)
 {
-    const struct passwd *user = find_user();
+    return service_work_as(SERVICE_USER, dir, work, context);
+}
+
+bool service_make_directory(const char *user_name, const char *dir)
+{
+    const struct passwd *user = find_user(user_name);
+
+    return user != NULL && make_directory(dir, user);
+}
+
+int service_work_as(const char *user_name, const char *dir, int (*work)(void *context),
+                    void *context)
+{
+    const struct passwd *user = find_user(user_name);
     pid_t child;
     int code;
 
@@ -254,7 +201,7 @@ int service_work(const char *dir, int (*work)(void *context), void *context)
         (void)fflush(NULL);
         _exit(code);
     }
-    code = child > 0 ? exit_of(child) : -1;
+    code = child > 0 ? subprocess_wait(child) : -1;
     return code >= 0 ? code : COMMAND_FAILED;
 }
 
@@ -291,7 +238,7 @@ int service_start(const char *dir)
     char path[PATH_MAX];
     bool there = false;
 
-    if (file_path(path, dir, CONTROL_SOCKET_NAME) == OK && run_program(start) == 0)
+    if (file_path(path, dir, CONTROL_SOCKET_NAME) == OK && subprocess_run(start) == 0)
         while (!(there = answers(path)) && clock_monotonic_ms() < deadline_ms)
             (void)usleep(ANSWER_PAUSE_MS * 1000);
     if (there)
@@ -302,33 +249,21 @@ int service_start(const char *dir)
     return COMMAND_FAILED;
 }
 
-/* Prefer the chapterctl next to this program, so that both have the same version. */
-static const char *find_client(char path[PATH_MAX])
-{
-    static const char name[] = "chapterctl";
-    const ssize_t size = readlink("/proc/self/exe", path, PATH_MAX - sizeof name);
-    char *slash;
-
-    if (size <= 0)
-        return name;
-    path[size] = '\0';
-    if ((slash = strrchr(path, '/')) == NULL)
-        return name;
-    memcpy(slash + 1, name, sizeof name);
-    return access(path, X_OK) == 0 ? path : name;
-}
-
 int service_catch_up(const char *dir)
 {
     char path[PATH_MAX];
     char client[PATH_MAX];
 
     if (file_path(path, dir, CONTROL_SOCKET_NAME) == OK) {
-        const char *const wait[] = { find_client(client), "-s", path, "wait", "--timeout",
-                                     CATCH_UP_SECONDS,    NULL };
+        const char *const wait[] = { subprocess_find_client(client),
+                                     "-s",
+                                     path,
+                                     "wait",
+                                     "--timeout",
+                                     CATCH_UP_SECONDS,
+                                     NULL };
 
-        (void)fflush(NULL);
-        if (run_program(wait) == 0)
+        if (subprocess_run(wait) == 0)
             return COMMAND_OK;
     }
     command_error("the service is running, but the node is not in sync yet");

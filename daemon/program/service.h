@@ -16,8 +16,11 @@ bool service_is_meant(const char *dir_given);
 /* Return true if the caller is root and `dir` is the service's directory.  Returns false if the
  * node in it belongs to a user other than the service's. */
 bool service_owns(const char *dir);
+/* Print an error and return true if the caller is root and `dir` is a hosted chapter's directory.
+ * Files that root creates there would keep the chapter from starting. */
+bool service_refuses_root(const char *dir);
 /* Return the only directory outside `dir` to which the service can write a backup, or NULL if
- * `dir` is not the service's directory. */
+ * `dir` belongs neither to the service nor to a hosted chapter. */
 const char *service_backup_dir(const char *dir);
 /* Switch this process permanently to the service's user.  A file owned by root in DIR would
  * prevent the service from starting.  Prints an error and returns COMMAND_FAILED on failure. */
@@ -28,6 +31,11 @@ void service_print_start(bool service, const char *dir);
  * the user owns every file.  Returns the exit code of `work`, or COMMAND_FAILED after printing
  * an error. */
 int service_work(const char *dir, int (*work)(void *context), void *context);
+/* Do the same as another user. */
+int service_work_as(const char *user_name, const char *dir, int (*work)(void *context),
+                    void *context);
+/* Create `dir` for a user.  Prints an error and returns false on failure. */
+bool service_make_directory(const char *user_name, const char *dir);
 /* Enable and start the service.  Returns COMMAND_OK once the daemon answers.  Otherwise prints
  * an error and returns COMMAND_FAILED. */
 int service_start(const char *dir);
