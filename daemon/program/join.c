@@ -135,10 +135,15 @@ static void remedy_repeat(const struct join *join)
 
 static void remedy_new_token(const struct join *join)
 {
+    if (join->hosted) {
+        command_remedy("ask HQ to create a new token with chapterctl invite %s, then run the "
+                       "same command with that token",
+                       join->token.code);
+        return;
+    }
     command_remedy("ask HQ to create a new token with chapterctl invite %s, then run chapterd "
-                   "%s TOKEN%s%s",
-                   join->token.code, join->hosted ? "host add" : "join", join->place,
-                   join->where);
+                   "join TOKEN%s%s",
+                   join->token.code, join->place, join->where);
 }
 
 /* Explain a connection problem with the texts of trouble.h.  `joining` selects remedies that

@@ -198,7 +198,8 @@ def back_up():
 
     person = ctl("de", "members", "add", "name=Soon Erased")["id"]
     for day in "123":
-        run("cp", "-p", files()[-1], re.sub(r".{10}\.backup", f"2020-01-0{day}.backup", files()[-1]))
+        older = re.sub(r".{10}\.backup", f"2020-01-0{day}.backup", files()[-1])
+        run("cp", "-p", files()[-1], older)
     run("systemctl", "start", "chapterd-backup@de")
     assert len(files()) == 3 and b"Soon Erased" in Path(files()[-1]).read_bytes(), files()
     wait_until(lambda: json.loads(report())["done"])
@@ -261,7 +262,8 @@ def move_out():
             done.set()
     for name, editor in zip(NAMES, editors):
         editor.result()
-        export = moved_ctl("export") if name == "fr" else run("chapterd", "host", "ctl", name, "export")
+        export = (moved_ctl("export") if name == "fr"
+                  else run("chapterd", "host", "ctl", name, "export"))
         assert all(export.count(fields["notes"]) == 1 for fields in acknowledged[name])
         wait_until(lambda: {fields["name"] for fields in acknowledged[name]} <= set(re.findall(
             r"Member \S+ \d+\.", run("chapterctl", "export", "--chapter", name))))
@@ -301,9 +303,9 @@ def print_memory(when):
 def measure_memory():
     """85 hosted chapters hold a federation of 28,000 members"""
     def in_sync():
-        counts = json.loads(run("chapterctl", "--json", "status"))["feeds"]
+        feeds = json.loads(run("chapterctl", "--json", "status"))["feeds"]
         return all({feed["digest"] for feed in ctl(name, "status")["feeds"]}
-                   == {feed["digest"] for feed in counts} for name in names)
+                   == {feed["digest"] for feed in feeds} for name in names)
 
     run("python3", "/root/samples/generate.py", "--out", "/root/lists")
     names = sorted({path.stem for path in Path("/root/lists").glob("*.csv")} - {"hq"})
@@ -313,7 +315,7 @@ def measure_memory():
     for name in names:
         ctl(name, "import", f"/root/lists/{name}.csv", "--apply")
     wait_until(in_sync)
-    print(len(names), "chapters;", run("chapterctl", "counts")[-400:])
+    print(len(names), "chapters;", run("chapterctl", "counts").splitlines()[0])
     print_memory("after the imports")
     time.sleep(60)
     print_memory("idle")

@@ -18,7 +18,6 @@ from skips import skip_all
 
 NODES, BACKUPS = "/var/lib/chapterd-host", "/var/backups/chapterd-host"
 SYSTEMCTL = r"""#!/bin/sh
-ulimit -S -f unlimited
 for unit; do :; done
 name=${unit#*@}
 name=${name%.service}
@@ -167,13 +166,13 @@ def test_move_out_loses_nothing():
     with Federation() as f, Host() as host:
         host.host("add", f.invite("fr"))
         host.file(NODES + "/fr/chapterd.conf").write_text("lapse_after_days = 30\n")
-        host.host("ctl", "fr", "backup", BACKUPS + "/fr/election")
+        host.host("ctl", "fr", "backup", BACKUPS + "/fr/auto-election")
         f.hq.stop()
         member = json.loads(host.host("ctl", "fr", "--json", "members", "add", "name=Zoé Durand",
                                       "city=Lyon"))["id"]
-        full = host.run("prlimit", "--fsize=2000:unlimited", "chapterd", "host", "remove", "fr",
-                        code=1)[1]
-        check("Nothing was deleted, and fr is running again" in full, full)
+        host.run("mount", "-t", "tmpfs", "-o", "size=4k", "tmpfs", BACKUPS + "/fr")
+        host.refuses("Nothing was deleted, and fr is running again", "remove", "fr")
+        host.run("umount", "--lazy", BACKUPS + "/fr")
         host.host("ctl", "fr", "members", "edit", member, "city=Metz")
         for _ in host.interrupted("remove", "fr"):
             if not host.states():
@@ -183,8 +182,9 @@ def test_move_out_loses_nothing():
                 host.run("systemctl", "--quiet", "start", "chapterd@fr.service", code=1)
         check(not os.listdir(host.file(NODES)), "the node is left")
         archive, = host.file(BACKUPS).iterdir()
-        kept = sorted(str(path.relative_to(archive)) for path in archive.rglob("*") if path.is_file())
-        check(kept == ["backups/election", "files/chapterd.conf", "final.backup"], kept)
+        kept = sorted(str(path.relative_to(archive))
+                      for path in archive.rglob("*") if path.is_file())
+        check(kept == ["backups/auto-election", "files/chapterd.conf", "final.backup"], kept)
         check(archive.stat().st_mode & 0o77 == 0 and archive.stat().st_uid == 0, "others can read")
 
         fr = f.nodes["fr"] = Node(f, "fr")

@@ -29,7 +29,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#define BACKUP_NAME "final.backup" /* in the archive */
+#define BACKUP_NAME "final.backup"                                     /* in the archive */
+#define NIGHTLY_FILES "auto-*-{[0-9]*-[0-9][0-9].backup,new,new.part}" /* see backup_series.h */
 
 struct removal {
     struct hosted chapter;
@@ -214,7 +215,7 @@ static bool delete_node(const struct removal *removal)
     if (take_over(removal->backup) && systemctl("disable", chapter) &&
         delete_matches(chapter->leaving, "{keys,db,lock,running," STORE_MARKER_NAME
                                          "," CONTROL_SOCKET_NAME "}") &&
-        delete_matches(chapter->backups, "auto-*") &&
+        delete_matches(chapter->backups, NIGHTLY_FILES) &&
         archive_rest(removal, chapter->leaving, "files") &&
         archive_rest(removal, chapter->backups, "backups") && delete_tree(chapter->backups) &&
         publish(removal) && delete_tree(chapter->leaving))
