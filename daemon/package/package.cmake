@@ -43,6 +43,7 @@ set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SECTION net)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SHLIBDEPS ON)
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_DEPENDS
     "systemd | systemd-standalone-sysusers, systemd | systemd-standalone-tmpfiles")
+set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_RECOMMENDS ca-certificates) # for scheduled imports
 set(CPACK_DEBIAN_UNSPECIFIED_PACKAGE_SUGGESTS "pkexec, xdg-utils") # for the menu entry
 set(CPACK_DEBIAN_UNSPECIFIED_DESCRIPTION
 "membership database for associations with many chapters

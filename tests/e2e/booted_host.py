@@ -210,7 +210,17 @@ def back_up():
 
 
 def import_on_schedule():
-    """the timer's service imports a chapter's list"""
+    """the timer's service fetches and imports a chapter's list"""
+    login = NODES + "/fr/source-login"
+    Path("/root/login.txt").write_text("user:password\n")
+    run("sh", "-c", "cd /root && " + re.search("install -o .*", MANUAL.read_text())[0])
+    Path("/var/www/html/fr.csv").write_text(
+        f"id,name\n{ctl('fr', 'members', 'list', '--chapter', 'fr')[0]['id']},First of fr\n"
+        ",From the List\n")
+    ctl("fr", "source", "set", "http://127.0.0.1/fr.csv", "--every", "24h", "--credentials", login)
+    for name in NAMES:
+        run("systemctl", "start", "chapterd-source@" + name)
+        assert ("From the List" in str(ctl(name, "members", "list"))) == (name == "fr")
 
 
 def moved_request(name, path, body=None, **headers):
@@ -268,6 +278,8 @@ def move_out():
         wait_until(lambda: {fields["name"] for fields in acknowledged[name]} <= set(re.findall(
             r"Member \S+ \d+\.", run("chapterctl", "export", "--chapter", name))))
     print("acknowledged:", {name: len(edits) for name, edits in acknowledged.items()})
+    assert "fr.csv" in moved_ctl("source", "show")
+    assert Path(backup).with_name("files").joinpath("source-login").exists()
     assert "Lyon" in moved_ctl("members", "history", person)
     assert answers("fr", "fr", moved_request) == {200} and answers("fr", "fr") == {502}
     assert attempt("systemctl", "start", "chapterd@fr").returncode != 0
@@ -282,7 +294,8 @@ def move_in():
     members = moved_ctl("export")
     moved_ctl("backup", "/srv/move.backup")
     run("systemctl", "stop", "moved", "moved-web")
-    run("chapterd", "host", "add", "--backup", "/srv/move.backup")
+    added = attempt("chapterd", "host", "add", "--backup", "/srv/move.backup")
+    assert added.returncode == 0 and "scheduled import" in added.stderr, added
     all_work()
     assert run("chapterd", "host", "ctl", "fr", "export") == members
     assert "event=fork" not in run("journalctl")

@@ -250,6 +250,17 @@ static bool give_link(const struct add *add)
                    SUBPROCESS_WORDS("web", "invite", "--origin", add->address, "--", person));
 }
 
+/* Only a machine's operator may choose what it fetches, but a backup brings its source along. */
+static void point_out_source(const struct hosted *chapter)
+{
+    json_auto_t *answer = ctl_ask(chapter, SUBPROCESS_WORDS("source", "show"));
+
+    if (!json_is_object(json_object_get(answer, "source")))
+        return;
+    command_note("This chapter has a scheduled import, which this machine now runs.");
+    command_remedy("check its link or file: chapterd host ctl %s source show", chapter->name);
+}
+
 static int run(struct add *add)
 {
     CLEANUP(file_close) int lock = -1;
@@ -258,6 +269,7 @@ static int run(struct add *add)
     if (!hosted_need_root() || !setup_address(chapter->name, add->address) ||
         !hosted_lock(chapter, &lock) || !can_run(chapter) || !make_node(add) || !start(add))
         return COMMAND_FAILED;
+    point_out_source(chapter);
     if (give_link(add) && back_up(chapter) && command_flush())
         return COMMAND_OK;
     command_error("%s is running, but its link or its first backup is missing", chapter->name);
