@@ -16,8 +16,8 @@ bool service_is_meant(const char *dir_given);
 /* Return true if the caller is root and `dir` is the service's directory.  Returns false if the
  * node in it belongs to a user other than the service's. */
 bool service_owns(const char *dir);
-/* Print an error and return true if the caller is root and `dir` is a hosted chapter's directory.
- * Files that root creates there would keep the chapter from starting. */
+/* Print an error and return true if the caller is root and `dir` is a hosted chapter's
+ * directory.  Files that root creates there would keep the chapter from starting. */
 bool service_refuses_root(const char *dir);
 /* Return the only directory outside `dir` to which the service can write a backup, or NULL if
  * `dir` belongs neither to the service nor to a hosted chapter. */

@@ -56,7 +56,7 @@ def wait_until(is_true):
 
 def send(connection, path, body, headers):
     connection.request("GET" if body is None else "POST", path,
-                       None if body is None else json.dumps(body),
+                       json.dumps(body) if isinstance(body, dict) else body,
                        {"Content-Type": "application/json", **headers})
     response = connection.getresponse()
     response.text = response.read().decode()
@@ -160,6 +160,19 @@ def keep_apart():
     assert answers("unknown", "fr") == {502}
     logs = run("journalctl") + Path("/var/log/nginx/chapterd-host.log").read_text()
     assert not any(secret[-20:] in logs for own in secrets.values() for secret in own.values())
+
+
+def pass_large_requests():
+    """the proxy passes on a large upload, and its refusal"""
+    def upload(bearer):
+        return request("de", "/api/v1/imports", b"name,notes\n" + b"".join(
+            b"Member %d,%s\n" % (number, b"x" * 500) for number in range(10000)),
+            **{"Authorization": bearer, "Content-Type": "text/csv"})
+
+    plan = upload(secrets["de"]["bearer"])
+    assert plan.status == 200 and "10000" in plan.text, (plan.status, plan.text[:1000])
+    refusals = [upload(secrets["fr"]["bearer"]).status for _ in range(20)]
+    assert set(refusals) == {401}, refusals
 
 
 def main_pid(unit):

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: MPL-2.0 */
-/* add.c - Implement `chapterd host add`, which turns an invitation or a backup into a running node.
+/* add.c - Implement `chapterd host add`, which turns a token or a backup into a running node.
  *
  * No step deletes anything, and every step can be repeated.  So the same command finishes an
- * interrupted attempt.  The receipt tells such a repetition from another token or backup for the
- * same name, which must not appear to succeed. */
+ * interrupted attempt.  The receipt tells such a repetition from another token or backup for
+ * the same name, which must not appear to succeed. */
 #include "daemon/io/clock.h"
 #include "daemon/io/file.h"
 #include "daemon/members/authors.h"
@@ -250,7 +250,7 @@ static bool give_link(const struct add *add)
                    SUBPROCESS_WORDS("web", "invite", "--origin", add->address, "--", person));
 }
 
-/* Only a machine's operator may choose what it fetches, but a backup brings its source along. */
+/* The operator decides what this machine fetches, but a backup brings its own source. */
 static void point_out_source(const struct hosted *chapter)
 {
     json_auto_t *answer = ctl_ask(chapter, SUBPROCESS_WORDS("source", "show"));

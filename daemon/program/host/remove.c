@@ -4,7 +4,7 @@
  *   1. Stop the units, and rename the node's directory so that they cannot start again.
  *   2. Write a backup from the stopped store, and read it back.  A failure undoes step 1.
  *   3. Move the backup into the archive, a directory that only root can read.
- *   4. Delete the store, the keys and the nightly backups.  Move all other files to the archive.
+ *   4. Delete the store, the keys and the nightly backups.  Archive all other files.
  *   5. Give the archive its final name.
  *
  * After an interruption, the same command continues.  The user stays, so that no other account
