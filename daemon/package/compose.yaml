@@ -1,0 +1,32 @@
+# SPDX-License-Identifier: MPL-2.0
+# Runs one chapter in a container.  See daemon/doc/container.md.
+# Copy this file to a folder that has the sources in chapterd/ and the token in setup/token.txt.
+# Then run: docker compose up -d --build
+
+# The volume is named after this.  A second chapter on the same machine needs another name and port.
+name: chapterd
+
+services:
+  chapterd:
+    build:
+      context: ./chapterd
+      dockerfile: daemon/package/Containerfile
+    ports:
+      # Only this machine can connect.  Other machines need a reverse proxy with HTTPS.
+      - "127.0.0.1:7450:7450"
+    environment:
+      # The address that users open, such as https://members.example.org behind a reverse proxy.
+      CHAPTERD_ORIGIN: http://127.0.0.1:7450
+    volumes:
+      - data:/data
+      - ./setup:/setup:ro,z
+    restart: unless-stopped
+    stop_grace_period: 1m
+    read_only: true
+    cap_drop:
+      - ALL
+    security_opt:
+      - no-new-privileges:true
+
+volumes:
+  data:
