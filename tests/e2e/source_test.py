@@ -210,6 +210,8 @@ def test_the_schedule_and_what_hq_sees():
         server.serve(LOGIN_PAGE)
         stops(fr, "not-a-list")
         hq_sees("stopped")
+        wait_until(lambda: "import is stopped" in f.hq.ask("explain", chapter="fr")["text"], HEARD,
+                   "explain names the stopped import")
         check("stopped, " in f.hq.ctl("status")[1], "the column")
         check("import of fr has stopped" in f.hq.ctl("check", check=False)[1], "check")
         check("import of fr is not up to date" in f.hq.ctl("counts")[1], "counts")

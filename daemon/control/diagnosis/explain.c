@@ -5,6 +5,7 @@
 #include "daemon/control/diagnosis/finding.h"
 #include "daemon/control/diagnosis/in_sync.h"
 #include "daemon/control/diagnosis/path.h"
+#include "daemon/control/diagnosis/sources.h"
 #include "daemon/control/diagnosis/under_way.h"
 #include "daemon/control/request.h"
 #include "daemon/core/freshness.h"
@@ -115,6 +116,7 @@ enum status control_explain(struct request *request, struct mp_writer *writer)
         return not_found(request, code);
     if ((status = cause_find(node, index, &finding)) != OK)
         return request_store_error(request, status);
+    sources_explain(node, index, &finding);
     feed = node->feeds->list[index];
     transfer = feed->replica.own && !feed->replica.feed.recovering
                    ? under_way_to_hq(node)

@@ -189,3 +189,18 @@ void sources_add_notices(const struct node *node, struct listing *notices)
 {
     notices->count += write_missing(node, false, &notices->items);
 }
+
+void sources_explain(struct node *node, uint32_t feed, struct finding *finding)
+{
+    const struct list_report report = list_reports_of(node, feed);
+    const char *code = node->feeds->list[feed]->replica.feed.origin;
+    char last[LAST_READ_SIZE];
+
+    if (finding->cause != CAUSE_NONE || report.state <= LIST_FRESH)
+        return;
+    finding_remedy(finding, "at %s: chapterctl source show", code);
+    (void)finding_is(
+        finding, CAUSE_NONE,
+        "%s is in sync, but its scheduled import is %s, so its figures may be out of date. %s",
+        code, sources_state_name(report.state), last_read(node, report.read_s, last));
+}
