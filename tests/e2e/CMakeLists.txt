@@ -4,7 +4,8 @@
 
 # These files run only with tests/run --full.
 set(slow_files merger churn claims crash hostile_peer idle long_line outside parents pg_once pg_stalls
-    api_generated dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
+    api_generated container host source_fetch
+    dissolve_aftermath pg_chapters same_answer silence size trouble unreachable upgrade
     web_actions web_days web_download web_federation web_frame web_import web_member web_problems
     web_proxy web_settings web_signin web_table)
 
@@ -32,6 +33,8 @@ set(quick_moves test_hq_moves test_a_chapter_moves)
 set(quick_operator test_for_good_is_asked_for test_own_members_lead)
 set(quick_pg test_tables_and_proof)
 set(quick_shut_out test_revoked)
+set(quick_source test_an_unchanged_list_writes_nothing test_a_doubtful_list_stops
+    test_the_schedule_and_what_hq_sees)
 set(quick_privacy test_preset)
 set(quick_strangers test_more_strangers_than_descriptors)
 set(quick_terminal test_tables_align_and_fit test_colours test_watch)
@@ -70,7 +73,7 @@ e2e_set(PROCESSORS 1 check_test claims_test days_test days_test_slow doctor_test
     idle_test keys_test keys_test_slow moves_test moves_test_slow operator_test operator_test_slow
     long_line_test silence_test terminal_test terminal_test_slow transfers_test transfers_test_slow
     unreachable_test watchdog_test behind_proxy_test long_line_test quiet_test resume_test
-    slow_status_test)
+    slow_status_test container_test)
 # These keep several processes busy.
 e2e_set(PROCESSORS 4 crash_test faults_test_slow hostile_test_slow import_test_slow upgrade_test)
 # These measure speed or overload the machine, so they run alone.
