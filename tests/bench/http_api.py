@@ -48,8 +48,10 @@ def measure(count: int) -> dict[str, float]:
         f.hq.ask("chapters.edit", chapter="hq", records_max=2 * count + 200)
         reader = Api(api.page, new_token(f.hq, "reader", "read"))
         data, put = member_list(count), "/members/by-external-id/#"
+        imported = milliseconds(lambda: send(api, "POST", "/imports?apply=true", data))
+        f.hq_has_all(600)  # HQ counts the new persons in the background.
         return {
-            "Import the list": milliseconds(lambda: send(api, "POST", "/imports?apply=true", data)),
+            "Import the list": imported,
             "List all members": milliseconds(lambda: read_all(api, "/members", "cursor", "cursor")),
             "List all changes": milliseconds(lambda: read_all(reader, "/changes", "after", "more")),
             "First check, which builds the index": milliseconds(
