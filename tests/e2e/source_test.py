@@ -266,6 +266,7 @@ def test_only_the_operator_knows_the_link():
                     check("only the operator" in str(refused), refused)
         for words in ["invite", "source"], ["token", "add", "source", "--scope", "write"]:
             check("reserved" in fr.ctl("web", *words, check=False)[2], "a user poses as the source")
+        f.hq.ctl("web", "invite", "source")  # HQ has no source, so the name is free there.
         check(shown(fr)["location"] == server.link, "the source has changed")
         for words in (["status"], ["check"], ["metrics"], ["import", "list"], ["log"],
                       ["config", "show"], ["members", "history", member(fr, 1)["id"]]):

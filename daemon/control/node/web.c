@@ -8,6 +8,7 @@
 #include "daemon/control/values.h"
 #include "daemon/io/clock.h"
 #include "daemon/members/authors.h"
+#include "daemon/records/list_source.h"
 #include "daemon/turn/log.h"
 #include "daemon/turn/meta.h"
 #include "daemon/turn/state.h"
@@ -134,7 +135,9 @@ static enum status add_credential(struct request *request, const struct kind *ki
     if (ARGUMENT(request, secret)->text.size < SECRET_SIZE_MIN)
         return request_error(request, USAGE, "chapterctl help web",
                              "\"secret\" must have at least %d bytes", SECRET_SIZE_MIN);
-    if (slice_is_text(ARGUMENT(request, name)->text, SOURCE_AUTHOR))
+    /* Earlier versions allow this name for a link, so a node without a source still does. */
+    if (slice_is_text(ARGUMENT(request, name)->text, SOURCE_AUTHOR) &&
+        (kind == &tokens || request->node->list_source->every_s != 0))
         return request_refuse(request, REFUSAL("name-reserved", .field = "name"), USAGE,
                               "choose another name",
                               "that name is reserved for scheduled imports");
