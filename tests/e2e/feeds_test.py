@@ -6,7 +6,7 @@ import json
 import os
 
 from control import rows
-from federation import MENDED, Federation, check, main, wait_until
+from federation import CLEARED, MENDED, Federation, check, main, wait_until
 
 
 def offline(f, code, members):
@@ -89,6 +89,8 @@ def test_forgotten_meanwhile():
         fr.apply([{"op": "put", "fields": p} for p in people(20, 3)])
         f.agree()
         wait_until(lambda: gone not in [m["id"] for m in rows(f.hq.control)], MENDED, "erased")
+        # The head that drops the tombstone comes later, and must be in both the view and the file.
+        wait_until(lambda: "hq" in fr.ask("members.erase", id=gone)["confirmed"], CLEARED, "purged")
         view = f.agree()
         path = export(f, f.hq, "from-hq")
         f.hq.stop()
