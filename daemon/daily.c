@@ -38,6 +38,13 @@ static int64_t until_midnight_ms(void)
     return DAY_MS - clock_wall_ms() % DAY_MS + 1000;
 }
 
+/* A count date keeps today's lapses back until HQ has opened it and its own lapses are made. */
+static bool lapses_must_wait(struct node *node, int32_t today)
+{
+    return today == 0 || jobs_have(node, &job_lapse) ||
+           day_start_lapse_date(node, today) != today;
+}
+
 void daily_turn(struct node *node)
 {
     const int64_t now = turn_now(node);
@@ -49,6 +56,10 @@ void daily_turn(struct node *node)
     /* A machine whose clock NTP has just set may be switched off again within the hour. */
     if (node->daily->steps != today_steps(node) && today_trusted(node) != 0) {
         node->daily->steps = today_steps(node);
+        node->daily->at_ms = now;
+    }
+    if (node->daily->lapses_waiting && !lapses_must_wait(node, today_trusted(node))) {
+        node->daily->lapses_waiting = false;
         node->daily->at_ms = now;
     }
     if (now < node->daily->at_ms)
@@ -67,6 +78,7 @@ void daily_turn(struct node *node)
         node->daily->at_ms = now + DAY_START_RETRY_MS;
         return;
     }
+    node->daily->lapses_waiting = !done_today(node, today) && lapses_must_wait(node, today);
     if (!done_today(node, today) && !jobs_have(node, &job_lapse)) {
         if ((node->self->is_hq && invitation_sweep(node) != OK) ||
             horizon_mark_day(node, today) != OK || imports_forget_old(node) != OK ||

@@ -9,13 +9,15 @@
 #ifndef CHAPTERD_DAILY_H
 #define CHAPTERD_DAILY_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 struct node;
 
 struct daily {
     int64_t at_ms;
-    unsigned steps; /* today_steps() when the clock was last trusted */
+    unsigned steps;      /* today_steps() when the clock was last trusted */
+    bool lapses_waiting; /* the last run could not make today's lapses */
 };
 
 void daily_turn(struct node *node);

@@ -4,6 +4,7 @@
 The daily work first runs five seconds after a start, so each case waits for it at most once."""
 
 import os
+import signal
 
 from dated import Dated, seconds_of
 from days_test import DAY_S, JULY, column, equal, fill, refused
@@ -217,6 +218,28 @@ def test_a_clock_that_resumes_where_it_stopped():
         f.check_logs()
 
 
+def test_lapses_follow_a_count_date_that_arrives_late():
+    """The daily work runs while the chapter is still fetching HQ's opening of a count date."""
+    with Dated(begins="2031-06-28 23:40") as f:
+        fr, lu = f.join("fr", listen=False), f.join("lu", listen=False)
+        for date in ("2031-06-28", "2031-07-02"):
+            fill(lu, 1, expires=date)
+        switch_off(f, 7)
+        restart(f, lu, -7 * DAY_S + 1800)
+        wait_until(lambda: lapsed(lu) == 1, HEARD, "the daily work for 29 June", 0.1)
+        lu.process.send_signal(signal.SIGSTOP)
+        try:
+            f.set_wrong("lu", 0)
+            f.hq.start()
+            fr.start()
+            f.signed(JULY, missing=["lu"])
+            for _ in range(6):
+                fill(f.hq, 4000)
+        finally:
+            lu.process.send_signal(signal.SIGCONT)
+        wait_until(lambda: lapsed(lu) == 2, HEARD, "the daily work for 5 July", 0.1)
+
+
 def test_a_lone_hq_that_started_ahead_says_what_happened():
     with Dated(begins=BEGINS) as f:
         hq = f.hq
@@ -248,4 +271,5 @@ if __name__ == "__main__":
          test_an_offline_chapter_waits_for_its_operator, test_what_is_stored_in_1970_lasts,
          test_what_is_stored_under_a_clock_ahead_expires, test_steps_while_running,
          test_a_clock_that_resumes_where_it_stopped,
+         test_lapses_follow_a_count_date_that_arrives_late,
          test_a_lone_hq_that_started_ahead_says_what_happened, test_a_wrong_time_zone_is_named)
