@@ -89,13 +89,23 @@ static void test_small_room(void **state)
     assert_string_equal(out, "abcdef");
 }
 
+static void test_contain(void **state)
+{
+    (void)state;
+    assert_true(words_contain("apply force", "apply"));
+    assert_true(words_contain("apply force", "force"));
+    assert_false(words_contain("apply force", "app"));
+    assert_false(words_contain("apply force", "apply force"));
+    assert_false(words_contain("apply force", ""));
+    assert_false(words_contain("", ""));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_nearest),
-        cmocka_unit_test(test_names),
-        cmocka_unit_test(test_quotes),
-        cmocka_unit_test(test_small_room),
+        cmocka_unit_test(test_nearest), cmocka_unit_test(test_names),
+        cmocka_unit_test(test_quotes),  cmocka_unit_test(test_small_room),
+        cmocka_unit_test(test_contain),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
