@@ -44,6 +44,7 @@ struct http_exchange {
     char *body;
     size_t size; /* from Content-Length */
     size_t filled;
+    bool is_refused; /* `answer` is sent when the body has been discarded */
     struct http *http;
     /* The rest is for a deferred request.  Its connection is suspended while the thread
      * runs. */
@@ -385,6 +386,23 @@ static bool has_large_headers(const struct http_request *request)
     return info != NULL && info->header_size > HEADERS_SIZE_MAX;
 }
 
+/* Lingering is not enough behind a hosted chapter's relay, which closes both directions after
+ * an answer.  nginx uses HTTP/1.0 and already has the whole body, so discard that body
+ * first. */
+static enum MHD_Result send_refusal(const struct http_request *request,
+                                    struct http_answer *answer, void **state)
+{
+    struct http_exchange *exchange;
+
+    if (strcmp(request->version, "HTTP/1.0") != 0 || request->body_size > BODIES_SIZE_MAX ||
+        (exchange = calloc(1, sizeof *exchange)) == NULL)
+        return send_answer(request->connection, answer);
+    exchange->is_refused = true;
+    exchange->answer = *answer;
+    *state = exchange;
+    return MHD_YES;
+}
+
 /* Handle the headers.  *state stays NULL if the request has already been answered. */
 static enum MHD_Result begin(struct http *http, struct http_request *request, void **state)
 {
@@ -404,7 +422,7 @@ static enum MHD_Result begin(struct http *http, struct http_request *request, vo
                                        : settings->admit(settings->context, request, &out);
     note_activity(request->connection, false);
     if (!admitted)
-        return send_answer(request->connection, &out);
+        return send_refusal(request, &out, state);
     if (settings->admit == NULL)
         request->body_size = 0; /* the body is ignored */
     if (counted_size(request->body_size) > BODIES_SIZE_MAX - http->bodies_size)
@@ -437,6 +455,11 @@ static enum MHD_Result finish(struct http *http, struct http_request *request,
 {
     struct http_answer out = { 0 };
 
+    if (exchange->is_refused) {
+        out = exchange->answer;
+        exchange->answer.body = NULL;
+        return send_answer(request->connection, &out);
+    }
     exchange->body[exchange->filled] = '\0';
     request->body = exchange->body;
     request->body_size = exchange->filled;
@@ -497,6 +520,8 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
         return;
     if (exchange->work != NULL)
         free(end_deferred(exchange).body);
+    if (exchange->is_refused)
+        free(exchange->answer.body);
     http->bodies_size -= counted_size(exchange->size);
     free(exchange->body);
     free(exchange);
