@@ -520,7 +520,7 @@ static void on_completed(void *context, struct MHD_Connection *connection, void 
         return;
     if (exchange->work != NULL)
         free(end_deferred(exchange).body);
-    if (exchange->is_refused)
+    else if (exchange->is_refused)
         free(exchange->answer.body);
     http->bodies_size -= counted_size(exchange->size);
     free(exchange->body);
