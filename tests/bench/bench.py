@@ -3,7 +3,7 @@
 """chapterd and the physical limit of the same work (limit.h), side by side, on the same disk.
 
 bench.py                                 the full form: 1,000,000 members, 5 runs
-bench.py --members 20000 --runs 1        a look, in a minute
+bench.py --members 20000 --runs 1 --seconds 2     a quick run
 bench.py --only write,counts             some measures alone
 bench.py --peers                         also PostgreSQL's logical replication (peers.py)
 bench.py --write                         also puts the table into tests/RESULTS.md
@@ -26,9 +26,10 @@ HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, HERE)
 
 from figures import FIGURES, MEASURES, Results, as_markdown, as_text  # noqa: E402
-from measures import BIN, Federation, free_bytes, one_run  # noqa: E402
+from measures import BIN, DATE, free_bytes, new_federation, one_run  # noqa: E402
 from postgres import TOOLS  # noqa: E402
 from rows import write_rows  # noqa: E402
+from usage import OtherWork  # noqa: E402
 import peers  # noqa: E402
 
 RESULTS_FILE = os.path.join(HERE, os.pardir, "RESULTS.md")
@@ -42,7 +43,9 @@ def parse_arguments():
     parser.add_argument("--members", type=int, default=1000000)
     parser.add_argument("--runs", type=int, default=5)
     parser.add_argument("--writes", type=int, default=1000, help="single writes a run")
-    parser.add_argument("--seconds", type=int, default=5, help="of updates; twice that of idling")
+    parser.add_argument("--seconds", type=int, default=60, help="of updates, per number of clients")
+    parser.add_argument("--max-load", type=float, default=0.25, metavar="CORES",
+                        help="the most other work on the machine that --write accepts")
     parser.add_argument("--only", default=",".join(MEASURES), help="of: " + ", ".join(MEASURES))
     parser.add_argument("--peers", action="store_true", help="also PostgreSQL, 15 or newer")
     parser.add_argument("--dir", default=tempfile.gettempdir(), help="where the files go")
@@ -90,7 +93,7 @@ def sync_ms(directory):
 
 def libraries():
     """As a daemon names them."""
-    with Federation("Benchmark Society") as federation:
+    with new_federation() as federation:
         return federation.hq.json("version")["libraries"]
 
 
@@ -109,7 +112,7 @@ def environment(options):
         ("disk", "%s; 4 KiB written and synced in %.2f ms" % (
             command_output("df", "--output=fstype,source", options.dir).splitlines()[-1],
             sync_ms(options.dir))),
-        ("load before", "%.2f %.2f %.2f" % os.getloadavg()),
+        ("fixed date", DATE),
         ("form", "%d members, %d runs, %d single writes and %d s of updates a run" % (
             options.members, options.runs, options.writes, options.seconds)),
     ]
@@ -127,9 +130,20 @@ def write_results(path, facts, table):
                                                    after))
 
 
+def require_quiet(options, cores):
+    if cores > options.max_load:
+        sys.exit("No results were written, because other work kept %.2f cores busy. The limit is %g."
+                 " Use an idle machine." % (cores, options.max_load))
+
+
 def main():
     options = parse_arguments()
     tempfile.tempdir = options.dir
+    if options.write:
+        with OtherWork() as other:
+            time.sleep(1)
+        require_quiet(options, other.cores)
+    load = 0
     facts = environment(options)
     if options.peers:
         facts.append(("peer", command_output(os.path.join(TOOLS, "postgres"), "--version")))
@@ -140,16 +154,17 @@ def main():
         csv = os.path.join(directory, "members.csv")
         write_rows(csv, max(options.members, options.writes))
         foreign_csv = os.path.join(directory, "foreign.csv")
-        if "foreign" in options.measures:
+        if {"foreign", "shared"} & set(options.measures):
             write_rows(foreign_csv, options.members, foreign=True)
         for run in range(options.runs):
-            begun = time.monotonic()
-            one_run(options, csv, foreign_csv, results)
-            if options.peers:
-                peers.one_run(options, csv, foreign_csv, results)
-            print("run %d of %d: %.0f s" % (run + 1, options.runs, time.monotonic() - begun),
-                  flush=True)
-    facts.append(("load after", "%.2f %.2f %.2f" % os.getloadavg()))
+            with OtherWork() as other:
+                one_run(options, csv, foreign_csv, results)
+                if options.peers:
+                    peers.one_run(options, csv, foreign_csv, results)
+            load = max(load, other.cores)
+            print("run %d of %d: %.0f s" % (run + 1, options.runs, other.seconds), flush=True)
+    facts.append(("other work", "%.2f cores in the busiest run" % load))
+    print("%-12s %s" % facts[-1])
     table = results.table()
     print("\nMedian (smallest – largest) of %d runs\n\n%s" % (options.runs, as_text(table)))
     for figure in results.missed():
@@ -159,6 +174,7 @@ def main():
             json.dump({"facts": dict(facts), "values": results.values, "peers": results.peers}, file,
                       indent=1)
     if options.write:
+        require_quiet(options, load)
         write_results(options.write, facts, table)
         print("written: " + options.write)
     unmeasured = [f.text for f in FIGURES

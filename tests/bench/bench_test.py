@@ -29,7 +29,8 @@ def test_a_small_run():
             file.write("\nBy hand.\n")
         run = subprocess.run(
             [sys.executable, os.path.join(HERE, "bench.py"), "--members", "3000", "--runs", "2",
-             "--writes", "30", "--seconds", "1", "--write", results, "--dir", directory],
+             "--writes", "30", "--seconds", "1", "--write", results, "--dir", directory,
+             "--max-load", "inf"],
             capture_output=True, text=True, timeout=200 * SLOW)
         check(run.returncode == 0, run.stdout + run.stderr)
         with open(results, encoding="utf-8") as file:
@@ -50,9 +51,22 @@ def test_beside_postgresql():
         return
     run = subprocess.run(
         [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--runs", "1",
-         "--writes", "10", "--peers", "--only", "write,catchup"],
+         "--writes", "10", "--seconds", "2", "--peers", "--only", "write,catchup,update"],
         capture_output=True, text=True, timeout=200)
-    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 3, run.stdout + run.stderr)
+    check(run.returncode == 0 and run.stdout.count("of PostgreSQL's") == 5, run.stdout + run.stderr)
+
+
+def test_a_loaded_machine_gets_no_results():
+    with tempfile.NamedTemporaryFile() as results, \
+            subprocess.Popen([sys.executable, "-c", "while True: pass"]) as load:
+        try:
+            run = subprocess.run(
+                [sys.executable, os.path.join(HERE, "bench.py"), "--members", "1000", "--only",
+                 "counts", "--write", results.name], capture_output=True, text=True, timeout=200)
+        finally:
+            load.kill()
+        check(run.returncode == 1 and "other work" in run.stderr, run.stdout + run.stderr)
+        check(results.read() == b"", "results were written")
 
 
 def test_lines():
@@ -75,4 +89,5 @@ def test_what_is_refused():
 
 
 if __name__ == "__main__":
-    main(test_what_is_refused, test_a_small_run, test_beside_postgresql, test_lines)
+    main(test_what_is_refused, test_a_loaded_machine_gets_no_results, test_a_small_run,
+         test_beside_postgresql, test_lines)

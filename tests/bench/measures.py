@@ -4,7 +4,6 @@ on the same disk."""
 
 import json
 import os
-import resource
 import shutil
 import statistics
 import subprocess
@@ -15,13 +14,22 @@ import time
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path.insert(0, os.path.join(HERE, "..", "e2e"))
 
-from federation import BIN, SLOW, Federation, check, die_with_parent, wait_until  # noqa: E402
-from rows import active_of  # noqa: E402
+from dated import Dated  # noqa: E402
+from federation import BIN, SLOW, check, die_with_parent, wait_until  # noqa: E402
+from rows import COLUMNS, active_of  # noqa: E402
+from usage import Usage  # noqa: E402
 from wire import received_bytes  # noqa: E402
 
 PROGRAMS = os.path.join(BIN, "..", "tests", "bench")
 LONG = 900  # seconds that nothing here takes
 ID_SIZE = 16
+# The daemons' date.  In the last week of a month, they also track who will lapse by its end.
+DATE = "2031-06-26 12:00"
+SHORT_SECONDS = 10  # the limit for idling and pipelined updates, which PostgreSQL does not run
+
+
+def new_federation():
+    return Dated("Benchmark Society", DATE)
 
 
 def program(name, *args):
@@ -36,9 +44,9 @@ def program(name, *args):
 def limit(mode, csv, count, receivers, *more):
     """limit.c's result, with the bytes on disk at the writer and at the first receiver."""
     with tempfile.TemporaryDirectory(prefix="chapterd-limit-") as directory:
-        before = children_seconds()
-        result = program("limit", mode, csv, directory, count, receivers, *more)
-        result["cpu"] = children_seconds() - before
+        with Usage() as used:
+            result = program("limit", mode, csv, directory, count, receivers, *more)
+        result["cpu"] = used.cpu
         result["disk"] = [disk_bytes(os.path.join(directory, name))
                           for name in ("writer", "receiver0")]
     return result
@@ -52,12 +60,6 @@ def disk_bytes(directory):
 
 def quantile(values, share):
     return sorted(values)[min(len(values) - 1, int(len(values) * share))]
-
-
-def children_seconds():
-    """Processor time of all children that have ended, and of theirs."""
-    used = resource.getrusage(resource.RUSAGE_CHILDREN)
-    return used.ru_utime + used.ru_stime
 
 
 def task_seconds(pid):
@@ -80,7 +82,7 @@ class Loaded:
 
     def __init__(self, options, csv, results):
         self.options, self.csv, self.results = options, csv, results
-        self.federation = Federation("Benchmark Society")
+        self.federation = new_federation()
         self.fr = self.lu = self.import_seconds = None
 
     def __enter__(self):
@@ -108,22 +110,22 @@ class Loaded:
         target = wait_until(lambda: self.standing(self.fr), LONG, "fr answers")
         wait_until(lambda: self.standing(node) == target, LONG, node.code + " follows", 0.01)
 
-    def load(self, report):
+    def load(self, report, every_field=False):
         """The import: time, wire, disk, memory."""
         members = self.options.members
         ceiling = limit("import", self.csv, members, 1) if report else None
         self.fr = self.join("fr")
+        if every_field:
+            self.fr.ctl("tiers", "set", *(name + "=federation" for name in COLUMNS.split(",")
+                                          if name not in ("kind", "status")))
         self.federation.agree()
-        daemons = (self.fr.process.pid, self.hq.process.pid)
         before = received_bytes(self.hq.process.pid)
-        cpu = -children_seconds() - sum(map(task_seconds, daemons))
-        begun = time.monotonic()
-        client_memory = self.import_all()
-        returned = time.monotonic() - begun
-        cpu += children_seconds()
-        self.wait_for(self.hq)
-        seconds = time.monotonic() - begun
-        cpu += sum(map(task_seconds, daemons))
+        with Usage() as used:
+            begun = time.monotonic()
+            client_memory = self.import_all()
+            returned = time.monotonic() - begun
+            self.wait_for(self.hq)
+        seconds = used.seconds
         got = self.hq.json("counts")["memberships"]
         check(got == active_of(members), "HQ counts %d members of %d" % (got, members))
         wait_until(lambda: self.hq.json("counts")["persons"] == active_of(members), LONG,
@@ -135,7 +137,8 @@ class Loaded:
         self.add("import_rate", members / seconds, members / ceiling["seconds"])
         self.add("import_client", returned)
         self.add("import_persons", persons)
-        self.add("import_cpu", 1e6 * cpu / members, 1e6 * ceiling["cpu"] / members)
+        self.add("import_cpu", 1e6 * used.cpu / members, 1e6 * ceiling["cpu"] / members)
+        self.add("import_written", used.written / members)
         self.add("import_wire", (received_bytes(self.hq.process.pid) - before) / members,
                  ceiling["sent_bytes"] / members)
         for key, node, disk in (("origin", self.fr, 0), ("hq", self.hq, 1)):
@@ -187,6 +190,15 @@ class Loaded:
         self.add("foreign_memory", self.hq.private_memory() / 1e6)
         self.add("foreign_sync", self.options.members / self.sync_seconds())
 
+    def shared(self):
+        """Like foreign(), but every field goes to every node."""
+        self.load(False, every_field=True)
+        self.add("shared_rate", self.options.members / self.import_seconds)
+        self.add("shared_sync", self.options.members / self.sync_seconds())
+        self.add("shared_memory", self.lu.private_memory() / 1e6)
+        member = self.lu.json("members", "list", "--chapter", "fr", "--limit", "1")[0]
+        check(set(COLUMNS.split(",")) <= set(member), "the new chapter lacks fields: %s" % member)
+
     def sync(self):
         """A new chapter takes the whole feed over."""
         members = self.options.members
@@ -199,25 +211,44 @@ class Loaded:
         self.add("sync_memory", self.lu.private_memory() / 1e6)
 
     def update(self):
-        """Changes of random members for some seconds; HQ's lag while they go on."""
+        """Change members that are drawn evenly from the whole list."""
         seconds = self.options.seconds
-        ceiling = None
-        for key, clients, window, ops in (("update_one", 1, 8, 128), ("update_single", 1, 1, 1),
-                                          ("update_many", 32, 1, 1)):
-            result = program("probe", "update", self.fr.socket, "fr", seconds, clients, window, ops,
-                             self.hq.socket)
-            rate = result["updates"] / result["seconds"]
-            if ceiling is None:
-                done = max(1000, int(rate) * seconds // 1000 * 1000)
-                run = limit("update", self.csv, self.options.members, 1, done)
-                ceiling = done / run["seconds"]
-            third = len(result["lag"]) // 3
-            first, last = (1e3 / rate * statistics.mean(part)
-                           for part in (result["lag"][:third], result["lag"][-third:]))
-            self.add(key, rate, ceiling if key == "update_one" else None)
-            self.add(key + "_lag", last)
-            self.add(key + "_growth", last - first)
+        ids = os.path.join(self.federation.dir, "ids")
+        found = program("probe", "ids", self.fr.socket, "fr", ids)["members"]
+        check(found >= self.options.members, "only %d members would be updated" % found)
+        if self.lu is None:
+            self.sync_seconds()
+        self.add("update_single", self.update_rate("update_single", ids, seconds, 1, 1, 1))
+        self.add("update_many", self.update_rate("update_many", ids, seconds, 32, 1, 1))
+        seconds = min(seconds, SHORT_SECONDS)
+        rate = self.update_rate("update_one", ids, seconds, 1, 8, 128)
+        done = max(1000, min(100000, int(rate) * seconds // 1000 * 1000))
+        self.add("update_one", rate,
+                 done / limit("update", self.csv, self.options.members, 1, done)["seconds"])
+
+    def update_rate(self, key, ids, *load):
+        """The time runs until both other nodes have every update, and all three have stopped.  A
+        stop is a full checkpoint: it leaves no work on the store for later."""
+        nodes = (self.hq, self.fr, self.lu)
+        first = self.standing(self.fr)[1]
+        with Usage() as used:
+            result = program("probe", "update", self.fr.socket, "fr", *load, self.hq.socket, ids)
+            memory = self.fr.private_memory()
             self.wait_for(self.hq)
+            self.wait_for(self.lu)
+            check(self.standing(self.lu)[1] >= first + result["updates"], "updates are missing")
+            for node in nodes:
+                node.process.terminate()
+            check(all(node.process.wait(LONG) == 0 for node in nodes), "a daemon failed to stop")
+        used.report(self.add, key, result["updates"])
+        self.add(key + "_memory", memory / 1e6)
+        self.add(key + "_lag", 1e3 * statistics.mean(result["lag"]) * result["seconds"]
+                 / result["updates"])
+        for node in nodes:
+            node.start()
+        wait_until(lambda: self.fr.add(name=key)["ok"], LONG, "the chapter writes again")
+        self.federation.agree(LONG)
+        return result["updates"] / used.seconds
 
     def catchup(self):
         """lu is away while members change; then it asks for what it missed."""
@@ -247,9 +278,10 @@ class Loaded:
         self.federation.agree(LONG)
         time.sleep(2)
         before = [task_seconds(node.process.pid) for _, node in nodes]
-        time.sleep(2 * self.options.seconds)
+        seconds = min(self.options.seconds, SHORT_SECONDS)
+        time.sleep(seconds)
         for (key, node), cpu in zip(nodes, before):
-            self.add(key, 100 * (task_seconds(node.process.pid) - cpu) / (2 * self.options.seconds))
+            self.add(key, 100 * (task_seconds(node.process.pid) - cpu) / seconds)
 
 
 def federation_value_size(member):
@@ -265,7 +297,7 @@ def federation_value_size(member):
 
 def write(options, csv, results):
     ceiling = limit("write", csv, options.writes, 2)["latency_ns"]
-    with Federation("Benchmark Society") as federation:
+    with new_federation() as federation:
         fr = federation.join("fr")
         federation.agree()
         alone = program("probe", "write", fr.socket, "fr", options.writes, federation.hq.socket)
@@ -286,15 +318,16 @@ def one_run(options, csv, foreign_csv, results):
     measures = options.measures
     if "write" in measures:
         write(options, csv, results)
-    loaded_measures = [m for m in ("counts", "sync", "update", "catchup", "idle") if m in measures]
+    loaded_measures = [m for m in ("counts", "sync", "catchup", "idle", "update") if m in measures]
     if "import" in measures or loaded_measures:
         with Loaded(options, csv, results) as loaded:
             loaded.load("import" in measures)
             for measure in loaded_measures:
                 getattr(loaded, measure)()
-    if "foreign" in measures:
-        with Loaded(options, foreign_csv, results) as loaded:
-            loaded.foreign()
+    for measure in ("foreign", "shared"):
+        if measure in measures:
+            with Loaded(options, foreign_csv, results) as loaded:
+                getattr(loaded, measure)()
 
 
 def free_bytes(directory):

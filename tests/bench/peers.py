@@ -14,11 +14,13 @@ import secrets
 import select
 import statistics
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from measures import LONG, check, wait_until
 from federation import free_port_pair
 from postgres import Server
 from rows import COLUMNS
+from usage import Usage
 from wire import received_bytes
 
 FEDERATION = "id, kind, country, joined, status"
@@ -82,11 +84,12 @@ class Site(Server):
 
 
 class Peers(contextlib.ExitStack):
-    """As measures.Loaded.  Ids ascend, or they are the CSV's (foreign)."""
+    """The counterpart of measures.Loaded, for the measure "import", "foreign" or "shared"."""
 
-    def __init__(self, options, results, foreign=False):
+    def __init__(self, options, results, measure):
         super().__init__()
-        self.options, self.add, self.foreign = options, results.add_peer, foreign
+        self.options, self.add, self.measure = options, results.add_peer, measure
+        self.foreign = measure != "import"  # the ids come from the CSV file
         self.password = secrets.token_hex(16)
         self.fr = self.hq = self.lu = None
 
@@ -97,6 +100,8 @@ class Peers(contextlib.ExitStack):
         return site
 
     def subscribe(self, site, name, columns):
+        if self.measure == "shared":
+            columns = "id," + COLUMNS
         self.fr.sql("CREATE PUBLICATION %s FOR TABLE members (%s), marks" % (name, columns))
         site.sql("CREATE SUBSCRIPTION %s CONNECTION 'host=127.0.0.1 port=%d user=postgres password=%s'"
                  " PUBLICATION %s" % (name, self.fr.port, self.password, name))
@@ -132,14 +137,15 @@ class Peers(contextlib.ExitStack):
     def load(self, csv):
         members = self.options.members
         before = self.hq.received()
-        begun = time.monotonic()
-        with open(csv, "rb") as file:
+        with Usage() as used, open(csv, "rb") as file:
             self.fr.tool("psql", "-Xc", "COPY members (%s) FROM STDIN (FORMAT csv, HEADER)" % (
                 "id," * self.foreign + COLUMNS), stdin=file)
-        self.hq.wait(self.marked())
-        self.add("foreign_rate" if self.foreign else "import_rate",
-                 members / (time.monotonic() - begun))
+            self.hq.wait(self.marked())
+        self.add(self.measure + "_rate", members / used.seconds)
         if not self.foreign:
+            used.report(self.add, "import", members)
+            self.add("import_disk_origin",
+                     int(self.fr.sql("SELECT pg_total_relation_size('members')")) / members)
             self.add("import_wire", (self.hq.received() - before) / members)
         check(int(self.hq.sql("SELECT count(*) FROM members")) >= members, "members are missing")
 
@@ -149,21 +155,33 @@ class Peers(contextlib.ExitStack):
         self.subscribe(self.lu, "lu", FEDERATION)
         self.lu.wait("SELECT srsubstate IN ('f', 's', 'r') FROM pg_subscription_rel"
                      " WHERE srrelid = 'members'::regclass")
-        self.add("foreign_sync" if self.foreign else "sync_rate",
+        self.add(self.measure + "_sync" if self.foreign else "sync_rate",
                  self.options.members / (time.monotonic() - begun))
 
     def update(self):
         script = ("\\set id random(1, %d)\nUPDATE members SET name = 'Probe ' || random()"
                   " WHERE id = :id;\n" % self.options.members)
-        if self.lu is not None:
-            self.settle(self.lu)
+        if self.lu is None:
+            self.sync()
+        self.settle(self.lu)
+        self.at_all_sites("VACUUM ANALYZE")  # finish the import's work before the time runs
+        self.at_all_sites("CHECKPOINT")
         for key, clients in (("update_single", 1), ("update_many", 32)):
-            said = self.fr.tool("pgbench", "-nf-", "-Mprepared", "-c%d" % clients,
-                                "-T%d" % self.options.seconds, input=script).stdout
-            rate = re.search(r"tps = ([0-9.]+)", said)
-            check(rate, "pgbench has not begun in that time: more --seconds, or a quiet machine")
-            self.add(key, float(rate.group(1)))
-            self.hq.wait(self.marked())
+            with Usage() as used:
+                said = self.fr.tool("pgbench", "-nf-", "-Mprepared", "-c%d" % clients,
+                                    "-T%d" % self.options.seconds, input=script).stdout
+                there = self.marked()
+                self.hq.wait(there)
+                self.lu.wait(there)
+                self.at_all_sites("CHECKPOINT")
+            done = re.search(r"actually processed: ([1-9][0-9]*)", said)
+            check(done, "pgbench made no update. Use more --seconds, or a quiet machine.")
+            self.add(key, int(done.group(1)) / used.seconds)
+            used.report(self.add, key, int(done.group(1)))
+
+    def at_all_sites(self, statement):
+        with ThreadPoolExecutor() as pool:
+            list(pool.map(lambda site: site.sql(statement), (self.fr, self.hq, self.lu)))
 
     def catchup(self):
         changes = min(10000, self.options.members)
@@ -185,16 +203,17 @@ class Peers(contextlib.ExitStack):
 def one_run(options, csv, foreign_csv, results):
     for name in [name for name in os.environ if name.startswith("PG")]:
         del os.environ[name]  # libpq would follow them to another server
-    with Peers(options, results) as peers:
+    with Peers(options, results, "import") as peers:
         peers.begin()
         if "write" in options.measures:
             peers.write()
         peers.load(csv)
-        for measure in ("sync", "update", "catchup"):
+        for measure in ("sync", "catchup", "update"):
             if measure in options.measures:
                 getattr(peers, measure)()
-    if "foreign" in options.measures:
-        with Peers(options, results, foreign=True) as peers:
-            peers.begin()
-            peers.load(foreign_csv)
-            peers.sync()
+    for measure in ("foreign", "shared"):
+        if measure in options.measures:
+            with Peers(options, results, measure) as peers:
+                peers.begin()
+                peers.load(foreign_csv)
+                peers.sync()

@@ -6,9 +6,10 @@
  *   probe write SOCKET CHAPTER WRITES WATCHED...   one change at a time at SOCKET, of that
  *       chapter; `log` waits at each WATCHED.  From before the request to after the reply: both
  *       hops of the control protocol are in it.
- *   probe update SOCKET CHAPTER SECONDS CLIENTS WINDOW OPS WATCHED   changes of random members:
- *       so many clients with WINDOW requests of OPS changes under way each; how far WATCHED is
- *       behind what was acknowledged, ten times a second
+ *   probe ids SOCKET CHAPTER IDS                   write all members' ids to the file IDS
+ *   probe update SOCKET CHAPTER SECONDS CLIENTS WINDOW OPS WATCHED IDS   change members that
+ *       are drawn evenly from IDS.  Each client keeps WINDOW requests of OPS changes in flight.
+ *       Ten times a second, note how far WATCHED is behind the acknowledged changes.
  *   probe counts SOCKET REQUESTS WINDOW [BY]       `counts`, with WINDOW requests under way
  *
  * Prints one JSON object. */
@@ -28,8 +29,6 @@
 #define WRITES_MAX 100000
 #define WRITE_PAUSE_US 2000
 #define WAIT_MS 20000
-#define PLACES_MAX 16384 /* of a feed where members are looked up */
-#define PER_PLACE 8
 #define SAMPLE_MS 100
 #define SAMPLES_MAX 36000
 #define SAMPLES_MIN 3 /* a first, a last third */
@@ -282,6 +281,7 @@ struct update {
     void *watched;
     char (*ids)[UUID_TEXT_SIZE];
     uint64_t id_count;
+    uint64_t first_seq, random;
     uint64_t asked, done, acknowledged_seq;
     int64_t begun;
     int64_t lag[SAMPLES_MAX];
@@ -290,51 +290,60 @@ struct update {
     int64_t next_sample;
 };
 
-static void take_ids(struct update *update, struct slice result)
+static void probe_ids(char **argv)
 {
-    struct mp_reader reader;
-    size_t count;
+    void *socket = dial(argv[2]);
+    FILE *file = fopen(argv[4], "wb");
+    uint64_t seq = 0;
+    uint64_t total = 0;
 
-    mp_reader_init(&reader, mp_map_get(result, "changes"));
-    count = mp_read_array(&reader, SIZE_MAX);
-    for (size_t i = 0; i < count; i++) {
-        struct slice id;
+    MUST(file != NULL);
+    for (size_t count = 1; count > 0; total += count) {
+        struct mp_reader reader;
 
-        if (mp_map_get_text(mp_read_raw(&reader, CONTROL_SIZE_MAX), "id", &id))
-            MUST(slice_copy_text(id, update->ids[update->id_count++], UUID_TEXT_SIZE));
+        ask_log(socket, argv[3], seq, CONTROL_PAGE_ROWS_MAX, 0);
+        mp_reader_init(&reader, mp_map_get(receive_result(socket), "changes"));
+        count = mp_read_array(&reader, SIZE_MAX);
+        for (size_t i = 0; i < count; i++) {
+            const struct slice change = mp_read_raw(&reader, CONTROL_SIZE_MAX);
+            char text[UUID_TEXT_SIZE];
+            struct slice id;
+
+            MUST(mp_map_get_uint(change, "seq", &seq) && mp_map_get_text(change, "id", &id));
+            MUST(slice_copy_text(id, text, sizeof text) &&
+                 fwrite(text, sizeof text, 1, file) == 1);
+        }
     }
+    MUST(fclose(file) == 0);
+    printf("{\"members\": %" PRIu64 "}\n", total);
 }
 
-/* Members from all over the feed. */
-static void find_members(struct update *update)
+static void read_ids(struct update *update, const char *path)
 {
-    uint64_t places = PLACES_MAX;
-    uint64_t seq;
+    FILE *file = fopen(path, "rb");
 
-    MUST((update->ids = calloc(PLACES_MAX * PER_PLACE, UUID_TEXT_SIZE)) != NULL);
-    ask_seq(update->clients[0], update->chapter);
-    seq = told_seq(receive_result(update->clients[0]));
-    if (seq / PER_PLACE < places)
-        places = seq / PER_PLACE;
-    for (uint64_t i = 0; i < places; i++) {
-        ask_log(update->clients[0], update->chapter, i * (seq / places), PER_PLACE, 0);
-        take_ids(update, receive_result(update->clients[0]));
-    }
-    MUST(update->id_count > 0);
+    MUST(file != NULL && fseek(file, 0, SEEK_END) == 0 && ftell(file) > 0);
+    update->id_count = (uint64_t)ftell(file) / UUID_TEXT_SIZE;
+    rewind(file);
+    MUST((update->ids = calloc((size_t)update->id_count, UUID_TEXT_SIZE)) != NULL);
+    MUST(fread(update->ids, UUID_TEXT_SIZE, (size_t)update->id_count, file) ==
+         update->id_count);
+    MUST(fclose(file) == 0);
 }
 
+/* Every name is new, because the daemon does not store an update that changes nothing. */
 static void ask_update(struct update *update, void *client)
 {
-    static uint64_t random = 88172645463325252ull; /* xorshift64: the same members each time */
     struct mp_writer *writer = begin_apply(update->ops);
     char name[40];
 
     for (uint64_t i = 0; i < update->ops; i++) {
-        random ^= random << 13;
-        random ^= random >> 7;
-        random ^= random << 17;
-        (void)snprintf(name, sizeof name, "Updated %" PRIu64, update->asked++);
-        write_put(writer, update->ids[random % update->id_count], name);
+        update->random ^= update->random << 13; /* xorshift64 */
+        update->random ^= update->random >> 7;
+        update->random ^= update->random << 17;
+        (void)snprintf(name, sizeof name, "Updated %" PRIu64,
+                       update->first_seq + update->asked++);
+        write_put(writer, update->ids[update->random % update->id_count], name);
     }
     send_request(client, writer);
 }
@@ -414,7 +423,10 @@ static void probe_updates(char **argv)
     for (uint64_t i = 0; i < update.client_count; i++)
         update.clients[i] = dial(argv[2]);
     update.watched = dial(argv[8]);
-    find_members(&update);
+    read_ids(&update, argv[9]);
+    ask_seq(update.clients[0], update.chapter);
+    update.first_seq = told_seq(receive_result(update.clients[0]));
+    update.random = UINT64_C(88172645463325252) + update.first_seq;
     update.begun = now_ns();
     update.next_sample = update.begun;
     run_updates(&update, update.begun + seconds * INT64_C(1000000000));
@@ -465,14 +477,17 @@ int main(int argc, char **argv)
     MUST((context = zmq_ctx_new()) != NULL);
     if (argc >= 6 && argc <= 5 + WATCHED_MAX && strcmp(argv[1], "write") == 0)
         probe_writes(argc, argv);
-    else if (argc == 9 && strcmp(argv[1], "update") == 0)
+    else if (argc == 5 && strcmp(argv[1], "ids") == 0)
+        probe_ids(argv);
+    else if (argc == 10 && strcmp(argv[1], "update") == 0)
         probe_updates(argv);
     else if (argc >= 5 && argc <= 6 && strcmp(argv[1], "counts") == 0)
         probe_counts(argc, argv);
     else {
         (void)fprintf(stderr, "usage: probe write SOCKET CHAPTER WRITES WATCHED...\n"
                               "       probe update SOCKET CHAPTER SECONDS CLIENTS WINDOW OPS"
-                              " WATCHED\n"
+                              " WATCHED IDS\n"
+                              "       probe ids SOCKET CHAPTER IDS\n"
                               "       probe counts SOCKET REQUESTS WINDOW [BY]\n");
         return 2;
     }

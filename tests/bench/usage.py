@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: MPL-2.0
+"""Measure what a piece of work costs in all processes that the benchmark has started, and detect
+other work on the machine."""
+
+import contextlib
+import glob
+import os
+import time
+
+TICKS = os.sysconf("SC_CLK_TCK")
+
+
+def totals():
+    """Return the processor seconds and the written bytes of this process and its descendants.
+
+    The kernel adds a process that has ended to its parent's counters.  The bytes are those passed
+    to write() and its variants, which both systems use for files but not for sockets."""
+    children, ticks = {}, {}
+    for path in glob.glob("/proc/[0-9]*/stat"):
+        with contextlib.suppress(OSError), open(path, "rb") as file:
+            pid, fields = int(path.split("/")[2]), file.read().rpartition(b")")[2].split()
+            children.setdefault(int(fields[1]), []).append(pid)
+            ticks[pid] = sum(map(int, fields[11:15]))
+    seconds, written, waiting = 0, 0, [os.getpid()]
+    while waiting:
+        pid = waiting.pop()
+        waiting += children.get(pid, [])
+        seconds += ticks[pid] / TICKS
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError), \
+                open("/proc/%d/io" % pid) as file:
+            written += int(dict(line.split(": ") for line in file)["wchar"])
+    return seconds, written
+
+
+class Usage:
+    """with Usage() as used: ...; then read used.seconds, used.cpu and used.written."""
+
+    def __enter__(self):
+        self.before = totals()
+        self.begun = time.monotonic()
+        return self
+
+    def __exit__(self, *_):
+        self.seconds = time.monotonic() - self.begun
+        self.cpu, self.written = (now - then for now, then in zip(totals(), self.before))
+
+    def report(self, add, key, count):
+        """Call add() with the processor time and the bytes for each of `count` items."""
+        add(key + "_cpu", 1e6 * self.cpu / count)
+        add(key + "_written", self.written / count)
+
+
+def busy_seconds():
+    """Return the processor time of all programs, plus the time that a hypervisor has taken."""
+    with open("/proc/stat") as file:
+        user, nice, system, _, _, _, _, stolen = map(int, file.readline().split()[1:9])
+    return (user + nice + system + stolen) / TICKS
+
+
+class OtherWork(Usage):
+    """with OtherWork() as other: ...; other.cores is the average load from outside the benchmark."""
+
+    def __enter__(self):
+        self.busy = busy_seconds()
+        return super().__enter__()
+
+    def __exit__(self, *_):
+        super().__exit__()
+        self.cores = max(0, busy_seconds() - self.busy - self.cpu) / self.seconds
